@@ -19,6 +19,12 @@ import { candidatesKnown, isSessionId } from "./known-sessions.ts";
 import { type ElectionOptions, type OwnerDeletion, Ownership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
+/*
+ * A *candidacy* is one life of an ephemeral znode in the election. A *grant* is a response that tells its
+ * session that it is the owner, and a *tenure* is the time for which the session then acts as the owner. In
+ * an *eviction*, another session deletes the owner's znode, so the owner may not know that it is deposed.
+ */
+
 /** Checks an application's election or lock by its traffic, which may be partial (docs/captures.md). */
 export function checkElection(history: ZookeeperHistory, options: ElectionOptions): readonly Verdict[] {
   const { election, guards = [] } = options;
@@ -89,9 +95,11 @@ function evictionsIn(
 ): readonly OwnerDeletion[] {
   const knowsCandidates = candidatesKnown(history, options);
   return deletions.filter(({ step, candidacy }) => {
-    const owners = [...(candidacy?.sessions ?? [])];
-    if (owners.includes(step.session)) return false;
-    return knowsCandidates(step) || (isSessionId(step.session) && owners.some(isSessionId));
+    const ownerNames = [...(candidacy?.sessions ?? [])];
+    if (ownerNames.includes(step.session)) return false;
+    // Without its handshake, a session is named after its connection. So two names may mean one session.
+    const haveDifferentIds = isSessionId(step.session) && ownerNames.some(isSessionId);
+    return knowsCandidates(step) || haveDifferentIds;
   });
 }
 
@@ -111,8 +119,8 @@ function findUncheckedEviction(
 }
 
 /**
- * A partial history may lack the end of a session. So two tenures overlap only if a response shows that the
- * older one lived on.
+ * A partial history may lack the end of a session. So a tenure without an end proves nothing, and two tenures
+ * overlap only if a response shows that the older one lived on. Three kinds of responses can show that.
  */
 function findOverlap(
   older: ImpliedTenure,
@@ -122,7 +130,7 @@ function findOverlap(
 ): Overlap | undefined {
   if (older.session === newer.session) return undefined;
   const { served, release } = older;
-  const { zxid, time } = newer.begin;
+  const takeover = newer.begin;
   const shownBy = (index: number): Overlap => ({
     older,
     newer,
@@ -130,33 +138,40 @@ function findOverlap(
     evidence: { path: election, shownBy: events.at(index) },
   });
 
-  const later = served.filter((reply) => reply.zxid >= zxid);
-  // Reads that were in flight when a session expired prove nothing.
-  const alive = later.find(
-    (reply) => (reply.isWrite && reply.zxid > zxid) || reply.invokedAt > later[0]!.completedAt,
-  );
-  if (alive !== undefined) return shownBy(alive.completedAt);
+  // 1. The older session was still served after the takeover.
+  const signOfLife = findSignOfLife(older, takeover.zxid);
+  if (signOfLife !== undefined) return shownBy(signOfLife);
 
-  // The older session asked to delete its znode only after the newer tenure had begun.
-  if (
-    release?.hasPosition === true &&
-    release.zxid > zxid &&
-    events.timeAt(release.invokedAt) > time + nsPerMs * (clockErrorMs ?? Infinity)
-  )
-    return shownBy(release.completedAt);
+  // 2. It asked to delete its znode only after the takeover, by the zxids and by the clocks.
+  if (release?.hasPosition === true && release.zxid > takeover.zxid) {
+    const latestTakeoverNs = takeover.time + nsPerMs * (clockErrorMs ?? Infinity);
+    if (events.timeAt(release.invokedAt) > latestTakeoverNs) return shownBy(release.completedAt);
+  }
 
-  // A server of an older epoch kept serving the older session.
-  const inOlderEpoch = served.filter((reply) => epochOf(reply.zxid) < epochOf(zxid));
-  const isSplit = outlastsFailover(
-    inOlderEpoch.map(({ completedAt }) => events.timeAt(completedAt)),
-    time,
-    clockErrorMs,
-  );
-  if (!isSplit || older.begin.time > (newer.end?.time ?? Infinity)) return undefined;
+  // 3. A server of an older epoch kept serving it. Those zxids are all lower, so only clocks can show this.
+  const inOlderEpoch = served.filter((reply) => epochOf(reply.zxid) < epochOf(takeover.zxid));
+  const servedTimes = inOlderEpoch.map(({ completedAt }) => events.timeAt(completedAt));
+  const isSplitBrain = outlastsFailover(servedTimes, takeover.time, clockErrorMs);
+  const beganAfterNewerEnded = older.begin.time > (newer.end?.time ?? Infinity);
+  if (!isSplitBrain || beganAfterNewerEnded) return undefined;
   return {
     ...shownBy(inOlderEpoch.at(-1)!.completedAt),
     doubt: clockErrorMs === undefined ? "unknown-clocks" : undefined,
   };
+}
+
+/**
+ * The index of a response which proves that the tenure's session was alive after `zxid`. A later write proves
+ * that. A read may have been in flight when the session expired, so it counts only if it was sent after
+ * another response had reached `zxid`.
+ */
+function findSignOfLife({ served }: ImpliedTenure, zxid: number): number | undefined {
+  const replies = served.filter((reply) => reply.zxid >= zxid);
+  const proof = replies.find((reply) => {
+    const isLaterWrite = reply.isWrite && reply.zxid > zxid;
+    return isLaterWrite || reply.invokedAt > replies[0]!.completedAt;
+  });
+  return proof?.completedAt;
 }
 
 /**

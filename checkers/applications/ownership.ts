@@ -73,6 +73,9 @@ const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
  * A response can reveal something that happened earlier, such as the creation of a znode. So the constructor
  * works in two passes: the `plan` methods schedule each effect at its zxid, and then the effects are applied
  * in order. O(n log n + n · waiters).
+ *
+ * For example, a getData at zxid 9 shows /lock with czxid 4 and the owner A. That schedules A's candidacy at
+ * zxid 4. So a guarded write at zxid 6 finds A as the owner, even if the history lacks the create.
  */
 export class Ownership {
   readonly candidacies: SeenCandidacy[] = [];
@@ -88,15 +91,21 @@ export class Ownership {
     this.#election = election;
     this.#guards = guards;
     for (const step of answered) {
-      if (step.outcome === "ok" && step.hasPosition) this.#planWrite(step);
+      if (step.outcome === "ok" && step.hasPosition) {
+        this.#planCandidateChanges(step);
+        this.#planGuardedWrites(step);
+      }
       if (step.zxid > 0) this.#planRead(step);
     }
-    for (const { type, path, zxid, index } of watches)
-      if (type === "NodeDeleted" && zxid > 0)
-        this.#schedule(zxid, "delete", () =>
-          this.#delete(path, { zxid, reply: new EventReference(events, index) }),
-        );
-    for (const { apply } of this.#agenda.sort((a, b) => a.zxid - b.zxid || a.phase - b.phase)) apply();
+    for (const { type, path, zxid, index } of watches) {
+      if (type === "NodeDeleted" && zxid > 0) {
+        const notification = { zxid, reply: new EventReference(events, index) };
+        this.#schedule(zxid, "delete", () => this.#delete(path, notification));
+      }
+    }
+
+    this.#agenda.sort((a, b) => a.zxid - b.zxid || a.phase - b.phase);
+    for (const { apply } of this.#agenda) apply();
   }
 
   #schedule(zxid: Zxid, phase: keyof typeof phases, apply: () => void): void {
@@ -109,22 +118,25 @@ export class Ownership {
     return parentPath(znode) === this.#election ? sequenceNumber(znode) : undefined;
   }
 
-  #planWrite(step: Step): void {
+  #planCandidateChanges(step: Step): void {
     const { zxid, session } = step;
-    const writes = writesOf(step);
+    const createsAndDeletes = writesOf(step).filter(({ op }) => op !== "setData");
     // A multi may create and delete the same path. Only its last operation on the path has a lasting effect.
-    const lastOfEach = new Map(
-      writes.filter(({ op }) => op !== "setData").map((write) => [write.path, write]),
-    );
-    for (const { op, path, mode } of lastOfEach.values())
+    const lastByPath = new Map(createsAndDeletes.map((write) => [write.path, write]));
+    for (const { op, path, mode } of lastByPath.values()) {
       if (op === "delete") this.#schedule(zxid, "delete", () => this.#deleteBy(step, path));
       else if (mode.startsWith("ephemeral")) this.#planSighting(path, zxid, session, step);
-    if (step.op === "closeSession")
-      this.#schedule(zxid, "delete", () =>
-        this.#candidaciesOf(session).forEach(({ znode }) => this.#live.delete(znode)),
-      );
+    }
+    if (step.op === "closeSession") this.#schedule(zxid, "delete", () => this.#endSession(session));
+  }
 
-    for (const { op, path } of writes) {
+  #endSession(session: string): void {
+    for (const { znode } of this.#candidaciesOf(session)) this.#live.delete(znode);
+  }
+
+  #planGuardedWrites(step: Step): void {
+    const { zxid, session } = step;
+    for (const { op, path } of writesOf(step)) {
       const isGuarded = this.#guards.some((root) => isWithin(path, root));
       if (!isGuarded || this.#queuePosition(path) !== undefined) continue;
       this.#schedule(zxid, "write", () => {
@@ -160,6 +172,7 @@ export class Ownership {
       const candidacy = known?.czxid === czxid ? known : this.#add(znode, czxid, step);
       candidacy.sessions.add(session);
       markSeen(candidacy, step);
+      // If the election is a single znode, a session that sees its own znode knows that it is the owner.
       if (znode === this.#election && candidacy.sessions.has(step.session)) candidacy.grants.push(step);
     });
   }
@@ -192,7 +205,9 @@ export class Ownership {
 
   #delete(znode: string, deletion: Sighting): void {
     const candidacy = this.#live.get(znode);
-    if (candidacy === undefined || candidacy.czxid === deletion.zxid) return;
+    if (candidacy === undefined) return;
+    // A multi has deleted the znode and created it again. Creates are applied first, so this is the new one.
+    if (candidacy.czxid === deletion.zxid) return;
     // A fixed name may have had other owners in between.
     if (znode !== this.#election) markSeen(candidacy, deletion);
     this.#live.delete(znode);
@@ -200,6 +215,7 @@ export class Ownership {
 
   /** A list of the election's children shows exactly which candidates exist, and who is the owner. */
   #applyList(step: Step, children: readonly string[]): void {
+    // An ephemeral znode has no children, so its empty list says nothing about the election.
     if (this.#live.has(this.#election)) return;
     const listed = new Set(children.map((name) => childPath(this.#election, name)));
     for (const znode of this.#live.keys()) if (!listed.has(znode)) this.#live.delete(znode);

@@ -19,7 +19,8 @@ const wrongLogs: ReadonlySet<FindingKind> = new Set([
 
 /**
  * Marks each verdict whose violations all follow from those of one other verdict. That orders reports, and
- * excuses nothing.
+ * excuses nothing. For example, a lost create of /a also makes later reads of /a wrong. The verdict about the
+ * lost write is then the *root*, and the one about the reads names it in `sameCauseAs`.
  */
 export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict[] {
   const roots = verdicts.filter((verdict) =>
@@ -42,18 +43,22 @@ function violationsOf({ findings = [] }: Verdict): readonly Finding[] {
   return findings.filter(({ severity }) => severity === "violation");
 }
 
-/**
- * True if the two share an event. Otherwise they must not blame different servers. Then a wrong log explains
- * what the disks show from its zxid on, and a lost write explains findings about its znode or the parent.
- */
 function followsFrom(finding: Finding, cause: Finding): boolean {
-  const { kind, blame, path, zxid, events } = finding;
+  const { kind, path, zxid, events } = finding;
   if (findingKinds[kind] !== "data") return false;
-  if (events.some((index) => cause.events.includes(index))) return true;
-  const servers = blamedServers(blame);
-  const wrong = blamedServers(cause.blame);
-  if (servers.length > 0 && wrong.length > 0 && !servers.some((server) => wrong.includes(server)))
-    return false;
+  const sharesEvent = events.some((index) => cause.events.includes(index));
+  if (sharesEvent) return true;
+  if (blameDifferentServers(finding, cause)) return false;
+  // A wrong log explains what the disks show from its zxid on.
   if (wrongLogs.has(cause.kind)) return kind in diskKinds && zxid! >= cause.zxid!;
+  // A lost write explains findings about its znode, and about the parent, which lists that znode.
   return cause.path !== undefined && (path === cause.path || path === parentPath(cause.path));
+}
+
+/** A finding that names no server may be about any. */
+function blameDifferentServers(finding: Finding, cause: Finding): boolean {
+  const servers = blamedServers(finding.blame);
+  const causeServers = blamedServers(cause.blame);
+  if (servers.length === 0 || causeServers.length === 0) return false;
+  return !servers.some((server) => causeServers.includes(server));
 }

@@ -26,6 +26,13 @@ const quorumLosses: ReadonlySet<Finding["kind"]> = new Set(["write-not-on-quorum
  * From the trigger on, the affected servers have them, until their disks are wiped. Once one of these servers
  * leads, every server may have them. They explain a finding if it concerns the same znodes or transactions,
  * and blames servers that can have had them at that time.
+ *
+ * The *trigger* is the event that sets a defect off, and the *symptoms* are the findings that show the defect
+ * directly. For example, a trigger at 10 s leaves a hole in the log of s2, which leads from 30 s on:
+ *
+ *     a wrong read of a znode in the hole    before 10 s    from 10 s    from 30 s
+ *     on s2                                  unexplained    explained    explained
+ *     on s1                                  unexplained    unexplained  explained
  */
 export class WrongData {
   readonly defect: ServerDefect;
@@ -42,6 +49,7 @@ export class WrongData {
   readonly #misledNs: ReadonlyMap<Event["process"], number>;
   /** Whether a znode can be among the wrong data. */
   readonly #isTouched: (path: string) => boolean;
+  /** The trigger's own filter, if it has one. Findings that it rejects are never explained. */
   readonly #concerns: MetTrigger["concerns"];
 
   constructor(
@@ -69,19 +77,28 @@ export class WrongData {
       this.#symptomsWithZxids.length === 0
         ? () => true
         : touchedZnodes(this.#symptomsWithZxids, facts.events);
+    this.#spreadNs = this.#hasCostQuorum(allFindings) ? timeNs : this.#firstLeadNs(servers, facts);
+  }
 
-    // A server spreads its data when it leads, unless its disk was wiped before.
-    const leadingFromNs = servers.map((name) => {
-      const ledNs = facts.leadsFrom(name, timeNs);
-      return ledNs < this.#untilNs.get(name)! ? ledNs : Infinity;
+  /**
+   * True if no quorum has one of the affected writes. A server that has lost a write can vote for a leader
+   * that never had it. So such a loss can spread at once, even if that server never leads.
+   */
+  #hasCostQuorum(findings: readonly Finding[]): boolean {
+    return findings.some((finding) => finding.kind === "write-not-on-quorum" && this.#sharesZxids(finding));
+  }
+
+  /** When one of the servers first leads with the wrong data, that is, before its disk is wiped. */
+  #firstLeadNs(servers: readonly ServerName[], facts: Facts): number {
+    const times = servers.map((server) => {
+      const leadsNs = facts.leadsFrom(server, this.#fromNs);
+      return leadsNs < this.#untilNs.get(server)! ? leadsNs : Infinity;
     });
-    // A server that has lost a write can also vote for a leader that never had it.
-    const hasVoted = allFindings.some(
-      (finding) =>
-        finding.kind === "write-not-on-quorum" &&
-        this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding)),
-    );
-    this.#spreadNs = hasVoted ? timeNs : Math.min(...leadingFromNs);
+    return Math.min(...times);
+  }
+
+  #sharesZxids(finding: Finding): boolean {
+    return this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding));
   }
 
   /** True if servers that work correctly on these data can produce the finding. */
@@ -94,10 +111,11 @@ export class WrongData {
     const { kind, path, timeNs = Infinity } = finding;
     if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
     if (this.#concerns?.(finding) === false) return false;
+    // A defect that is only known to make replicas differ must not excuse a lost write.
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
     const hasRanges = kindsWithZxidRange.has(kind) && this.#symptomsWithZxids.length > 0;
-    return !hasRanges || this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding));
+    return !hasRanges || this.#sharesZxids(finding);
   }
 
   /**
@@ -127,7 +145,10 @@ export class WrongData {
     return type !== "invoke" && this.#fromNs <= time && time <= (this.#untilNs.get(server) ?? -Infinity);
   }
 
-  /** The operations of a recipe, such as holding a lock, name only their session. */
+  /**
+   * The operations of a recipe, such as holding a lock, name a session but no server. So their process counts
+   * as misled from the first response that this session got from a damaged server.
+   */
   #findMisled(events: readonly Event[]): ReadonlyMap<Event["process"], number> {
     const responses = groupBy(
       events.filter((event) => event.session !== undefined && this.#isFromDamaged(event)),
@@ -135,9 +156,10 @@ export class WrongData {
     );
     const misled = new Map<Event["process"], number>();
     for (const { process, type, session, server } of events) {
-      const first = responses.get(session)?.[0];
-      if (type === "ok" && server === undefined && first !== undefined && !misled.has(process))
-        misled.set(process, first.time);
+      const isRecipeOperation = type === "ok" && server === undefined;
+      if (!isRecipeOperation || misled.has(process)) continue;
+      const firstResponse = responses.get(session)?.[0];
+      if (firstResponse !== undefined) misled.set(process, firstResponse.time);
     }
     return misled;
   }

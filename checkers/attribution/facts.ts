@@ -60,22 +60,27 @@ export class Facts {
     const ofServers = this.logs
       .filter(({ server }) => servers.includes(server))
       .flatMap(({ releases }) => releases);
-    const named = ofServers.length > 0 ? ofServers : this.logs.flatMap(({ releases }) => releases);
-    return named.length > 0 || this.#release === undefined ? [...new Set(named)] : [this.#release];
+    if (ofServers.length > 0) return [...new Set(ofServers)];
+    const ofEnsemble = this.logs.flatMap(({ releases }) => releases);
+    if (ofEnsemble.length > 0) return [...new Set(ofEnsemble)];
+    return this.#release === undefined ? [] : [this.#release];
   }
 
   /** The first moment from `timeNs` on at which the server leads. */
   leadsFrom(server: ServerName, timeNs: number): number {
-    const roles = this.#eventsOf(server).filter(
+    const roleChanges = this.#eventsOf(server).filter(
       ({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts",
     );
-    const term = roles.findIndex(
-      ({ kind }, at) => kind === "leads" && (roles[at + 1]?.timeNs ?? Infinity) > timeNs,
-    );
-    if (term === -1) return Infinity;
-    // A leader synchronizes its followers before it logs that it has a quorum, so the previous line counts.
-    const start = roles[term - 1] ?? roles[term]!;
-    return Math.max(timeNs, start.timeNs ?? timeNs);
+    for (const [index, change] of roleChanges.entries()) {
+      const endNs = roleChanges[index + 1]?.timeNs ?? Infinity;
+      if (change.kind === "leads" && endNs > timeNs) {
+        // A leader synchronizes its followers before it logs that it has a quorum. So its term counts from
+        // the previous change.
+        const start = roleChanges[index - 1] ?? change;
+        return Math.max(timeNs, start.timeNs ?? timeNs);
+      }
+    }
+    return Infinity;
   }
 
   /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */
@@ -112,6 +117,7 @@ export class Facts {
     return found?.time ?? Infinity;
   }
 
+  /** The events in a server's log. A time is undefined if the clock cannot place it in the history. */
   #eventsOf(server: ServerName): readonly { readonly kind: string; readonly timeNs: number | undefined }[] {
     const events = this.logs.find((log) => log.server === server)?.events ?? [];
     return events.map(({ kind, timeMs }) => ({ kind, timeNs: this.clock(server, timeMs) }));

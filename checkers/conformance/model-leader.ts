@@ -24,11 +24,20 @@ const unseenProposalsMax = 20_000;
  * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its
  * methods take the steps that are possible; the caller compares the result with the record.
  *
+ * The *record* has the messages between the real servers. It does not show what a leader does internally, so
+ * this class infers those steps when a message needs them. A term goes through these phases:
+ *
+ *     awaits    methods                  result
+ *     CEPOCH    accept, countEpochs      the leader has chosen its epoch
+ *     ACK-E     countPromises            it has its initial history
+ *     ACK-LD    serve                    it may propose
+ *     ACK       propose, commit          transactions are committed, until `leave` ends the term
+ *
  * The model uses the message names of the Zab paper: CEPOCH is FOLLOWERINFO, ACK-E is ACKEPOCH, and ACK-LD is
  * the ACK of NEWLEADER. `model.take` does nothing, and returns false, if a step is not enabled.
  */
 export class ModelLeader {
-  /** Known when a follower has connected that the leader will answer. */
+  /** What the whole record says about this term. Set when a follower connects that the leader will answer. */
   recorded: RecordedTerm | undefined;
   /** The leader's disk after the term, if a later message reveals it. */
   disk: DiskReport | undefined;
@@ -163,10 +172,13 @@ export class ModelLeader {
   leave(): void {
     const proposed = this.recorded?.lastProposed ?? zeroZxid;
     const logged = this.disk?.zxid ?? proposed;
+    // It has proposed all that the record shows. If its disk has this epoch, it got as far as writing that.
     this.propose(proposed);
     if (this.disk?.currentEpoch === this.epoch) this.serve();
     for (const [follower, link] of this.#links) this.#countAcks(follower, link.lastAck);
+    // Its disk may have further proposals, which no message shows.
     if (this.propose(logged)) this.#logAndCount(logged);
+
     for (const link of this.#links.values()) link.committedAtEnd = [this.epoch, this.#counters().committed];
     checkInvariants(this.#model, this.#server);
     this.#model.take("Crash", this.#server);
@@ -175,11 +187,13 @@ export class ModelLeader {
   /** The leader logs its proposals up to this zxid, and counts its own acknowledgements. */
   #logAndCount(zxid: ZabZxid): void {
     logUpTo(this.#model, this.#server, zxid);
-    while (this.#model.take("CountAck", this.#server, this.#server));
+    let hasCounted = true;
+    while (hasCounted) hasCounted = this.#model.take("CountAck", this.#server, this.#server);
     // That may have committed something, which it now delivers.
     logUpTo(this.#model, this.#server, zxid);
   }
 
+  /** Counts a follower's waiting ACKs up to a zxid, but none beyond the last that the record has shown. */
   #countAcks(follower: Server, upTo: ZabZxid): void {
     const { lastAck } = this.#links.get(follower)!;
     for (const message of this.#model.state.toLeader[this.#server][follower]) {

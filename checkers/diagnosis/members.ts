@@ -80,24 +80,33 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
  * it.
  */
 export function remediesFor(servers: readonly ExaminedServer[]): readonly string[] {
-  return servers.flatMap(({ name, start, log, disk }) => {
-    const { state, reason = "" } = log?.facts?.last ?? {};
-    const rejectsLeader = state === "joins" && /Leaders epoch, \S+ is less than accepted epoch/.test(reason);
-    if (rejectsLeader && start?.starts !== "no")
-      return [
-        `${name}: It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.`,
-      ];
-    const kind =
-      start?.starts === "no"
-        ? refusalKinds[start.kind]
-        : Object.values(refusalKinds).find(({ logged }) => state === "has failed" && logged?.test(reason));
-    if (kind === undefined) return [];
-    const remedy = remedyFor(kind, start?.starts === "no" ? disk : undefined);
-    return [`${name}: ${remedy}.${kind.causes === undefined ? "" : ` Possible causes: ${kind.causes}.`}`];
+  return servers.flatMap((server) => {
+    const advice = adviceFor(server);
+    return advice === undefined ? [] : [`${server.name}: ${advice}`];
   });
 }
 
-/** A deposed leader notices within syncLimit. */
+/** A disk that prevents the start decides. Otherwise the last state in the server's log does. */
+function adviceFor({ start, log, disk }: ExaminedServer): string | undefined {
+  if (start?.starts === "no") return describeRemedy(refusalKinds[start.kind], disk);
+
+  const { state, reason = "" } = log?.facts?.last ?? {};
+  const rejectsLeader = state === "joins" && /Leaders epoch, \S+ is less than accepted epoch/.test(reason);
+  if (rejectsLeader)
+    return "It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.";
+  if (state !== "has failed") return undefined;
+  const refusal = Object.values(refusalKinds).find(({ logged }) => logged?.test(reason));
+  return refusal && describeRemedy(refusal);
+}
+
+type Refusal = (typeof refusalKinds)[keyof typeof refusalKinds];
+
+function describeRemedy(refusal: Refusal, disk?: ExaminedServer["disk"]): string {
+  const causes = refusal.causes === undefined ? "" : ` Possible causes: ${refusal.causes}.`;
+  return `${remedyFor(refusal, disk)}.${causes}`;
+}
+
+/** Two leaders may overlap for this long, because a deposed one takes up to syncLimit to notice. */
 const twoLeadersMs = 60_000;
 
 export function roleOf({ status, log }: ExaminedServer): string | undefined {
@@ -146,17 +155,18 @@ function hasStandaloneDisk({ newest = 0, disk, start }: ExaminedServer): boolean
 }
 
 function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {
-  // A saved status has no time, so it cannot be compared with a log.
-  const hasOneSource = new Set(leaders.map(({ status }) => status?.role)).size === 1;
-  const terms = leaders.map(({ status, log }) =>
-    status?.role === undefined
-      ? { fromMs: log?.facts?.last.sinceMs ?? Infinity, toMs: log?.facts?.lastTimeMs ?? 0 }
-      : { fromMs: -Infinity, toMs: Infinity },
-  );
-  const overlapMs =
-    Math.min(...terms.map(({ toMs }) => toMs)) - Math.max(...terms.map(({ fromMs }) => fromMs));
-  const isSplit = leaders.length > 1 && hasOneSource && overlapMs > twoLeadersMs;
-  return isSplit ? [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })] : [];
+  if (leaders.length <= 1 || !leadTogether(leaders)) return [];
+  return [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })];
+}
+
+function leadTogether(leaders: readonly ExaminedServer[]): boolean {
+  // A saved status has no time. Statuses count as simultaneous, but cannot be compared with a log.
+  const knownByStatus = leaders.filter(({ status }) => status?.role !== undefined);
+  if (knownByStatus.length > 0) return knownByStatus.length === leaders.length;
+
+  const lastStartMs = Math.max(...leaders.map(({ log }) => log?.facts?.last.sinceMs ?? Infinity));
+  const firstEndMs = Math.min(...leaders.map(({ log }) => log?.facts?.lastTimeMs ?? 0));
+  return firstEndMs - lastStartMs > twoLeadersMs;
 }
 
 type ConfiguredServer = MemberConfiguration & { readonly name: string };

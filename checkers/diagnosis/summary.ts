@@ -20,21 +20,27 @@ const byWeight = [
 /** The width of the terminal. */
 const columnsMax = 100;
 
-/** What is wrong, in at most two lines. */
+/**
+ * What is wrong, in at most two lines. It describes the most important of the checks with the worst verdict.
+ */
 export function summaryOf(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
   const rank = outcome === "unknown" ? rankOfDoubt : rankOfProblem;
   const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined || outcome === "holds") return describeHealth(checks, servers);
+  return describeProblem(first, servers.length);
+}
 
-  const findings = (first.findings ?? []).filter(({ severity }) => outcomeOfSeverity[severity] === outcome);
-  const isAboutAll = servers.length > 1 && findings.length === servers.length;
-  const prefix = prefixOf(first, isAboutAll);
+function describeProblem(check: Verdict, serverCount: number): string {
+  const allFindings = check.findings ?? [];
+  const findings = allFindings.filter(({ severity }) => outcomeOfSeverity[severity] === check.verdict);
+  const isAboutAll = serverCount > 1 && findings.length === serverCount;
+  const prefix = prefixOf(check, isAboutAll);
   const sentence = (text: string): string => `${prefix}${text}${/[.?]$/.test(text) ? "" : "."}`;
-  const full = sentence(first.violation?.summary ?? first.detail);
+  const full = sentence(check.violation?.summary ?? check.detail);
 
   // The server that knows the reason for an outage need not be the one that proves it.
-  const withReason = first.name === "serves" ? first.findings?.find(hasReason) : undefined;
+  const withReason = check.name === "serves" ? allFindings.find(hasReason) : undefined;
   const mainFinding = withReason ?? findings[0];
   if (mainFinding === undefined) return inTwoLines(full);
   // The verdict's full text is better, if it includes the main finding and fits.
@@ -50,11 +56,14 @@ function rankIn(order: readonly string[], name: string): number {
   return order.includes(name) ? order.indexOf(name) : order.length;
 }
 
-/** The lowest rank gives the summary. A negative one comes before all of `byWeight`. */
+/** Ranks before and after all that `rankIn` returns. */
+const ranks = { first: -2, second: -1, last: Infinity };
+
+/** The lowest rank gives the summary. */
 function rankOfProblem({ name, findings = [] }: Verdict): number {
   // Servers that each run alone have different data, but that is only the consequence.
   const standaloneCount = findings.filter(({ kind }) => kind === "standalone-server").length;
-  return standaloneCount > 1 ? -1 : rankIn(byWeight, name);
+  return standaloneCount > 1 ? ranks.first : rankIn(byWeight, name);
 }
 
 /**
@@ -62,8 +71,8 @@ function rankOfProblem({ name, findings = [] }: Verdict): number {
  * file never hides it: first a recognized error, then the reason why a server does not serve.
  */
 function rankOfDoubt({ name, findings = [] }: Verdict): number {
-  if (name === "server-logs" && findings[0]?.kind !== "unknown-error") return -2;
-  if (name === "serves") return findings.some(hasReason) ? -1 : Infinity;
+  if (name === "server-logs" && findings[0]?.kind !== "unknown-error") return ranks.first;
+  if (name === "serves") return findings.some(hasReason) ? ranks.second : ranks.last;
   return rankIn(["warnings", "server-logs", "files-read", "logs-readable", ...byWeight], name);
 }
 
@@ -77,12 +86,15 @@ function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): stri
   return missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `;
 }
 
-function describeHealth(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
+function describeService(servers: readonly GivenServer[]): string {
   const serving = servers.filter(isServing).length;
-  const service =
-    serving === 0
-      ? "Service was not examined: add the servers' logs, or their responses to srvr."
-      : `${serving === servers.length ? "Every server" : `${serving} of ${servers.length} servers`} served when last seen.`;
+  if (serving === 0) return "Service was not examined: add the servers' logs, or their responses to srvr.";
+  const subject = serving === servers.length ? "Every server" : `${serving} of ${servers.length} servers`;
+  return `${subject} served when last seen.`;
+}
+
+function describeHealth(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
+  const service = describeService(servers);
   if (servers.every(({ disk }) => disk === undefined))
     return `The given files show nothing wrong, but no disk was given. ${service}`;
   const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;

@@ -59,6 +59,11 @@ const nothingUsed = 0;
  *   of the unanswered class `i`. `used` is the multiset of the classes that a path has used.
  * - An open operation is *required* until it is discharged. If an overwrite discharges it, it is *optional*:
  *   it may have happened just before, but a move can still *consume* it.
+ * - A *class* is a set of equal calls. An *overwrite*, such as a write, leads to one state from every state
+ *   that allows it.
+ *
+ * For example, write(1) and write(2) are open and required. The move write(2) discharges both. When write(1)
+ * completes, the search can *pass* it, which means the order 1, 2, or consume it, which means the order 2, 1.
  *
  * Only the moves are stored. The linearization is rebuilt by making them again.
  */
@@ -125,6 +130,7 @@ export class SearchStrategy<State> {
     return undefined;
   }
 
+  /** Adds three kinds of successors: by passing, by an open operation, and by an unanswered one. */
   #expand(configuration: number): void {
     const { isReadOnly, open, openFrom } = this.#problem;
     this.#expansions++;
@@ -139,7 +145,9 @@ export class SearchStrategy<State> {
       const operation = open[at]!;
       // Reads need no move: `Successor` linearizes them as soon as they fit.
       if (isReadOnly[operation] === 1 || isConsumed(this.#problem, this.#row, operation)) continue;
-      if (!this.#hasTriedEquivalent(operation)) this.#move(configuration, operation, used);
+      if (this.#hasTriedEquivalent(operation)) continue;
+      this.#markTried(operation);
+      this.#move(configuration, operation, used);
     }
 
     const state = getState(this.#row);
@@ -159,16 +167,19 @@ export class SearchStrategy<State> {
   /**
    * Among equal operations, the one that completes first goes first. Any linearization can be rearranged that
    * way, unless that would skip an operation that must still happen in favour of one that need not.
-   * This also notes the operation as tried.
    */
   #hasTriedEquivalent(operation: number): boolean {
     const call = this.#problem.classOf[operation]!;
-    const stamp = this.#expansions;
-    if (this.#triedRequired[call] === stamp) return true;
+    if (this.#triedRequired[call] === this.#expansions) return true;
+    return (
+      this.#triedOptional[call] === this.#expansions && isDischarged(this.#problem, this.#row, operation)
+    );
+  }
+
+  #markTried(operation: number): void {
     const isOptional = isDischarged(this.#problem, this.#row, operation);
-    if (this.#triedOptional[call] === stamp && isOptional) return true;
-    (isOptional ? this.#triedOptional : this.#triedRequired)[call] = stamp;
-    return false;
+    const tried = isOptional ? this.#triedOptional : this.#triedRequired;
+    tried[this.#problem.classOf[operation]!] = this.#expansions;
   }
 
   /** Adds the successors of a move, if it is possible and worth trying. */
@@ -258,8 +269,10 @@ export class SearchStrategy<State> {
       if (move >= 0) continue;
       const count = uses.get(move) ?? 0;
       uses.set(move, count + 1);
-      const available = this.#problem.unanswered[~move]?.levels[count] ?? Infinity;
-      if (available > this.#store.level(this.#store.parent(at))) overused.add(~move);
+      const classIndex = ~move;
+      const calledAtLevel = this.#problem.unanswered[classIndex]?.levels[count] ?? Infinity;
+      const usedAtLevel = this.#store.level(this.#store.parent(at));
+      if (usedAtLevel < calledAtLevel) overused.add(classIndex);
     }
     return [...overused];
   }
@@ -295,6 +308,7 @@ export class SearchStrategy<State> {
     return order;
   }
 
+  /** The states of the object that the search has reached at each level. */
   statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
     const byLevel = new Map<number, Set<unknown>>();
     for (let id = 0; id < this.#store.size; id++) {

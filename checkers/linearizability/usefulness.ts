@@ -26,12 +26,11 @@ export class Usefulness<State> {
    * them.
    */
   #unknown: number[];
-  /** The others, in the order in which they became known, and the states to which they lead. */
-  readonly #known: number[] = [];
-  readonly #states: number[] = [];
+  /** The others, in the order in which they became known, with the states to which they lead. */
+  readonly #known: { readonly classIndex: number; readonly result: number }[] = [];
   /** The known classes that an unanswered operation could follow, with the first level at which it could. */
   readonly #followed: { readonly classIndex: number; readonly level: number }[] = [];
-  /** By class of calls: those of the first `seen` known classes that enable it. */
+  /** The results of `#enablingOf`, by call. `#known` grows, so each notes how much of that it has `seen`. */
   readonly #enabling: { seen: number; readonly list: number[] }[] = [];
 
   constructor(problem: Problem<State>) {
@@ -63,19 +62,31 @@ export class Usefulness<State> {
    * overwriting it.
    */
   isUseful(state: number, level: number): boolean {
-    let states = this.#useful.get(level);
-    if (states === undefined) this.#useful.set(level, (states = new Map()));
-    const known = states.get(state);
-    if (known !== undefined) return known;
-    const { open, openFrom, transitions, classOf, effectOf } = this.#problem;
-    let isUseful = this.changing(state).some((classIndex) => this.#firstLevel(classIndex) <= level);
-    const end = openFrom[level + 1]!;
-    for (let at = openFrom[level]!; at < end && !isUseful; at++) {
-      const call = classOf[open[at]!]!;
-      isUseful = effectOf[call] !== overwrites && transitions.next(state, call) !== impossible;
+    let byState = this.#useful.get(level);
+    if (byState === undefined) {
+      byState = new Map();
+      this.#useful.set(level, byState);
     }
-    states.set(state, isUseful);
+    let isUseful = byState.get(state);
+    if (isUseful === undefined) {
+      isUseful = this.#enablesUnanswered(state, level) || this.#enablesOpen(state, level);
+      byState.set(state, isUseful);
+    }
     return isUseful;
+  }
+
+  #enablesUnanswered(state: number, level: number): boolean {
+    return this.changing(state).some((classIndex) => this.#firstLevel(classIndex) <= level);
+  }
+
+  #enablesOpen(state: number, level: number): boolean {
+    const { open, openFrom, transitions, classOf, effectOf } = this.#problem;
+    const end = openFrom[level + 1]!;
+    for (let at = openFrom[level]!; at < end; at++) {
+      const call = classOf[open[at]!]!;
+      if (effectOf[call] !== overwrites && transitions.next(state, call) !== impossible) return true;
+    }
+    return false;
   }
 
   /**
@@ -84,11 +95,17 @@ export class Usefulness<State> {
    * of the hundreds of classes are useful.
    */
   overwriting(level: number, state: number): readonly number[] {
-    const known = this.#overwriting[level];
-    if (known !== undefined) return known;
+    const cached = this.#overwriting[level];
+    if (cached !== undefined) return cached;
     this.#learnResults(state, level);
-    // The specification forbids them in the states seen so far, but may allow them in another.
+    const classes = this.#findOverwriting(level);
+    this.#overwriting[level] = classes;
+    return classes;
+  }
+
+  #findOverwriting(level: number): readonly number[] {
     const found = new Set<number>();
+    // Those with an unknown result. Another state may allow them, so they cannot be ruled out.
     for (const classIndex of this.#unknown) {
       if (this.#firstLevel(classIndex) > level) break;
       found.add(classIndex);
@@ -106,9 +123,7 @@ export class Usefulness<State> {
       for (const classIndex of this.#enablingOf(call))
         if (this.#firstLevel(classIndex) <= level) found.add(classIndex);
     }
-    const result = found.size === 0 ? none : [...found].sort((a, b) => a - b);
-    this.#overwriting[level] = result;
-    return result;
+    return found.size === 0 ? none : [...found].sort((a, b) => a - b);
   }
 
   /** Learns the resulting state of each overwriting class from a state that allows it. */
@@ -120,18 +135,19 @@ export class Usefulness<State> {
     for (; examined < this.#unknown.length; examined++) {
       const classIndex = this.#unknown[examined]!;
       if (this.#firstLevel(classIndex) > level) break;
-      const code = transitions.next(state, this.#class(classIndex).call);
-      const hasOneResult = code >= 0;
-      if (!hasOneResult) {
-        unknown.push(classIndex);
-        continue;
-      }
-      this.#known.push(classIndex);
-      this.#states.push(code);
-      const following = this.changing(code).map((j) => this.#firstLevel(j));
-      if (following.length > 0) this.#followed.push({ classIndex, level: Math.min(...following) });
+      const result = transitions.next(state, this.#class(classIndex).call);
+      // A negative number means that the call is impossible, or has several results.
+      if (result >= 0) this.#addKnown(classIndex, result);
+      else unknown.push(classIndex);
     }
-    if (unknown.length < examined) this.#unknown = [...unknown, ...this.#unknown.slice(examined)];
+    const hasLearnt = unknown.length < examined;
+    if (hasLearnt) this.#unknown = [...unknown, ...this.#unknown.slice(examined)];
+  }
+
+  #addKnown(classIndex: number, result: number): void {
+    this.#known.push({ classIndex, result });
+    const followerLevels = this.changing(result).map((follower) => this.#firstLevel(follower));
+    if (followerLevels.length > 0) this.#followed.push({ classIndex, level: Math.min(...followerLevels) });
   }
 
   /** The known classes after which a call of a class is possible. */
@@ -139,8 +155,8 @@ export class Usefulness<State> {
     const { transitions } = this.#problem;
     const enabling = (this.#enabling[call] ??= { seen: 0, list: [] });
     for (; enabling.seen < this.#known.length; enabling.seen++) {
-      if (transitions.next(this.#states[enabling.seen]!, call) !== impossible)
-        enabling.list.push(this.#known[enabling.seen]!);
+      const { classIndex, result } = this.#known[enabling.seen]!;
+      if (transitions.next(result, call) !== impossible) enabling.list.push(classIndex);
     }
     return enabling.list;
   }

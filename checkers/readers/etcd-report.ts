@@ -48,15 +48,8 @@ export class EtcdReportReader implements HistoryReader {
     this.#lines.end((line) => this.#readLine(line));
     if (this.#located.length === 0)
       throw this.#inputError(1, "there is no operation; expected etcd's report");
-    const times = inNanoseconds(this.#located.map(({ time }) => time));
-    this.#located.forEach(({ event }, at) => (event.time = times[at]!));
-    const located = this.#located.sort(inOrder);
-    // Clocks that count from 1970 are shifted to start at the first client's first call.
-    const earliest = Math.min(0, (located[0] as LocatedEvent).event.time);
-    located.forEach(({ event }, index) => {
-      event.index = index;
-      event.time -= earliest;
-    });
+    const located = this.#located;
+    sortAndNumber(located);
     const warnings =
       this.#files.size === 1
         ? [
@@ -118,6 +111,20 @@ export class EtcdReportReader implements HistoryReader {
       `${this.#file}:${line}: ${what}; expected {"ClientId", "Input", "Call", "Output", "Return"}`,
       "give operations.json of etcd's robustness tests, or the directory of the report",
     );
+  }
+}
+
+/** Merges the clients' events into one history, in place, and gives each its `time` and `index`. */
+function sortAndNumber(located: LocatedEvent[]): void {
+  const times = inNanoseconds(located.map(({ time }) => time));
+  for (const [at, { event }] of located.entries()) event.time = times[at]!;
+  located.sort(inOrder);
+  // Clocks that count from 1970 now start at the first client's first call. Another client may have begun
+  // earlier, so all times are shifted until none is negative.
+  const earliest = Math.min(0, located[0]!.event.time);
+  for (const [index, { event }] of located.entries()) {
+    event.index = index;
+    event.time -= earliest;
   }
 }
 

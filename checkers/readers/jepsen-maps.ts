@@ -67,6 +67,7 @@ export class JepsenMapsReader implements HistoryReader {
     }
   }
 
+  /** A form is a top-level value of the file: one event, or a map that holds a whole history. */
   #readForm({ text, line }: TopForm): void {
     const parsed = this.#parse(text, line);
     if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());

@@ -81,6 +81,7 @@ export function checkLocks(
     sweep(holds, guarantee, { valuesName, doubt });
   }
 
+  // A hold that was shortened is a new object, so this counts the shortened ones and the dropped ones.
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
   if (doubtful > 0) guarantee.count("held beyond the last sign of life", doubtful);
@@ -113,54 +114,86 @@ function lockOperations(events: readonly Event[]): {
   // This project's own recipes name the lock, and prove the session.
   const hasSessions = events.some(({ f, session }) => session !== undefined && f.startsWith("acquire"));
   const valuesName = hasSessions ? "lock" : valuesNameIn(calls);
-
-  // By process and by session: the owner for which it has acted.
-  const owners = new Map<string, string>();
-  const operations = pairs.flatMap((pair, at): readonly LockOperation[] => {
-    const call = calls[at] as RecordedCall;
-    const parsed = parseLockCall(call, valuesName);
+  const resolveOwner = ownerResolver();
+  const operations = pairs.flatMap(({ process, invocation, completion }, at): readonly LockOperation[] => {
+    const parsed = parseLockCall(calls[at] as RecordedCall, valuesName);
     if (parsed === undefined) return [];
-    const { process, invocation, completion } = pair;
-    // After an `info` a process continues under another number, with the same session.
-    const processName = `process ${typeof process} ${process}`;
-    const session = completion?.session ?? invocation.session;
-    const owner = parsed.owner ?? owners.get(processName) ?? owners.get(session ?? "") ?? processName;
-    owners.set(processName, owner);
-    if (session !== undefined) owners.set(session, owner);
+    const owner = resolveOwner(parsed, process, completion?.session ?? invocation.session);
     return [{ ...parsed, process, owner, invocation, completion }];
   });
   return { operations, valuesName, calls };
 }
 
+/**
+ * Returns a function that finds the owner of each call, in the order of the history. A call that names none
+ * inherits the last owner of its process, or else of its session: after an `info`, a client continues under
+ * another process number with the same session. Otherwise the process itself is the owner.
+ */
+function ownerResolver(): (call: LockCall, process: number | string, session: string | undefined) => string {
+  const byProcess = new Map<number | string, string>();
+  const bySession = new Map<string, string>();
+  return (call, process, session) => {
+    const inherited = byProcess.get(process) ?? bySession.get(session ?? "");
+    const owner = call.owner ?? inherited ?? `process ${typeof process} ${process}`;
+    byProcess.set(process, owner);
+    if (session !== undefined) bySession.set(session, owner);
+    return owner;
+  };
+}
+
+type OpenHold = { -readonly [field in keyof Hold]: Hold[field] };
+
+/** The holds that were not released yet. Locks are reentrant, so each owner, lock and mode has a stack. */
+class OpenHolds {
+  readonly #stacks = new Map<string, OpenHold[]>();
+
+  /** Returns the new hold. A later `release` fills in its end. */
+  acquire({ lock, mode, process, owner }: LockOperation, from: Event): Hold {
+    const shared = mode === "read";
+    const hold: OpenHold = {
+      lock,
+      shared,
+      process,
+      owner,
+      from,
+      until: Infinity,
+      end: undefined,
+      released: undefined,
+    };
+    this.#stackOf(hold).push(hold);
+    return hold;
+  }
+
+  release({ lock, mode, owner, invocation }: LockOperation): void {
+    // A release without a mode undoes an exclusive hold if there is one, and otherwise a shared one.
+    const hasExclusive = this.#stackOf({ lock, owner, shared: false }).length > 0;
+    const shared = mode === undefined ? !hasExclusive : mode === "read";
+    const stack = this.#stackOf({ lock, owner, shared });
+    const innermost = stack.pop();
+    if (innermost === undefined) return;
+    innermost.until = invocation.index;
+    innermost.end = invocation;
+    for (const outer of stack) outer.released ??= invocation;
+  }
+
+  #stackOf({ shared, lock, owner }: Pick<Hold, "shared" | "lock" | "owner">): OpenHold[] {
+    const key = `${shared} ${lock} ${owner}`;
+    const stack = this.#stacks.get(key) ?? [];
+    this.#stacks.set(key, stack);
+    return stack;
+  }
+}
+
 /** Pairs each release with its owner's latest acquire. The result is what the clients believed. */
 function collectHolds(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
   const holds: Hold[] = [];
-  /** By owner and lock: the indexes in `holds` of those that were not released, the latest at the end. */
-  const open = new Map<string, number[]>();
-  for (const { process, owner, action, mode, lock, isRefused, invocation, completion } of operations) {
-    const keyOf = (shared: boolean): string => `${shared} ${lock} ${owner}`;
-    if (action === "acquire") {
-      if (completion?.type !== "ok" || isRefused) continue;
-      const shared = mode === "read";
-      open.set(keyOf(shared), [...(open.get(keyOf(shared)) ?? []), holds.length]);
-      const hold = { lock, shared, process, owner, from: completion, until: Infinity };
-      holds.push({ ...hold, end: undefined, released: undefined });
-      continue;
-    }
-
-    if (completion?.type === "fail" || isRefused) continue;
-    // A release without a mode undoes an exclusive hold if there is one, and otherwise a shared one.
-    const sharedFlags = mode === undefined ? [false, true] : [mode === "read"];
-    const unreleased = sharedFlags
-      .map((shared) => open.get(keyOf(shared)) ?? [])
-      .find(({ length }) => length > 0);
-    const at = unreleased?.pop();
-    if (unreleased === undefined || at === undefined) continue;
-    holds[at] = { ...(holds[at] as Hold), until: invocation.index, end: invocation };
-    for (const outer of unreleased) {
-      const hold = holds[outer] as Hold;
-      holds[outer] = { ...hold, released: hold.released ?? invocation };
-    }
+  const open = new OpenHolds();
+  for (const operation of operations) {
+    const { action, isRefused, completion } = operation;
+    if (isRefused || completion?.type === "fail") continue;
+    // A hold must be certain. So an unanswered release ends one, but an unanswered acquire begins none.
+    if (action === "release") open.release(operation);
+    else if (completion?.type === "ok") holds.push(open.acquire(operation, completion));
   }
   const losses = lossesOf(events);
   return losses.size === 0 ? holds : holds.map((hold) => upToLoss(hold, losses));
@@ -248,8 +281,9 @@ class Holders {
   readonly #readers: Hold[] = [];
 
   /**
-   * It is enough to keep the two longest writers and the two longest readers, each pair from different
-   * owners.
+   * Keeps the two writers and the two readers that end last, each pair from different owners. That is enough:
+   * if any hold reaches a later one, so does the one that ends last. The second is needed if the first has
+   * the same owner as the later hold.
    */
   add(hold: Hold): void {
     const holds = hold.shared ? this.#readers : this.#writers;

@@ -6,15 +6,19 @@ import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } f
 
 type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
 
-/** A write that responses lack. It is healed if each server has shown it again. */
+/** A write that later responses lack. */
 export type WriteLoss = {
   write: { kind: string; path: string; data: string | null };
+  /** The server that acknowledged it; "" if that is unknown. */
   server: string;
   isAcknowledged: boolean;
   sentNs: number;
+  /** When it was acknowledged, or else when a response showed it. */
   knownNs: number;
+  /** When a response lacked it. */
   missingNs: number;
   missingOn: "all" | readonly string[];
+  /** True if each server has shown it again. */
   isHealed: boolean;
 };
 
@@ -116,24 +120,41 @@ export function describeLosses(
   others: readonly WriteLoss[] = [],
   partly: number = 0,
 ): string {
-  const { write, server, missingOn, isHealed } = first;
+  const names = others.map(({ write }) => describeWrite(write));
+  const clauses = [`${lossHeadline(first, others)}: ${describeLoss(first)}`];
+  if (names.length > 0) clauses.push(`also ${firstOf(names, namedMax)}`);
+  if (partly !== 0) clauses.push(`${partly} more ${partly === 1 ? "is" : "are"} missing on some servers`);
+  return clauses.join("; ");
+}
+
+/** "1 acknowledged write was lost", or "2 writes are missing on s1". */
+function lossHeadline(first: WriteLoss, others: readonly WriteLoss[]): string {
   const all = [first, ...others];
-  const count = plural(all.length, all.every((each) => each.isAcknowledged) ? "acknowledged write" : "write");
+  const writes = plural(
+    all.length,
+    all.every((loss) => loss.isAcknowledged) ? "acknowledged write" : "write",
+  );
   const [were, are] = all.length === 1 ? ["was", "is"] : ["were", "are"];
-  const where = missingOn === "all" ? "everywhere" : `on ${missingOn.join(" and ") || "a server"}`;
-  const fate = missingOn === "all" ? `${were} lost` : `${isHealed ? were : are} missing ${where}`;
+  if (first.missingOn === "all") return `${writes} ${were} lost`;
+  return `${writes} ${first.isHealed ? were : are} missing ${whereMissing(first)}`;
+}
 
-  const time = (ns: number): string => `${(ns / 1e9).toFixed(ns < 1e9 ? 3 : 1)} s`;
-  const known = first.isAcknowledged
-    ? `acknowledged${server === "" ? "" : ` by ${server}`} at ${time(first.knownNs)}`
-    : `sent at ${time(first.sentNs)} and seen at ${time(first.knownNs)}`;
-  const when = isHealed ? `at ${time(first.missingNs)}` : `from ${time(first.missingNs)} on`;
+function describeLoss(loss: WriteLoss): string {
+  const { write, server, sentNs, knownNs, missingNs } = loss;
+  const byServer = server === "" ? "" : ` by ${server}`;
+  const proof = loss.isAcknowledged
+    ? `acknowledged${byServer} at ${inSeconds(knownNs)}`
+    : `sent at ${inSeconds(sentNs)} and seen at ${inSeconds(knownNs)}`;
+  const when = loss.isHealed ? `at ${inSeconds(missingNs)}` : `from ${inSeconds(missingNs)} on`;
+  return `${describeWrite(write)}, ${proof}, missing ${whereMissing(loss)} ${when}`;
+}
 
-  const names = others.map((each) => describeWrite(each.write));
-  const rest = others.length === 0 ? "" : `; also ${firstOf(names, namedMax)}`;
-  const elsewhere =
-    partly === 0 ? "" : `; ${partly} more ${partly === 1 ? "is" : "are"} missing on some servers`;
-  return `${count} ${fate}: ${describeWrite(write)}, ${known}, missing ${where} ${when}${rest}${elsewhere}`;
+function whereMissing({ missingOn }: WriteLoss): string {
+  return missingOn === "all" ? "everywhere" : `on ${missingOn.join(" and ") || "a server"}`;
+}
+
+function inSeconds(ns: number): string {
+  return `${(ns / 1e9).toFixed(ns < 1e9 ? 3 : 1)} s`;
 }
 
 /** Longer data are left out of a sentence. */

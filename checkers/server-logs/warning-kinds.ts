@@ -2,8 +2,9 @@ import { type LoggedException, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
 
 /**
- * From the worst explanation of an outage to the best. A rolling restart causes the first three: a `notice`
- * explains nothing, and the next two say that the other side was away. What no pattern knows is `unusual`.
+ * The kinds of warnings, ordered by how much they say about an outage, the least first. Even a rolling
+ * restart causes the first three: a `notice` explains nothing, and the next two only say that the other side
+ * was away. A warning that matches no pattern is `unusual`.
  */
 export const warningKinds = ["notice", "disconnected", "unreachable", "timeout", "unusual"] as const;
 export type WarningKind = (typeof warningKinds)[number];
@@ -16,7 +17,13 @@ const notices: readonly RegExp[] = [
   // The end of a connection between servers.
   /^(Send worker leaving|Interrupting SendWorker|Interrupted while waiting for message|Connection broken for id|Exception when using channel|\*+ GOODBYE)/,
   // An election, a synchronization, or a reconfiguration.
-  /^(PeerState set to LOOKING|Got zxid 0x\w+ expected 0x1$|Got zxid 0x\w+0{7}1 expected|First is 0x|Truncating log to get in sync|Commit+ing zxid 0x\w+0{8} from)/,
+  /^(PeerState set to LOOKING|First is 0x|Truncating log to get in sync)/,
+  // The first proposal after a synchronization, or of an epoch: "Got zxid 0x200000001 expected 0x1".
+  /^Got zxid 0x\w+ expected 0x1$/,
+  /^Got zxid 0x\w+0{7}1 expected/,
+  // The start of an epoch. The last eight digits of a zxid are its counter.
+  /^Commit+ing zxid 0x\w+0{8} from/,
+  // Other routine messages of synchronizations and reconfigurations.
   /^(DIFF sync got new epoch proposal|Cannot send TRUNC to peer|Unable to find proposals from txnlog|Failed to (un)?register MBean)/,
   /^(Restarting Leader Election|Clobbering already-set|Suggested leader|skipACL is set|Unhandled scenario for peer)/,
   // A client or a probe that hangs up, or comes during an election.
@@ -34,10 +41,11 @@ const unreachable =
 const disconnected =
   /\b(EOF|ClosedChannel|AsynchronousClose)Exception\b|Socket (is )?closed|Connection reset|Broken pipe|Failed connect to|Channel eof|outbound has (been )?closed|peer shut down/;
 /**
- * A client that is ahead of one server tries another. If it is ahead of all, `nothing-forgotten` reports
+ * A client hangs up or is turned away, or a reconfiguration ends a term. "As it has seen zxid" is harmless
+ * too: a client that is ahead of one server tries another. If it is ahead of all, `nothing-forgotten` reports
  * that.
  */
-const ofClientOrTerm =
+const routineEnding =
   /\b(EndOfStream|CancelledKey)Exception\b|ZooKeeperServer not running|ZK down|as it has seen zxid|changes proposed in reconfig/;
 
 /** The first line of the innermost cause. */
@@ -57,9 +65,8 @@ export function classifyWarning(message: string, exception: LoggedException | un
   if (unreachable.test(root)) return "unreachable";
   if (disconnected.test(root) && cause !== "damaged files") return "disconnected";
   const isHarmlessRace = cause === "connections" && root.includes("NullPointerException");
-  return cause === "shutdown" || cause === "purges" || isHarmlessRace || ofClientOrTerm.test(root)
-    ? "notice"
-    : "unusual";
+  const isRoutine = cause === "shutdown" || cause === "purges" || routineEnding.test(root);
+  return isRoutine || isHarmlessRace ? "notice" : "unusual";
 }
 
 /** Warnings that hide the setting to which they refer. */

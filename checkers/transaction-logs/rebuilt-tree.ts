@@ -26,7 +26,7 @@ export interface RebuiltTree {
   readonly wrongSnapshots: readonly DiskFinding[];
 }
 
-/** Larger sums of nodes' digests are not exact. */
+/** A tree's digest is the sum of its nodes' digests. With more nodes, that sum may not be exact. */
 const nodesMax = 2 ** 20;
 
 /**
@@ -37,6 +37,13 @@ const nodesMax = 2 ** 20;
  * ones. Applying those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other
  * snapshot must have the log's tree at the end of its fuzzy range, even if a later one is right: a server
  * could have started from it.
+ *
+ *     log         1 2 3 4 5 . . . . 10 11
+ *     snapshots       A           B
+ *
+ * A begins at 3, and may show effects of 4 and 5: that is its *fuzzy range*. Both are applied to A's tree
+ * too, which must then equal the log's. B begins at 9, which the log lacks, so the replay continues with B's
+ * tree.
  */
 class Rebuilder {
   /** The tree that the log has built so far; undefined without a starting point, or if it is too large. */
@@ -75,23 +82,33 @@ class Rebuilder {
 
   /** A snapshot that was written when `previous` was the newest record in the log. */
   addSnapshot(snapshot: SnapshotFile, previous: Zxid): void {
-    const tree = snapshot.readTree?.();
-    const hasSameDigest = this.#tree !== undefined && snapshot.treeDigest === this.#tree.digest;
-    // The server's own snapshot is replayed beside the log, unless it equals the log's tree already.
-    if (this.#tree !== undefined && snapshot.zxid === previous) {
-      if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
-      if (hasSameDigest && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
-      return;
-    }
+    const isCoveredByLog = this.#tree !== undefined && snapshot.zxid === previous;
+    if (isCoveredByLog) this.#replayBesideLog(snapshot);
+    else this.#continueFrom(snapshot);
+  }
 
-    // Any other snapshot takes over.
+  #hasSameDigest({ treeDigest }: SnapshotFile): boolean {
+    return this.#tree !== undefined && treeDigest === this.#tree.digest;
+  }
+
+  /** Keeps the snapshot's tree until the end of its fuzzy range, unless it equals the log's tree already. */
+  #replayBesideLog(snapshot: SnapshotFile): void {
+    const tree = snapshot.readTree?.();
+    if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
+    if (this.#hasSameDigest(snapshot) && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
+  }
+
+  /** The snapshot takes over. Earlier ones cannot be replayed across the gap, so they are dropped. */
+  #continueFrom(snapshot: SnapshotFile): void {
+    const tree = snapshot.readTree?.();
     this.#fuzzy.clear();
-    if (hasSameDigest) {
-      // The digest does not cover sessions.
+    if (this.#hasSameDigest(snapshot)) {
+      // The znodes are the same, and stay as trusted as they were. But the digest does not cover sessions.
       this.#tree = tree ?? this.#tree;
       return;
     }
     this.#tree = tree;
+    // A snapshot that shows no transaction cannot be fuzzy.
     this.#isVerified = snapshot.newestZxid === 0;
     this.#fuzzyTo = snapshot.newestZxid;
     this.#unverifiedMismatch = undefined;
@@ -146,26 +163,27 @@ class Rebuilder {
   }
 
   result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
-    // A follower can apply a transaction before it logs it.
-    const last = [...this.#fuzzy.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
+    // The log has ended within these fuzzy ranges. A follower can apply a transaction before it logs it, so a
+    // snapshot that is ahead of the log is not wrong, and is left out.
+    const comparable = [...this.#fuzzy.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
     return {
       server,
       tree: this.#tree,
       digests,
       compared: this.#compared,
       mismatch: this.#mismatch ?? this.#unverifiedMismatch,
-      wrongSnapshots: [...this.#wrongSnapshots, ...last.flatMap((snapshot) => this.#compare(snapshot))],
+      wrongSnapshots: [...this.#wrongSnapshots, ...comparable.flatMap((snapshot) => this.#compare(snapshot))],
     };
   }
 }
 
-/** Rebuilds a server's tree, and notes its digest after each transaction in `marks`. */
-export function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
+/** Rebuilds a server's tree, and notes its digest after each transaction in `digestZxids`. */
+export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): RebuiltTree {
   const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
   const rebuilder = new Rebuilder(server);
   const digests = new Map<Zxid, number>();
   const recordDigest = (zxid: Zxid): void => {
-    const digest = marks.has(zxid) ? rebuilder.digest(zxid) : undefined;
+    const digest = digestZxids.has(zxid) ? rebuilder.digest(zxid) : undefined;
     if (digest !== undefined) digests.set(zxid, digest);
   };
 

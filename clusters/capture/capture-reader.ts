@@ -44,6 +44,15 @@ const holdBack = { us: 2e6, eventsMax: 20_000 };
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's
  * clients on any port. Its bytes are hostile: whatever they are, it throws nothing.
+ *
+ * Each packet gives a TCP *segment*, which goes to the *flow* of its connection, whose decoder records
+ * events. The same traffic can appear twice in three ways, and must be recorded once:
+ *
+ * - Two hosts have captured it. Each byte belongs to the capture that has claimed it first.
+ * - One host has captured it before and after translating its addresses. The later flow is ignored.
+ * - A proxy has forwarded it on another connection, the *second leg*. That shows only after decoding, so
+ * events
+ *   are held back for a while.
  */
 export class CaptureReader {
   #packets = new PacketReader((packet) => this.#handlePacket(packet));
@@ -89,11 +98,15 @@ export class CaptureReader {
 
   /** Returns the events that `write` has held back. */
   flush(count: number = Infinity): readonly CapturedEvent[] {
-    return this.#events.splice(0, count).filter(({ source }) => {
+    const released: CapturedEvent[] = [];
+    for (const event of this.#events.splice(0, count)) {
+      const { source } = event;
       // A second leg is dropped, unless some of its events are out already: those need their completions.
-      if (!source.isSecondLeg) this.#inHistory.add(source);
-      return this.#inHistory.has(source);
-    });
+      if (source.isSecondLeg && !this.#inHistory.has(source)) continue;
+      this.#inHistory.add(source);
+      released.push(event);
+    }
+    return released;
   }
 
   /** True if the rest of this file cannot be read. */
@@ -132,41 +145,46 @@ export class CaptureReader {
     flow.lastPacket = ++this.#segments;
     this.#recent[this.#segments % recentMax] = segment;
     if (flow.ignored !== undefined) return flow.skip(segment, flow.ignored);
-    if (this.#isDamaged(segment)) {
+    const wrongInARow = this.#countWrongChecksum(segment);
+    // Some network cards leave any number in the checksum. So many wrong ones in a row do not mean damage.
+    if (wrongInARow > 0 && wrongInARow <= wrongInARowMax) {
       this.#counts.damaged++;
       return flow.skip(segment, "shortened or damaged");
     }
-    if (this.#isInOtherCapture(segment)) return flow.skip(segment, "repeated");
+    if (!this.#claimBytes(segment)) return flow.skip(segment, "repeated");
     if (segment.payload === undefined) this.#counts.shortened++;
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
     flow.take(segment);
   }
 
-  /** Some network cards leave any number in the checksum. Their hosts send many wrong ones in a row. */
-  #isDamaged({ from, checksum }: Segment): boolean {
-    if (checksum === "none") return false;
+  /** Updates and returns the sender's number of wrong checksums in a row; 0 unless this one is wrong. */
+  #countWrongChecksum({ from, checksum }: Segment): number {
+    if (checksum === "none") return 0;
     const host = from.slice(0, from.lastIndexOf(":"));
     const inARow = checksum === "right" ? 0 : (this.#wrongChecksums.get(host) ?? 0) + 1;
     this.#wrongChecksums.set(host, inARow);
-    return inARow > 0 && inARow <= wrongInARowMax;
+    return inARow;
   }
 
-  #isInOtherCapture({ from, to, sequence, payload }: Segment): boolean {
+  /** Adds the segment to the range of this capture. Returns false if another capture has it already. */
+  #claimBytes({ from, to, sequence, payload }: Segment): boolean {
     const { shared, file } = this.#options;
-    if (shared === undefined || payload === undefined || payload.length === 0) return false;
-    const ranges = shared.get(`${from} ${to}`) ?? new Map();
-    shared.set(`${from} ${to}`, ranges);
-    // Sequence numbers wrap around, so they are compared by their 32-bit distances.
-    for (const [other, range] of ranges)
-      if (other !== file && (sequence - range.from) >>> 0 <= (range.to - range.from) >>> 0) return true;
-    const own = ranges.get(file);
-    if (own === undefined) ranges.set(file, { from: sequence, to: sequence });
-    else if (((sequence - own.to) | 0) > 0) own.to = sequence;
-    return false;
+    if (shared === undefined || payload === undefined || payload.length === 0) return true;
+    const direction = `${from} ${to}`;
+    const ranges = shared.get(direction) ?? new Map();
+    shared.set(direction, ranges);
+    for (const [capture, range] of ranges) {
+      if (capture !== file && distance(range.from, sequence) <= distance(range.from, range.to)) return false;
+    }
+    const claimed = ranges.get(file);
+    if (claimed === undefined) ranges.set(file, { from: sequence, to: sequence });
+    else if (isAfter(sequence, claimed.to)) claimed.to = sequence;
+    return true;
   }
 
+  /** A handshake that differs from the known one begins a new connection between the same ports. */
   #findOrOpenFlow(segment: Segment): Flow {
-    const { from, to, sequence, acknowledged } = segment;
+    const { from, to } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
     const old = this.#flows.get(key);
     const opening = openingOf(segment);
@@ -177,16 +195,18 @@ export class CaptureReader {
       segment,
       (client, server) => new ConnectionDecoder(this.#recording, client, this.#nameOf(server)),
     );
-    // On the host of a container, `tcpdump -i any` sees each packet again with translated addresses.
-    const isOriginal = (other: Segment): boolean =>
-      other.sequence === sequence &&
-      other.acknowledged === acknowledged &&
-      (other.from !== from || other.to !== to) &&
-      this.#isChosen(other);
     if (!this.#isChosen(segment)) flow.ignored = "of other servers";
-    else if (this.#recent.some(isOriginal)) flow.ignored = "repeated";
+    else if (this.#isTranslatedCopy(segment)) flow.ignored = "repeated";
     this.#flows.set(key, flow);
     return flow;
+  }
+
+  /** On the host of a container, `tcpdump -i any` sees each packet again with translated addresses. */
+  #isTranslatedCopy({ from, to, sequence, acknowledged }: Segment): boolean {
+    return this.#recent.some((original) => {
+      const hasSameNumbers = original.sequence === sequence && original.acknowledged === acknowledged;
+      return hasSameNumbers && (original.from !== from || original.to !== to) && this.#isChosen(original);
+    });
   }
 
   #isChosen({ from, to }: Segment): boolean {
@@ -212,4 +232,14 @@ export class CaptureReader {
     const { shared, file } = this.#options;
     return shared === undefined ? server : `${server} in ${file}`;
   }
+}
+
+/** The distance forwards between two sequence numbers. They wrap around at 2^32. */
+function distance(from: number, to: number): number {
+  return (to - from) >>> 0;
+}
+
+/** True if `sequence` is ahead by less than half of that range. */
+function isAfter(sequence: number, other: number): boolean {
+  return ((sequence - other) | 0) > 0;
 }

@@ -9,6 +9,14 @@ import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from
  * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab,
  * DSN 2011 §IV). The broadcast itself is in Broadcast. Each method named after an action in the model does
  * exactly that step.
+ *
+ *     a follower sends    noted in      with a quorum, the leader          and answers
+ *     CEPOCH              cepochRecv    chooses a new epoch                NEWEPOCH
+ *     ACKEPOCH            ackeRecv      adopts the most recent history     NEWLEADER
+ *     ACKLD               ackldRecv     commits it, and is *established*   COMMITLD
+ *
+ * The leader counts itself in each table. The message that completes a quorum is answered to all who wait,
+ * and a later one only to its sender. A *learner* is a follower or an observer.
  */
 export class Leader {
   readonly #server: Replica;
@@ -78,6 +86,7 @@ export class Leader {
 
   receive(link: LearnerLink, message: LinkMessage): void {
     link.silentTicks = 0;
+    // Messages keep their order behind a deferred ACKEPOCH (see `#countPromise`).
     if (link.deferred.length > 0 && message.type !== "CLOSE") link.deferred.push(message);
     else this.#process(link, message);
   }
@@ -107,12 +116,19 @@ export class Leader {
    * quorum.
    */
   tick(): void {
-    const { timing, service } = this.#server;
+    const { service } = this.#server;
     for (const link of [...this.#links.values(), ...this.#observers.values()]) {
       if (link.leaderOpen) link.toLearner.send({ type: "PING" });
     }
     this.#broadcast?.touch(service.takeActiveSessions());
-    if (++this.#halfTicks % 2 === 1) return;
+    this.#halfTicks++;
+    if (this.#halfTicks % 2 === 1) return;
+    this.#dropSilentLearners();
+    this.#expireOrStepDown();
+  }
+
+  #dropSilentLearners(): void {
+    const { timing } = this.#server;
     const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
     for (const link of this.#links.values()) {
       if (++link.silentTicks > limit) this.#removeLearner(link, "no word from it");
@@ -120,6 +136,11 @@ export class Leader {
     for (const link of this.#observers.values()) {
       if (++link.silentTicks > limit) this.#removeObserver(link);
     }
+  }
+
+  /** Only an established leader with a quorum expires sessions and nodes. */
+  #expireOrStepDown(): void {
+    const { timing } = this.#server;
     if (this.#broadcast === undefined) {
       if (this.#halfTicks > 2 * timing.initLimitTicks) this.shutdown("no quorum followed in time");
     } else if (this.#server.isQuorum(this.#synchronizedCount())) {
@@ -221,16 +242,19 @@ export class Leader {
     zab.ackeRecv.set(link.learner.id, entry);
     if (message.isPromise) this.#promised.add(link.learner.id);
     if (hadQuorum) this.#sendNEWLEADER(link);
-    else if (this.#server.isQuorum(this.#promised.size)) {
-      zab.currentEpoch = zab.acceptedEpoch;
-      this.#adopt(this.#initialHistory());
-      zab.zabState = "SYNCHRONIZATION";
-      for (const [learner, { connected }] of zab.ackeRecv) {
-        const other = this.#links.get(learner);
-        if (connected && other !== undefined) this.#sendNEWLEADER(other);
-      }
-    }
+    else if (this.#server.isQuorum(this.#promised.size)) this.#beginSynchronization();
     this.#server.traceStep("CountPromise", id, link.learner.id);
+  }
+
+  #beginSynchronization(): void {
+    const { zab } = this.#server;
+    zab.currentEpoch = zab.acceptedEpoch;
+    this.#adopt(this.#initialHistory());
+    zab.zabState = "SYNCHRONIZATION";
+    for (const [learner, { connected }] of zab.ackeRecv) {
+      const link = this.#links.get(learner);
+      if (connected && link !== undefined) this.#sendNEWLEADER(link);
+    }
   }
 
   /** The latest epoch, then the longest log. */
@@ -301,7 +325,11 @@ export class Leader {
     for (const link of this.#observers.values()) link.toLearner.send({ type: "INFORM", transactions });
     this.#server.applyCommitted();
     this.#broadcast?.answerSyncs();
-    if (this.#joining.size === 0 || zab.lastCommitted < zab.history.length) return;
+    if (this.hasJoiningLearner && zab.lastCommitted >= zab.history.length) this.#admitJoining();
+  }
+
+  /** Processes the deferred messages of joining learners, and then the requests that waited for them. */
+  #admitJoining(): void {
     for (const link of this.#joining) {
       this.#joining.delete(link);
       for (const message of link.deferred.splice(0)) if (link.leaderOpen) this.#process(link, message);

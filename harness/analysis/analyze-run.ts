@@ -91,6 +91,8 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const byCheck = await runChecks(checksFor(evidence), events, progress);
   const fresh = [coverageVerdict(run, evidence, byCheck), ...[...byCheck.values()].flat()];
   const kept = problem === undefined ? [] : keptVerdicts(manifest, fresh, problem);
+
+  // Known defects are blamed only now, because a finding of one check can explain those of another.
   const causes = {
     ...causeEvidenceIn(manifest),
     events,
@@ -113,6 +115,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   };
 }
 
+/** A run records all requests of its application, and on one clock. */
 function electionOf({ spec }: RunManifest, options: CheckingOptions): ElectionOptions | undefined {
   const { election, guards } = options.election === undefined ? spec : options;
   if (typeof election !== "string") return undefined;
@@ -222,7 +225,10 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
   });
 }
 
-/** Stands for the checks that cannot run again. Their failures stay, but a stored pass proves nothing. */
+/**
+ * The verdicts for a workload that cannot be loaded: one that says so, and the stored ones that did not hold
+ * and were not checked again. Stored passes are dropped, because nothing has confirmed them.
+ */
 function keptVerdicts(
   { verdicts }: RunManifest,
   fresh: readonly Verdict[],

@@ -47,6 +47,12 @@ export interface Done {
  * The client has at most one open operation. `perform` begins it, and `finish` records its end. If the run
  * stops in between, the operation stays open until `finish` is called again. A copy is started on demand, by
  * the operation `start`.
+ *
+ *     no copy  --launch-->  starting (`isRunning`)  --answers `start`-->  ready (`isReady`)
+ *
+ * An exit or a `restart` leads back to "no copy". A *copy* is one process of the program; the client keeps
+ * its name and its network across copies. The *claim* is what the copy says: that it leads, or holds the
+ * lock.
  */
 export class ProgramClient {
   readonly #worker: Worker;
@@ -174,8 +180,11 @@ export class ProgramClient {
 
   /** Starts a copy unless one is ready, and tries again until the run ends. */
   async start(): Promise<void> {
-    while (!this.#worker.context.stopping && (await this.#ensureRunning()) === undefined)
+    while (!this.#worker.context.stopping) {
+      const program = await this.#ensureRunning();
+      if (program !== undefined) return;
       await this.pause(catchUpPauseMs);
+    }
   }
 
   async #perform(
@@ -184,7 +193,8 @@ export class ProgramClient {
     shape: ResponseShape | undefined,
     ask: (program: ProgramProcess) => Promise<ProgramResponse | undefined>,
   ): Promise<Done | undefined> {
-    const program = this.operation === undefined ? await this.#ensureRunning() : undefined;
+    if (this.operation !== undefined) return undefined;
+    const program = await this.#ensureRunning();
     if (program === undefined) return undefined;
     this.#shape = shape;
     return this.#begin(op, value, ask(program));
@@ -199,6 +209,7 @@ export class ProgramClient {
     if (response?.ok === true) {
       const op = this.#operations.open ?? "";
       const value = parseResponseValue(this.#options.command, op, response, this.#shape);
+      // A copy that has died since its response holds nothing.
       if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
       if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
       this.#operations.ok(this.#nextSession(), value);
@@ -301,8 +312,10 @@ export class ProgramClient {
   /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
   async #ensureRunning(): Promise<ProgramProcess | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#operations.open === "start" && (await this.finish()) === undefined)
-      return this.#handleFailedStart();
+    if (this.#operations.open === "start") {
+      const started = await this.finish();
+      if (started === undefined) return this.#handleFailedStart();
+    }
     if (this.#program !== undefined) return this.#program;
 
     const program = await this.#launch();
@@ -316,7 +329,8 @@ export class ProgramClient {
     });
     this.#shape = undefined;
     const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
-    return (await this.#begin("start", null, response)) === undefined ? this.#handleFailedStart() : program;
+    const started = await this.#begin("start", null, response);
+    return started === undefined ? this.#handleFailedStart() : program;
   }
 
   #launch(): Promise<ProgramProcess> {
@@ -355,13 +369,15 @@ export class ProgramClient {
 
   /** A program that has never started within this time does not keep its contract. */
   async #firstResponse(program: ProgramProcess): Promise<ProgramResponse | undefined> {
-    let isOver = false;
-    const first = program.request("start").finally(() => (isOver = true));
+    let isSettled = false;
+    const request = program.request("start").finally(() => (isSettled = true));
     const { context } = this.#worker;
-    const dueNs = (this.#startDueNs ??= context.now() + startMs * 1e6);
+    // All copies share one deadline, so that failed starts do not extend it.
+    this.#startDueNs ??= context.now() + startMs * 1e6;
+    const dueNs = this.#startDueNs;
     do await context.sleep(pollMs);
-    while (!isOver && context.now() < dueNs);
-    const response = isOver ? await first : undefined;
+    while (!isSettled && context.now() < dueNs);
+    const response = isSettled ? await request : undefined;
     if (response?.ok === true) this.#hasStarted = true;
     else if (context.now() >= dueNs) {
       const what = response === undefined ? "has not answered" : `answered ${JSON.stringify(response)}`;
@@ -393,13 +409,19 @@ export class ProgramClient {
     if (joined?.ok !== true) return joined;
     while (!this.claimsRole && this.#program === program) {
       await this.#worker.context.sleep(pollMs);
-      if (this.claimsRole || !givesUp() || this.#worker.context.stopping) continue;
-      const left = await program.request("leave");
-      this.#claim.endWaiting();
-      this.#isCandidate = left !== undefined && left.ok !== true;
-      return left?.ok === true ? { id: 0, ok: false, error: "did not wait any longer" } : left;
+      if (!this.claimsRole && givesUp() && !this.#worker.context.stopping) return this.#withdraw(program);
     }
     return this.#program === program ? joined : undefined;
+  }
+
+  /** Leaves the election without having led. If that succeeds, the operation `lead` has failed. */
+  async #withdraw(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+    const response = await program.request("leave");
+    this.#claim.endWaiting();
+    const hasDied = response === undefined;
+    const hasLeft = response?.ok === true;
+    this.#isCandidate = !hasDied && !hasLeft;
+    return hasLeft ? { id: 0, ok: false, error: "did not wait any longer" } : response;
   }
 
   recordEvent(f: ProgramEvent, value: Json = null): void {

@@ -51,6 +51,10 @@ const connected = ["connected"] as const;
  * the library's `run`, the manifest and the command that repeats a run all derive from this table. To add an
  * option, add its row.
  *
+ * A row begins with the kind of its value, such as `text` or `whole`. `clusters` limits where it applies.
+ * `isHarmless` lets a stored run set it without the user's consent. A default that depends on other options
+ * has `derive`, which computes it, and `described`, which the help shows.
+ *
  * It is a class only because that lets each row declare its own type.
  */
 export class RunOptionTable {
@@ -412,6 +416,9 @@ export function canUpgrade(release: unknown): boolean {
   );
 }
 
+/**
+ * True if the faults or the schedule name an upgrade. An open choice, such as "all", does not ask for one.
+ */
 function asksForUpgrade({ faults, schedule }: DecidingOptions): boolean {
   const { families, isOpen } = chooseFaults(faults);
   const kinds = schedule === undefined ? [] : kindsOfFaults(schedule);

@@ -145,7 +145,7 @@ class Member {
     await this.#untilSettled();
   }
 
-  /** Does not change while a consumer has an old list. */
+  /** The final phase: the member stays as it is until every consumer has caught up, and then closes. */
   async settle(isSomebodyBehind: () => boolean): Promise<void> {
     await this.#untilSettled();
     while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.runFor(catchUpPauseMs);
@@ -170,6 +170,7 @@ class Member {
     return client;
   }
 
+  /** A join or a leave begins with its phase, and ends with a response or with the expiry of the session. */
   #recordTransition(
     session: string | undefined,
     state: MemberState,
@@ -209,24 +210,36 @@ async function consume(
   client.command("read", "");
   while (!worker.context.stopping) await client.runFor(Infinity);
   laggingConsumers.add(worker.number);
+
+  // The final phase. The members wait until `laggingConsumers` is empty.
   return async () => {
-    const { context } = worker;
     await client.run(({ phase }) => phase === "settled");
     if (operations.open !== undefined) operations.info("time is up");
     isCatchingUp = true;
     operations.invoke("catch-up");
-    // The servers decide how long a session takes to expire. If time runs out, a list with expired members is
-    // accepted.
-    let known: readonly string[] | undefined;
-    while (!context.stopping) {
-      known = await confirmedMembers(client);
-      if (known?.some((member) => crashed.has(member)) === false) break;
-      await client.runFor(catchUpPauseMs);
-    }
+    const known = await awaitFinalMembers(worker, client, crashed);
     if (known !== undefined) operations.ok(client.session.id, known);
     laggingConsumers.delete(worker.number);
     await client.close();
   };
+}
+
+/**
+ * Waits until the consumer's list is confirmed and has no crashed member. The servers decide how long a
+ * session takes to expire. So if time runs out, a confirmed list with crashed members is accepted.
+ */
+async function awaitFinalMembers(
+  { context }: Worker,
+  client: RecipeClient<MembersState, "read">,
+  crashed: ReadonlySet<string>,
+): Promise<readonly string[] | undefined> {
+  let confirmed: readonly string[] | undefined;
+  while (!context.stopping) {
+    confirmed = await confirmedMembers(client);
+    if (confirmed !== undefined && !confirmed.some((member) => crashed.has(member))) break;
+    await client.runFor(catchUpPauseMs);
+  }
+  return confirmed;
 }
 
 /** The consumer's list, if a synced read shows the same one. */

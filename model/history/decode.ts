@@ -92,20 +92,21 @@ export class HistoryLines {
     return `${this.#file}:${this.#line}`;
   }
 
+  /** A chunk has up to three parts: the end of the unfinished line, whole lines, and the start of another. */
   write(chunk: Uint8Array): void {
-    const end = chunk.lastIndexOf(lineFeed);
-    if (end === -1) {
+    const lastFeed = chunk.lastIndexOf(lineFeed);
+    if (lastFeed === -1) {
       this.#appendToRest(chunk);
       return;
     }
-    const first = chunk.indexOf(lineFeed);
-    if (this.#restBytes + first > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
+    const firstFeed = chunk.indexOf(lineFeed);
+    if (this.#restBytes + firstFeed > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
     // Only a line that began in an earlier chunk is copied.
     const isContinued = this.#restBytes > 0;
-    if (isContinued) this.#readLines(this.#completeRest(chunk.subarray(0, first)));
-    const from = isContinued ? first + 1 : 0;
-    if (from <= end) this.#readLines(chunk.subarray(from, end));
-    this.#appendToRest(chunk.subarray(end + 1));
+    if (isContinued) this.#readLines(this.#completeRest(chunk.subarray(0, firstFeed)));
+    const wholeLinesAt = isContinued ? firstFeed + 1 : 0;
+    if (wholeLinesAt <= lastFeed) this.#readLines(chunk.subarray(wholeLinesAt, lastFeed));
+    this.#appendToRest(chunk.subarray(lastFeed + 1));
   }
 
   end(): TornLine | undefined {
@@ -121,7 +122,8 @@ export class HistoryLines {
       this.#readLine(text);
       return undefined;
     }
-    if (this.#line === 0 && (text === undefined || !encodeHeader().startsWith(text))) throw this.#noHeader();
+    const isTornHeader = text !== undefined && encodeHeader().startsWith(text);
+    if (this.#line === 0 && !isTornHeader) throw this.#noHeader();
     return { line: this.#line + 1, bytes: rest.length };
   }
 
@@ -160,19 +162,20 @@ export class HistoryLines {
   #readLineByLine(bytes: Uint8Array): void {
     for (let from = 0; from <= bytes.length;) {
       this.#lineAt = this.#offset + from;
-      const end = this.#offerToSink(bytes, from);
-      from = (end === -1 ? this.#decodeLine(bytes, from) : end) + 1;
+      const end = this.#offerToSink(bytes, from) ?? this.#decodeLine(bytes, from);
+      from = end + 1;
     }
   }
 
-  /** The end of a line that the sink recognised; -1 if it did not. */
-  #offerToSink(bytes: Uint8Array, from: number): number {
-    if (this.#line === 0 || this.#sink.recognise === undefined) return -1;
+  /** The end of a line that the sink recognised; undefined if it did not. The header is never offered. */
+  #offerToSink(bytes: Uint8Array, from: number): number | undefined {
+    if (this.#line === 0 || this.#sink.recognise === undefined) return undefined;
     // The line is counted first, because an error of the sink names the current line.
     this.#line++;
     const end = this.#sink.recognise(bytes, from);
-    if (end === -1) this.#line--;
-    return end;
+    if (end !== -1) return end;
+    this.#line--;
+    return undefined;
   }
 
   /** Decodes a line, and returns its end. */

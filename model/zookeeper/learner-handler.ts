@@ -10,6 +10,17 @@ import { epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from 
  * A leader synchronizes a learner (a follower or an observer) in one of three ways: DIFF sends the missing
  * transactions, TRUNC first removes those that the leader lacks, and SNAP sends the whole tree. It chooses by
  * the learner's last zxid, and by `committedLog`, its cache of the latest applied transactions.
+ *
+ * For example, with zxids as epoch.counter, and the committedLog [1.2, 1.3, 2.1], a leader after 3.4 sends:
+ *
+ *     learner at   packets
+ *     2.1          an empty DIFF
+ *     1.2          DIFF, with 1.3 and 2.1
+ *     2.2          TRUNC to 2.1
+ *     1.4          SNAP: the leader lacks 1.4, and its next transaction is of another epoch
+ *     1.1          SNAP, unless the log files reach back that far
+ *
+ * The names are those of the Java code. `code.fixed(id)` is true if the release has the fix of that defect.
  */
 
 interface Sync {

@@ -24,6 +24,16 @@ import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from ".
  * collects proposals in `packetsNotLogged`, and commits in `packetsCommitted`. Releases differ in when these
  * reach the disk and the database. `code.fixed(id)` selects the code after a fix; each id has a record in
  * model/defects/records.
+ *
+ * Most of the fixes change what happens at NEWLEADER:
+ *
+ *     ZOOKEEPER-3911   proposals are logged now, and not only at UPTODATE
+ *     ZOOKEEPER-4394   only the committed ones are
+ *     ZOOKEEPER-4646   the learner logs them itself before its ACK, and not through the log thread
+ *     ZOOKEEPER-4685   the log thread's ACK cannot overtake that of NEWLEADER
+ *     ZOOKEEPER-4643   the epoch is written after the log
+ *     ZOOKEEPER-4785   the commits are processed before the ACK
+ *     ZOOKEEPER-3023   they are applied at once, and not through the commit processor
  */
 
 /** A follower or an observer, while it synchronizes. */
@@ -236,6 +246,7 @@ function commitInSync(constants: Constants, { disk, database, peer }: Learner, z
     throw new JavaException("NullPointerException in Learner.syncWithLeader");
   if (writeToTxnLog)
     return { disk, database, peer: { ...peer, packetsCommitted: [...peer.packetsCommitted, zxid] } };
+  // A commit that is not for the oldest proposal is ignored.
   if (first !== zxid) return { disk, database, peer };
   return { disk, database: apply(constants, database, zxid), peer: { ...peer, packetsNotLogged: others } };
 }
@@ -259,6 +270,8 @@ function newLeader(constants: Constants, learner: Learner): Result {
   const usesLogThread = !code.fixed("ZOOKEEPER-4646");
   const commitsBeforeAck = code.fixed("ZOOKEEPER-4785");
   const usesCommitProcessor = bounds.slowCommits && !code.fixed("ZOOKEEPER-3023");
+  // Each transaction of `history` ends up in one place: in the database, in the commit processor's queue
+  // (`committedRequests`), or among those that wait for their commit (`pendingTxns`).
   const committed = commitsBeforeAck ? history.filter((zxid) => peer.packetsCommitted.includes(zxid)) : [];
   const applied = usesCommitProcessor ? [] : committed;
   const after: Following = {

@@ -13,8 +13,15 @@ import {
 } from "./syntax.ts";
 
 /**
- * The conditions under which an action is taken with these parameters, as its text says them:
- * `now.role[s1] === "LEADING"`. Empty if it has none at its beginning, or if its text cannot be read.
+ * The conditions under which an action is taken with these parameters. They are the negations of its guards,
+ * with parameters and local constants filled in. For example, with the parameter s1,
+ *
+ *     (now, next, i) => {
+ *       const role = now.role[i];
+ *       if (role !== "LEADING" || now.crashed[i]) return disabled;
+ *
+ * gives `now.role[s1] === "LEADING"` and `!now.crashed[s1]`. The result is empty if the action has no guard
+ * among its top-level statements, or if its text cannot be read.
  */
 export function guardsOf(action: Action<unknown>, parameters: readonly Value[]): readonly string[] {
   const text = functionText(action.wrapped ?? action.effect);
@@ -25,14 +32,26 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
     const value = parameters[index];
     if (value !== undefined) names.set(name, showValue(encodeValue(value)));
   }
-  return text.statements.flatMap((statement) => {
-    if (statement.type === "VariableDeclaration") {
-      for (const { id, init } of statement["declarations"] as readonly { id: SyntaxNode; init: SyntaxNode }[])
-        if (id.type === "Identifier") names.set(id["name"] as string, substituteNames(init, text, names));
-      return [];
+  const conditions: string[] = [];
+  for (const statement of text.statements) {
+    if (isGuard(statement)) conditions.push(...negate(childOf(statement, "test"), text, names));
+    for (const { id, init } of declarationsIn(statement)) {
+      if (id.type === "Identifier") names.set(id["name"] as string, substituteNames(init, text, names));
     }
-    return isGuard(statement) ? negate(childOf(statement, "test"), text, names) : [];
-  });
+  }
+  return conditions;
+}
+
+/** `const id = init` */
+interface Declaration {
+  readonly id: SyntaxNode;
+  readonly init: SyntaxNode;
+}
+
+function declarationsIn(statement: SyntaxNode): readonly Declaration[] {
+  return statement.type === "VariableDeclaration"
+    ? (statement["declarations"] as readonly Declaration[])
+    : [];
 }
 
 /** `if (...) return disabled;` */
@@ -53,7 +72,9 @@ const negatedOperators: { readonly [operator: string]: string } = {
   "<=": ">",
 };
 
-/** What must be true for a condition to be false. Each part is a condition by itself. */
+/**
+ * Negates a condition by De Morgan's laws. All the returned parts must hold: `a || b` gives `!a` and `!b`.
+ */
 function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly string[] {
   const left = childOf(node, "left");
   const right = childOf(node, "right");
@@ -79,9 +100,9 @@ function prefixNot(condition: string): string {
 /** `a && b`, but `(a || b) && c`. */
 function conjunction(conditions: readonly string[]): string {
   if (conditions.length === 1) return conditions[0]!;
-  return conditions
-    .map((each) => (outermostOperator(`${each} && true`) === "&&" ? each : `(${each})`))
-    .join(" && ");
+  const bindsWeakerThanAnd = (condition: string): boolean =>
+    outermostOperator(`${condition} && true`) !== "&&";
+  return conditions.map((part) => (bindsWeakerThanAnd(part) ? `(${part})` : part)).join(" && ");
 }
 
 /** This takes text and not a node, because a name may have been replaced by a whole expression. */
@@ -95,28 +116,35 @@ function outermostOperator(expression: string): string | undefined {
   }
 }
 
+interface Replacement {
+  readonly start: number;
+  readonly end: number;
+  readonly value: string;
+}
+
+/** The places at which an expression uses one of the names. */
+function findReplacements(node: SyntaxNode, names: Names): readonly Replacement[] {
+  if (node.type === "Identifier") {
+    const value = names.get(node["name"] as string);
+    return value === undefined ? [] : [{ start: node.start, end: node.end, value }];
+  }
+  // In `a.b`, only `a` is a variable.
+  if (node.type === "MemberExpression" && node["computed"] !== true)
+    return findReplacements(childOf(node, "object"), names);
+  const visible = node.type.includes("Function") ? withoutShadowed(names, node) : names;
+  return childrenOf(node).flatMap((child) => findReplacements(child, visible));
+}
+
+function withoutShadowed(names: Names, innerFunction: SyntaxNode): Names {
+  const parameters = (innerFunction["params"] as readonly SyntaxNode[]).map(({ name }) => name);
+  return new Map([...names].filter(([name]) => !parameters.includes(name)));
+}
+
 /** The source of an expression, with names replaced by what they stand for. */
 function substituteNames(node: SyntaxNode, { source }: FunctionText, names: Names): string {
-  const replacements: { readonly start: number; readonly end: number; readonly value: string }[] = [];
-  const visit = (each: SyntaxNode, bound: Names): void => {
-    if (each.type === "Identifier") {
-      const value = bound.get(each["name"] as string);
-      if (value !== undefined) replacements.push({ start: each.start, end: each.end, value });
-      return;
-    }
-    // A field's name is not a variable, and an inner function's parameters shadow the outer names.
-    const isField = each.type === "MemberExpression" && each["computed"] !== true;
-    const isFunction = each.type.includes("Function");
-    const shadowed = isFunction ? (each["params"] as readonly SyntaxNode[]).map(({ name }) => name) : [];
-    const inner =
-      shadowed.length === 0 ? bound : new Map([...bound].filter(([name]) => !shadowed.includes(name)));
-    for (const child of isField ? [childOf(each, "object")] : childrenOf(each)) visit(child, inner);
-  };
-  visit(node, names);
-
   let text = "";
   let at = node.start;
-  for (const { start, end, value } of replacements) {
+  for (const { start, end, value } of findReplacements(node, names)) {
     text += source.slice(at, start) + value;
     at = end;
   }

@@ -37,7 +37,8 @@ export function functionText(author: (...given: never[]) => unknown): FunctionTe
   let node: SyntaxNode;
   try {
     const [statement] = parse(source, options).body;
-    node = childOf(childOf(statement as unknown as SyntaxNode, "expression"), "expression");
+    const parenthesized = childOf(statement as unknown as SyntaxNode, "expression");
+    node = childOf(parenthesized, "expression");
   } catch {
     return undefined;
   }
@@ -73,9 +74,10 @@ export function childOf(node: SyntaxNode, field: string): SyntaxNode {
 export function returnsName(statement: SyntaxNode | undefined, name: string): boolean {
   if (statement?.type === "BlockStatement")
     return returnsName((statement["body"] as readonly SyntaxNode[])[0], name);
-  const value = statement?.type === "ReturnStatement" ? (statement["argument"] as SyntaxNode | null) : null;
-  const written = value?.type === "MemberExpression" ? childOf(value, "property") : value;
-  return String(written?.["name"]).replace(/\$\d+$/, "") === name;
+  if (statement?.type !== "ReturnStatement") return false;
+  const value = statement["argument"] as SyntaxNode | null;
+  const identifier = value?.type === "MemberExpression" ? childOf(value, "property") : value;
+  return String(identifier?.["name"]).replace(/\$\d+$/, "") === name;
 }
 
 export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
@@ -93,6 +95,7 @@ export function findOperands(node: SyntaxNode): readonly SyntaxNode[] {
   if (node.type === "Identifier" || node.type === "MemberExpression") return [node];
   if (node.type !== "CallExpression") return childrenOf(node).flatMap(findOperands);
   const callee = childOf(node, "callee");
-  const called = callee.type === "MemberExpression" ? findOperands(childOf(callee, "object")) : [];
-  return [...called, ...(node["arguments"] as readonly SyntaxNode[]).flatMap(findOperands)];
+  // `log.includes(x)` reads `log` and `x`. The function itself is not an operand.
+  const receiver = callee.type === "MemberExpression" ? findOperands(childOf(callee, "object")) : [];
+  return [...receiver, ...(node["arguments"] as readonly SyntaxNode[]).flatMap(findOperands)];
 }

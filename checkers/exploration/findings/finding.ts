@@ -10,16 +10,21 @@ import { showValue } from "../states/show-value.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
 
+/** A property, with the parameters for which it is false. */
+interface Violation {
+  readonly property: string;
+  readonly parameters: readonly Value[];
+}
+
 /**
  * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model
- * has no sentence, it names the property, and is generic. For a walk, it is about the first property that the
- * last step breaks; undefined if there is none.
+ * has no sentence, a generic one names the property. Undefined for a walk whose last step breaks nothing.
  */
 export function findingOf(
   model: Model<unknown>,
   path: Counterexample,
 ): (BreachDescription & { readonly isGeneric?: true }) | undefined {
-  const { kind, initial, steps, loop } = path;
+  const { kind, initial, steps } = path;
   if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
   if (kind === "witness") {
     const meaning = model.witnesses?.find(({ name }) => name === path.property)?.meaning;
@@ -28,24 +33,30 @@ export function findingOf(
 
   const before = decodeValue(steps.at(-2)?.state ?? initial) as Now<unknown>;
   const now = decodeValue(steps.at(-1)?.state ?? initial) as Now<unknown>;
-  const violations = brokenAtEnd(model, path, before, now);
-  // Temporal and recoverable properties are not among the violations, because no single step breaks them.
-  const ofPath = violations.find(({ property }) => property === path.property) ?? {
-    property: path.property,
-    parameters: loop?.parameters.map(decodeValue) ?? [],
-  };
-  const broken = kind === "walk" ? violations[0] : ofPath;
-  if (broken === undefined) return undefined;
+  const violation = chooseViolation(path, brokenAtEnd(model, path, before, now));
+  if (violation === undefined) return undefined;
+  return model.presentation?.finding?.({ ...violation, before, now }) ?? genericFinding(violation, kind);
+}
 
-  const marked = broken.parameters.map((value) => showValue(encodeValue(value)));
-  const what = kind === "recoverable" ? "cannot be reached any more" : "is broken";
-  return (
-    model.presentation?.finding?.({ ...broken, before, now }) ?? {
-      sentence: `${broken.property} ${what}${marked.length === 0 ? "" : ` for ${inWords(marked)}`}`,
-      marked,
-      isGeneric: true,
-    }
-  );
+function chooseViolation(
+  { kind, property, loop }: Counterexample,
+  violations: readonly Violation[],
+): Violation | undefined {
+  // A user has chosen the steps of a walk, so it is not about a particular property.
+  if (kind === "walk") return violations[0];
+  const found = violations.find((violation) => violation.property === property);
+  // Temporal and recoverable properties are not among the violations, because no single step breaks them.
+  return found ?? { property, parameters: loop?.parameters.map(decodeValue) ?? [] };
+}
+
+function genericFinding(
+  { property, parameters }: Violation,
+  kind: Counterexample["kind"],
+): BreachDescription & { readonly isGeneric: true } {
+  const marked = parameters.map((value) => showValue(encodeValue(value)));
+  const problem = kind === "recoverable" ? "cannot be reached any more" : "is broken";
+  const scope = marked.length === 0 ? "" : ` for ${inWords(marked)}`;
+  return { sentence: `${property} ${problem}${scope}`, marked, isGeneric: true };
 }
 
 /**
@@ -69,7 +80,7 @@ function brokenAtEnd(
   { steps }: Counterexample,
   before: Now<unknown>,
   now: Now<unknown>,
-): readonly { readonly property: string; readonly parameters: readonly Value[] }[] {
+): readonly Violation[] {
   const last = steps.at(-1);
   const taken = last && { action: last.action, parameters: last.parameters.map(decodeValue) };
   const findViolation = (

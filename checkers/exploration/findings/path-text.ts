@@ -5,6 +5,15 @@ import { changeLines } from "./changes.ts";
 import type { Counterexample, CounterexampleStep } from "./counterexample.ts";
 import type { Departure } from "./departures.ts";
 
+/*
+ * Prints the path of a counterexample. Remarks between its steps point out three things:
+ *
+ * - A *trap* is a state from which a property can no longer be reached. It is the last of the path's first
+ *   `length` states, and any further steps only show why.
+ * - A *loop* is a final part of the path that repeats forever.
+ * - A *departure* is a step at which a variant differs from the original model.
+ */
+
 /** What is watched in a state: "now.log[s1].length = 2". */
 export type ShownExpressions = (state: EncodedValue) => readonly string[];
 
@@ -54,15 +63,8 @@ export function pathRows(
 ): readonly PathRow[] {
   const watched = (state: Counterexample["initial"]): readonly PathRow[] => watch(state).map(valueRow);
   const showsValues = details.changes || (words[0] ?? null) === null;
-  const variables =
-    details.hasSeveralStarts === true && showsValues
-      ? Object.entries(initial as Record<string, EncodedValue>)
-      : [];
-  const shown = variables.filter(([name]) => !details.hidden.includes(name));
-  const initialRows = [
-    ...shown.map(([name, value]) => valueRow(`${name}: ${showValue(value)}`)),
-    ...watched(initial),
-  ];
+  const showsStart = details.hasSeveralStarts === true && showsValues;
+  const initialRows = [...(showsStart ? variableRows(initial, details.hidden) : []), ...watched(initial)];
 
   const rows: PathRow[] = [];
   /** Says so if the trap or the loop begins after this many steps. */
@@ -85,6 +87,12 @@ export function pathRows(
   if (trap !== undefined) rows.push(remark(trapEndings[trap]));
   if (loop !== undefined) rows.push(...loopLines(loop, steps.length).map(remark));
   return rows;
+}
+
+function variableRows(state: EncodedValue, hidden: readonly string[]): readonly PathRow[] {
+  return Object.entries(state as Record<string, EncodedValue>)
+    .filter(([name]) => !hidden.includes(name))
+    .map(([name, value]) => valueRow(`${name}: ${showValue(value)}`));
 }
 
 function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {

@@ -48,10 +48,15 @@ export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexampl
   return { lanes: lanesOf(model, counterexample, [...arrows, ...cuts]), arrows, cuts };
 }
 
-/** What is appended to a channel is sent; what is removed from its head is received. */
+/**
+ * A model can name a variable as its `channel`. If that is "msgs", the entry `msgs[s1][s2]` lists the
+ * messages from s1 to s2. What a step appends to such a list is sent; what it removes from the head is
+ * received or lost.
+ */
 function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample): readonly MessageArrow[] {
   const channel = model.presentation?.channel;
   const arrows: MessageArrow[] = [];
+  /** By entry, oldest first. */
   const inFlight = new Map<string, InFlight[]>();
   const describeMessage = (message: EncodedValue): string =>
     model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
@@ -98,12 +103,15 @@ function trafficOf(
   for (const [index, { action, parameters }] of steps.entries()) {
     const step = index + 1;
     const taken = { action, parameters: parameters.map(decodeValue) };
-    for (const each of presentation?.traffic?.(stateAt(index), stateAt(step), taken) ?? []) {
-      const { from, to, kind } = each;
-      if (kind === "cut") cuts.push({ step, from, to });
-      else if (kind === "send")
-        arrows.push({ from, to, sent: step, taken: null, lost: false, text: each.text });
-      else {
+    const traffic = presentation?.traffic?.(stateAt(step - 1), stateAt(step), taken) ?? [];
+    for (const event of traffic) {
+      const { from, to, kind } = event;
+      if (kind === "cut") {
+        cuts.push({ step, from, to });
+      } else if (kind === "send") {
+        arrows.push({ from, to, sent: step, taken: null, lost: false, text: event.text });
+      } else {
+        // The oldest message in flight between the two is received or lost.
         const oldest = arrows.findIndex(
           (arrow) => arrow.from === from && arrow.to === to && arrow.taken === null,
         );
@@ -116,7 +124,7 @@ function trafficOf(
 
 /**
  * The number of messages that were removed from the head of a channel: the smallest number that explains the
- * change.
+ * change. From [a, b] to [b, c], it is 1, although the step could also have removed both and sent b again.
  */
 function removedCount({ before, after }: EntryChange): number {
   const olds = (before as EncodedValue[]).map((message) => JSON.stringify(message));
@@ -159,6 +167,7 @@ function tableEntries(table: EncodedValue | undefined): [string, EncodedValue][]
   return entries.map(([key, value]) => [key["#id"], value]);
 }
 
+/** Everyone who acts or communicates: first the model's identities in their order, then other names. */
 function lanesOf(
   model: Model<unknown>,
   { steps, kind }: Counterexample,

@@ -54,12 +54,24 @@ export type AuditCondition = (
 ) => void;
 
 /**
- * Checks states. The result of a predicate is remembered for the ids of the components that it reads. If a
- * step writes nothing that a predicate has ever read, the predicate is skipped, because its result has not
- * changed. States that agree in everything that predicates read are checked once (see `projections`).
+ * Checks states, and calls the model's functions as rarely as it can. A predicate's result depends only on
+ * what it reads, which allows three shortcuts. Take an invariant that has only ever read `role[s1]`:
  *
- * A state is given as `ids`: for each component (a variable, or an entry of a table), the number of its
- * value. `p` is an index into `all`. Reads and flags are noted in `Knowledge`, which all workers share.
+ * 1. It is evaluated once for each value of `role[s1]`, and the result is remembered (`#outcomes`).
+ * 2. After a step that writes only `log[s1]`, it is skipped: the state before gave the same result
+ * (`checkAfter`). 3. If no predicate reads `log[s1]`, states that differ only there are checked once
+ * (`projections`).
+ *
+ * Shortcuts 2 and 3 rely on all reads so far, so `catchUp` resets them when there are new ones.
+ *
+ * - A *component* is a variable, or an entry of a table. A state is given as `ids`: the number of each
+ *   component's value.
+ * - An *effect* is what a step writes. It is given as `record`, its position in `Effects.records`.
+ * - `Knowledge` is shared by all workers. It has the components that each predicate has read, and the
+ * *flags*,
+ *   which say that a property had a certain result in some state.
+ * - An *audit* runs the model's function without shortcuts, and compares the results.
+ * - `p` is an index into `all`.
  */
 export class Predicates {
   readonly all: readonly Predicate[];
@@ -143,9 +155,11 @@ export class Predicates {
   #claimAbout(condition: Condition, ids: Ids): PropertyResult | undefined {
     const parts = [...this.all.keys()].filter((p) => this.all[p]!.condition === condition);
     const { kind, trueFlag } = this.all[parts[0]!]!;
+    // The search expands only states that satisfy the constraint.
     if (kind === "constraint") return true;
     const wasEverTrue = this.#knowledge.flag(trueFlag);
     if (kind === "witness") return wasEverTrue ? undefined : false;
+    // The search claims that the invariant is not false. If it was never true either, it must be vacuous.
     if (!wasEverTrue) return vacuous;
     return forAll(parts, (p) => (this.#outcome(p, ids) === outcome.vacuous ? vacuous : true));
   }
@@ -185,16 +199,17 @@ export class Predicates {
     this.#packing = packing;
     this.effectLists.forget();
     this.#affectedBy = [];
+    this.projections.reset(version, packing, this.#relevantComponents());
+  }
+
+  /** What the predicates that are still evaluated have read, in ascending order. */
+  #relevantComponents(): number[] {
     const read = new Set<number>();
     for (let p = 0; p < this.#propertyCount; p++) {
       if (this.#isSeenWitness(p)) continue;
       for (let c = 0; c < this.#components; c++) if (this.#knowledge.reads(p, c)) read.add(c);
     }
-    this.projections.reset(
-      version,
-      packing,
-      [...read].toSorted((a, b) => a - b),
-    );
+    return [...read].toSorted((a, b) => a - b);
   }
 
   /** The components that the predicates of a property have read in any worker. */
@@ -228,6 +243,7 @@ export class Predicates {
     return leaf;
   }
 
+  /** Calls the model's function, remembers its result and its reads, and offers the call for an audit. */
   #learn(p: number, ids: Ids): number {
     const { name, kind, evaluate, author, condition } = this.all[p]!;
     const recorder = this.#recorder;
@@ -235,7 +251,7 @@ export class Predicates {
     const leaf = attempt(name, author, () => this.#outcomes[p]!.learn(recorder, ids, seesGhosts, evaluate));
     for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
     if (condition !== undefined) {
-      // Leaves are negative, but `Firsts` counts results from 0 to 3.
+      // The values of `outcome` are negative, but `Firsts` counts results from 0 to 3.
       const urgency = this.#firsts.get(condition)!.note(recorder, -leaf);
       this.#audit(condition, ids, urgency, recorder.reads);
     }

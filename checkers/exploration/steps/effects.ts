@@ -32,6 +32,10 @@ const allBits = -1;
 /**
  * All effects that were evaluated. An effect is what an action writes after it has read certain values.
  *
+ * A *component* is a variable or an entry of a table, and an *id* is the number of its value. An *instance*
+ * is an action with its parameters. A *row* is a state: its ids, packed into 32-bit words, and then its
+ * fingerprints. These XOR one hash for each component, so a write flips the old hash out and the new one in.
+ *
  * Each is stored twice. Its *accesses* are the components and ids that it read and wrote, and never change.
  * Its *record* replays it on rows (packed states), and is rewritten when the packing changes. A record has:
  *
@@ -39,6 +43,8 @@ const allBits = -1;
  *     `width` ints, at `field.change`   to be XORed into the row's fingerprints
  *     [word, kept bits, new bits] ...   row[word] = (row[word] & kept bits) | new bits
  *     component ...                     written but not read, so the replay must look up its old hash
+ *
+ * For example, if x has the bits 4 to 7 of word 2, writing the id 3 to x gives the entry [2, ~0xf0, 0x30].
  */
 export class Effects {
   /** See `field`. */
@@ -55,8 +61,8 @@ export class Effects {
   #accesses: Int32Array = new Int32Array(1 << 14);
   #accessesUsed = 0;
   #recordsUsed = firstRecordAt;
-  /** The number of the first temporary effect; -1 if effects are permanent. */
-  #firstTemporary = -1;
+  /** The number of the first temporary effect; undefined if effects are permanent. */
+  #firstTemporary: number | undefined;
   readonly #fingerprints: Fingerprints;
   #packing: Packing;
 
@@ -113,13 +119,13 @@ export class Effects {
 
   /** Effects that are added from now on last until `dropTemporary`. It is for effects that rarely repeat. */
   beginTemporary(): void {
-    if (this.#firstTemporary < 0) this.#firstTemporary = this.count;
+    this.#firstTemporary ??= this.count;
   }
 
   dropTemporary(): void {
     const first = this.#firstTemporary;
-    this.#firstTemporary = -1;
-    if (first < 0 || first === this.count) return;
+    this.#firstTemporary = undefined;
+    if (first === undefined || first === this.count) return;
     this.#accessesUsed = this.#accessesAt[first]!;
     this.#recordsUsed = this.#recordAt[first]!;
     this.#accessesAt.length = this.#recordAt.length = this.#changedSetOf.length = first;
@@ -182,23 +188,34 @@ export class Effects {
    * step.
    */
   #appendRecord(effect: number): number {
-    const { width } = this.#fingerprints;
-    const packing = this.#packing;
-    const accesses = this.#accesses;
-    const reads = this.#readsAt(effect);
-    const writes = this.#writesAt(effect);
-    const end = this.#endAt(effect);
     const at = this.#recordsUsed;
     assert(at < int32Max, "effects whose places are Int32s");
-    const firstWrite = at + field.change + width;
-    this.records = withRoom(this.records, firstWrite + writeInts * (end - writes));
+    const firstWrite = at + field.change + this.#fingerprints.width;
+    const endMax = firstWrite + writeInts * (this.#endAt(effect) - this.#writesAt(effect));
+    this.records = withRoom(this.records, endMax);
     const { records } = this;
     for (let i = at; i < firstWrite; i++) records[i] = 0;
 
-    // One entry [word, bits that stay, new bits] for each written word. Components that share a word share
-    // the entry.
+    const firstUnread = this.#putWordEntries(effect, firstWrite);
+    const end = this.#putFingerprintChange(effect, at + field.change, firstUnread);
+
+    const wordCount = (firstUnread - firstWrite) / writeInts;
+    const unreadCount = end - firstUnread;
+    records[at + field.instance] = this.#accesses[this.#accessesAt[effect]! + header.instance]!;
+    records[at + field.effect] = effect;
+    records[at + field.shape] = wordCount | (unreadCount << shapeBits);
+    this.#recordsUsed = end;
+    return at;
+  }
+
+  /** Stores an entry for each written word, and returns their end. Components in one word share the entry. */
+  #putWordEntries(effect: number, firstWrite: number): number {
+    const { records } = this;
+    const packing = this.#packing;
+    const accesses = this.#accesses;
+    const end = this.#endAt(effect);
     let to = firstWrite;
-    for (let w = writes; w < end; w += 2) {
+    for (let w = this.#writesAt(effect); w < end; w += 2) {
       const component = accesses[w]!;
       const write = findEntry(packing.word[component]!, records, firstWrite, to, writeInts);
       if (write === to) {
@@ -209,24 +226,29 @@ export class Effects {
       records[write + keptBitsAt]! &= ~packing.fieldMask(component);
       records[write + newBitsAt]! |= accesses[w + 1]! << packing.shift[component]!;
     }
+    return to;
+  }
 
-    // The change of the fingerprints. If a component was not read, only the replay knows its old value.
-    const firstUnread = to;
-    for (let w = writes; w < end; w += 2) {
+  /**
+   * Stores the change of the fingerprints at `changeAt`. If a written component was not read, only the replay
+   * knows its old value. Such components are listed from `firstUnread` on. Returns the end of that list.
+   */
+  #putFingerprintChange(effect: number, changeAt: number, firstUnread: number): number {
+    const { records } = this;
+    const accesses = this.#accesses;
+    const readsAt = this.#readsAt(effect);
+    const writesAt = this.#writesAt(effect);
+    const end = this.#endAt(effect);
+    let to = firstUnread;
+    for (let w = writesAt; w < end; w += 2) {
       const component = accesses[w]!;
-      const read = findEntry(component, accesses, reads, writes, 2);
-      const isUnread = read === writes;
+      const read = findEntry(component, accesses, readsAt, writesAt, 2);
+      const isUnread = read === writesAt;
       if (isUnread) records[to++] = component;
-      else this.#fingerprints.flip(component, accesses[read + 1]!, records, at + field.change);
-      this.#fingerprints.flip(component, accesses[w + 1]!, records, at + field.change);
+      else this.#fingerprints.flip(component, accesses[read + 1]!, records, changeAt);
+      this.#fingerprints.flip(component, accesses[w + 1]!, records, changeAt);
     }
-
-    const words = (firstUnread - firstWrite) / writeInts;
-    records[at + field.instance] = accesses[this.#accessesAt[effect]! + header.instance]!;
-    records[at + field.effect] = effect;
-    records[at + field.shape] = words | ((to - firstUnread) << shapeBits);
-    this.#recordsUsed = to;
-    return at;
+    return to;
   }
 
   /** A component's id after an effect, given by its record. */

@@ -8,6 +8,10 @@ import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
  * A container, such as a queue, has operations that *put* values in and *take* them out. An *open take* was
  * never answered, so it may have removed any value, or none. Operations are given by their indexes, and times
  * as ranks: positions in the order of the history's events.
+ *
+ * For example, a queue gets a and then b, and the only answered take returns b at rank 9. Something must have
+ * removed a first, so a has the *deadline* 9. An open take that was called before rank 9 can have done that.
+ * If there is none, the history is not linearizable.
  */
 
 /**
@@ -63,8 +67,12 @@ export type Arranged =
 
 /** What differs between kinds of containers. */
 export interface ContainerKind {
+  /** The names of its two operations, such as "enqueue" and "dequeue". */
   readonly put: string;
   readonly take: string;
+  /**
+   * Orders the operations, given which take removed each value. `empties` are the takes that found nothing.
+   */
   arrange(
     values: readonly ValueLifetime[],
     empties: readonly number[],
@@ -131,6 +139,7 @@ function decideWithOpenTakes(
   const decision = findOrder(necessary.values);
   if (decision !== undefined) return decision;
 
+  // The likely deadlines are a guess. An order that they give is valid, but a failure proves nothing.
   const likely = assign(container, operations, kind.deadlines(container, operations, "likely"));
   return "values" in likely ? findOrder(likely.values) : undefined;
 }
@@ -141,10 +150,12 @@ function calledBefore(rank: number, operations: readonly TimedOperation[]): numb
 
 /** A bound above every rank and its successor, which deadlines look up. */
 export function rankAfterAll(operations: readonly TimedOperation[]): number {
-  let end = 1;
-  for (const { call, return: returned } of operations)
-    end = Math.max(end, call + 2, returned === Infinity ? 0 : returned + 2);
-  return end;
+  let lastRank = -1;
+  for (const { call, return: returned } of operations) {
+    lastRank = Math.max(lastRank, call);
+    if (returned !== Infinity) lastRank = Math.max(lastRank, returned);
+  }
+  return lastRank + 2;
 }
 
 /**
@@ -161,5 +172,6 @@ export function emptinessDeadlines(
     const { call, return: returned } = operations[empty]!;
     returns.add(kind === "likely" ? returned : call, returned);
   }
+  // The deadline is the earliest return among the empty takes that come after the put.
   return ({ putUntil }) => (putUntil === Infinity ? Infinity : returns.least(putUntil + 1));
 }

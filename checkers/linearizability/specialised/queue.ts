@@ -30,6 +30,12 @@ import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
  * Times are ranks in the order of the history's events. A value was enqueued (put) between `putFrom` and
  * `putUntil`, and dequeued (taken) between `takeFrom` and `takeUntil`. So it was certainly in the queue from
  * `putUntil` to `takeFrom`. `empties` are the dequeues that found the queue empty.
+ *
+ *     rank   0   1   2   3   4   5   6   7
+ *     a      [put]                   [take]     a is certainly in the queue from 1 to 6
+ *     b              [put]   [take]             b went in after a and came out before it: a violation
+ *
+ * If the two puts overlapped, or the two takes, the history would be linearizable.
  */
 export const distinctQueue: SpecialisedAlgorithm = {
   name: "distinct-values queue",
@@ -60,7 +66,10 @@ function arrangeQueue(
   return order && { order };
 }
 
-/** A value that was certainly enqueued before another was dequeued no later. */
+/**
+ * A value must leave the queue before every value that was certainly enqueued after it. So its deadline is
+ * the earliest return of their dequeues, or of a later dequeue that found the queue empty.
+ */
 function deadlines(
   { values, empties }: Container,
   operations: readonly TimedOperation[],
@@ -120,13 +129,15 @@ function emptyCuts(
 ): readonly Cut[] | { readonly involved: readonly number[] } {
   if (empties.length === 0) return [];
   const end = rankAfterAll(operations);
-  const cuts = new Cuts(end);
-  for (const { putUntil, takeFrom } of values) cuts.add(putUntil, Math.min(takeFrom, end) - 1, 1);
+  // For each gap between two ranks, this counts the values that are certainly in the queue.
+  const occupancy = new Cuts(end);
+  for (const { putUntil, takeFrom } of values) occupancy.add(putUntil, Math.min(takeFrom, end) - 1, 1);
   const result: Cut[] = [];
   for (const empty of empties) {
     const { call, return: returned } = operations[empty]!;
-    const at = cuts.firstFree(call, returned - 1);
-    if (at === -1) {
+    const at = occupancy.firstFree(call, returned - 1);
+    const wasNeverEmpty = at === -1;
+    if (wasNeverEmpty) {
       const presentMeanwhile = values.filter(
         ({ putUntil, takeFrom }) => putUntil < returned && takeFrom > call && putUntil < takeFrom,
       );
@@ -162,36 +173,58 @@ function orderAroundCuts(values: readonly ValueLifetime[], cuts: readonly Cut[])
 }
 
 /**
- * Orders the values so that each may be put and taken before all later ones. A value is ready if its put
- * begins before any remaining put ends, and its take begins before any remaining take ends.
+ * Sweeps over the puts, or over the takes. An operation can go next if it begins before every remaining one
+ * ends. That bound only grows as values are ordered, so an operation that can go next stays so.
+ */
+class Sweep {
+  readonly #start: "putFrom" | "takeFrom";
+  readonly #end: "putUntil" | "takeUntil";
+  readonly #byStart: readonly ValueLifetime[];
+  readonly #byEnd: readonly ValueLifetime[];
+  #nextStart = 0;
+  #nextEnd = 0;
+
+  constructor(
+    values: readonly ValueLifetime[],
+    start: "putFrom" | "takeFrom",
+    end: "putUntil" | "takeUntil",
+  ) {
+    this.#start = start;
+    this.#end = end;
+    this.#byStart = values.toSorted((x, y) => x[start] - y[start]);
+    this.#byEnd = values.toSorted((x, y) => x[end] - y[end]);
+  }
+
+  /** Reports each value once, as soon as its operation can go next. Some value must still be unordered. */
+  advance(ordered: ReadonlySet<ValueLifetime>, report: (value: ValueLifetime) => void): void {
+    while (ordered.has(this.#byEnd[this.#nextEnd]!)) this.#nextEnd++;
+    const earliestEnd = this.#byEnd[this.#nextEnd]![this.#end];
+    for (; this.#nextStart < this.#byStart.length; this.#nextStart++) {
+      const value = this.#byStart[this.#nextStart]!;
+      if (value[this.#start] > earliestEnd) return;
+      report(value);
+    }
+  }
+}
+
+/**
+ * Orders the values so that each may be put and taken before all later ones. This is a topological sort: a
+ * value is ready when both its put and its take can go next. Undefined if no remaining value is ready.
  */
 function firstInFirstOut(values: readonly ValueLifetime[]): number[] | undefined {
-  const by = (rank: (value: ValueLifetime) => number): ValueLifetime[] =>
-    [...values].sort((x, y) => rank(x) - rank(y));
-  const byPutFrom = by((value) => value.putFrom);
-  const byPutUntil = by((value) => value.putUntil);
-  const byTakeFrom = by((value) => value.takeFrom);
-  const byTakeUntil = by((value) => value.takeUntil);
-  const cursor = { putFrom: 0, putUntil: 0, takeFrom: 0, takeUntil: 0 };
-
-  // Each value meets each of the two conditions once, and is ready after the second.
-  const halfReady = new Set<ValueLifetime>();
+  const puts = new Sweep(values, "putFrom", "putUntil");
+  const takes = new Sweep(values, "takeFrom", "takeUntil");
+  const reportedOnce = new Set<ValueLifetime>();
   const ready: ValueLifetime[] = [];
-  const meetCondition = (value: ValueLifetime): void => {
-    if (halfReady.delete(value)) ready.push(value);
-    else halfReady.add(value);
+  const report = (value: ValueLifetime): void => {
+    if (reportedOnce.delete(value)) ready.push(value);
+    else reportedOnce.add(value);
   };
 
   const ordered = new Set<ValueLifetime>();
   while (ordered.size < values.length) {
-    while (ordered.has(byPutUntil[cursor.putUntil]!)) cursor.putUntil++;
-    while (ordered.has(byTakeUntil[cursor.takeUntil]!)) cursor.takeUntil++;
-    const { putUntil } = byPutUntil[cursor.putUntil]!;
-    const { takeUntil } = byTakeUntil[cursor.takeUntil]!;
-    while (cursor.putFrom < values.length && byPutFrom[cursor.putFrom]!.putFrom <= putUntil)
-      meetCondition(byPutFrom[cursor.putFrom++]!);
-    while (cursor.takeFrom < values.length && byTakeFrom[cursor.takeFrom]!.takeFrom <= takeUntil)
-      meetCondition(byTakeFrom[cursor.takeFrom++]!);
+    puts.advance(ordered, report);
+    takes.advance(ordered, report);
 
     const next = ready.pop();
     if (next === undefined) return undefined;

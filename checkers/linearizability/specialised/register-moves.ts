@@ -14,8 +14,17 @@ import type { Uses } from "./register-uses.ts";
  * An open operation is *pending* if it must still be linearized. A write *covers* the pending writes, which
  * may have happened just before it. A *consumed* write cannot be used again.
  *
- * register-by-completions.ts argues that leaving out all others loses no linearization.
+ * For example, the register holds 0, a read of 2 is pending, and cas(1, 2), write(1) and write(3) are
+ * unanswered. Then 2 and 1 are wanted, so write(1) is tried. Nothing could observe write(3) now, and it stays
+ * available. register-by-completions.ts argues in full that such omissions lose no linearization.
+ *
+ * Operations and values are numbers. A *level* counts the completions that the search has passed. The
+ * answered operations that are open at a level are in `open`, from `openFrom[level]` up to `openFrom[level +
+ * 1]`. `Uses` finds the unanswered operations that have been called and are still unused.
  */
+
+/** What `Uses` returns if no such operation is left. */
+const noOperation = -1;
 
 /** The operations to try in a configuration, the most promising first. */
 export function usefulMoves(layout: RegisterLayout, uses: Uses, from: RegisterConfiguration): number[] {
@@ -27,7 +36,7 @@ export function usefulMoves(layout: RegisterLayout, uses: Uses, from: RegisterCo
   // An open write is preferred, because an unanswered one can still be used later.
   const addWrite = (value: number): void => {
     const write = findOpenWrite(layout, from, value) ?? uses.findWrite(from.used, called, value);
-    if (write !== -1) moves.push(write);
+    if (write !== noOperation) moves.push(write);
   };
 
   // The current value need not be produced, unless a pending write comes in between.
@@ -37,8 +46,9 @@ export function usefulMoves(layout: RegisterLayout, uses: Uses, from: RegisterCo
     if (!isWritten(value)) addWrite(value);
     // A write can be put off until its value is wanted again; a cas needs the current value.
     const cas = uses.findCas(from.used, called, from.value, value);
-    if (cas !== -1) moves.push(cas);
+    if (cas !== noOperation) moves.push(cas);
   }
+  // Rule 3 for the current value: writing it again covers the pending write.
   if (isWritePending && wanted.has(from.value)) addWrite(from.value);
   return moves;
 }
@@ -66,6 +76,7 @@ function answeredMoves(
   awaited: readonly number[],
 ): number[] {
   const moves: number[] = [];
+  // The values that need no further write: the current one, and those of the writes chosen so far.
   const supplied = [value];
   // Open operations are ordered by completion, so each value gets the write that can wait the least.
   for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {

@@ -10,7 +10,7 @@ import { noUses, Uses } from "./register-uses.ts";
 
 /** The move of a configuration that lets a completion pass without using the write. */
 const noMove = -1;
-const noParent = -1;
+const noConfiguration = -1;
 /** The number of configurations at the same level that a new one is compared with. */
 const comparedMax = 32;
 /**
@@ -44,12 +44,17 @@ export type RegisterResult =
  * another write, which *covers* it. When an optional write completes, the search either passes it, or
  * *commits* to using it first. A move made without that commitment could as well come after the completion,
  * so the commitment keeps the search from trying it twice.
+ *
+ * For example, write(1) and write(2) are both pending. The move write(2) consumes that write and covers
+ * write(1). When write(1) completes, passing it means the order 1, 2, and using it means the order 2, 1.
+ *
+ * Unanswered operations never complete, so they have no bits. `used` says which of them a path has spent.
  */
 export class RegisterSearch {
   readonly #layout: RegisterLayout;
   readonly #uses: Uses;
   readonly #visited: RegisterConfigurations = new RegisterConfigurations();
-  /** By level: the last configuration visited. */
+  /** By level: the last configuration visited. `#visited.earlier` links it to the others of that level. */
   readonly #latest: Int32Array;
   readonly #waiting: RegisterAgenda;
   /** The configurations that the last expansion has added. */
@@ -58,7 +63,7 @@ export class RegisterSearch {
   constructor(layout: RegisterLayout) {
     this.#layout = layout;
     this.#uses = new Uses(layout);
-    this.#latest = new Int32Array(layout.levels + 1).fill(-1);
+    this.#latest = new Int32Array(layout.levels + 1).fill(noConfiguration);
     this.#waiting = new RegisterAgenda(this.#visited, layout.levels);
   }
 
@@ -75,14 +80,13 @@ export class RegisterSearch {
     let patience = patienceMax(levels);
     const pending = this.#newlyPending(0, initial);
     const start = { level: 0, value: initial, pending, consumed: 0, used: noUses, isCommitted: false };
-    this.#visit(start, noParent, noMove);
+    this.#visit(start, noConfiguration, noMove);
     for (;;) {
-      // In reverse, because the agenda prefers the latest.
-      for (let child = this.#children.pop(); child !== undefined; child = this.#children.pop())
-        this.#waiting.push(child, this.#uses.size(this.#visited.used[child]!));
+      this.#scheduleChildren();
       const configuration = this.#waiting.pop();
-      if (configuration === -1) return { outcome: "violated", unexplained: returning[deepest]! };
-      if (patience-- === 0 || this.#visited.size > configurationsMax(levels)) return undefined;
+      if (configuration === noConfiguration) return { outcome: "violated", unexplained: returning[deepest]! };
+      if (patience === 0 || this.#visited.size > configurationsMax(levels)) return undefined;
+      patience--;
       const level = this.#visited.level[configuration]!;
       if (level > deepest) {
         deepest = level;
@@ -93,7 +97,19 @@ export class RegisterSearch {
     }
   }
 
-  /** The operations that become pending when a level begins with this value. */
+  /** The most promising child is the first. It is pushed last, because the agenda prefers the latest. */
+  #scheduleChildren(): void {
+    while (this.#children.length > 0) {
+      const child = this.#children.pop()!;
+      const unansweredUsed = this.#uses.size(this.#visited.used[child]!);
+      this.#waiting.push(child, unansweredUsed);
+    }
+  }
+
+  /**
+   * The bits of the operations that were called since the previous completion. A read of the current value is
+   * left out, because it can be linearized at once.
+   */
   #newlyPending(level: number, value: number): number {
     const { called, bitOf, expected, kind } = this.#layout;
     let pending = 0;
@@ -156,8 +172,9 @@ export class RegisterSearch {
     for (; level < levels; level++) {
       const operation = returning[level]!;
       const bit = bitOf[operation]!;
-      if ((pending & bit) !== 0) break;
-      if (kind[operation] === kinds.write && (consumed & bit) === 0) break;
+      const isPending = (pending & bit) !== 0;
+      const isUsableWrite = kind[operation] === kinds.write && (consumed & bit) === 0;
+      if (isPending || isUsableWrite) break;
       // A later operation reuses the bit.
       consumed &= ~bit;
       if (level + 1 < levels) pending |= this.#newlyPending(level + 1, value);
@@ -169,7 +186,7 @@ export class RegisterSearch {
 
   #isDominated(configuration: RegisterConfiguration): boolean {
     let id = this.#latest[configuration.level]!;
-    for (let compared = 0; id !== -1 && compared < comparedMax; compared++) {
+    for (let compared = 0; id !== noConfiguration && compared < comparedMax; compared++) {
       if (this.#dominates(this.#visited.get(id), configuration)) return true;
       id = this.#visited.earlier[id]!;
     }
@@ -192,7 +209,11 @@ export class RegisterSearch {
 
   #movesTo(configuration: number): Move[] {
     const moves: Move[] = [];
-    for (let at = configuration; this.#visited.parent[at] !== noParent; at = this.#visited.parent[at]!) {
+    for (
+      let at = configuration;
+      this.#visited.parent[at] !== noConfiguration;
+      at = this.#visited.parent[at]!
+    ) {
       const operation = this.#visited.move[at]!;
       const level = this.#visited.level[this.#visited.parent[at]!]!;
       if (operation !== noMove) moves.push({ operation, called: this.#layout.called[level]! });

@@ -34,6 +34,11 @@ interface Cluster {
  * not interleave. Two clusters contradict each other when each has an operation before one of the other's.
  * O(n log n).
  *
+ * For example, write(1), read 1, cas(1, 2), read 2 is one cluster of two stages. A write(3) cannot take
+ * effect among them, because nothing could bring 1 or 2 back. The algorithm has three steps, and each can
+ * find a violation: it groups the operations into stages, chains the stages into clusters, and orders the
+ * clusters.
+ *
  * Differs from the source: a cas that succeeded joins the cluster of the value that it found to its own. An
  * unanswered operation happened if and only if its value was seen, because no other operation can have
  * written it.
@@ -82,17 +87,32 @@ function buildStages(
 ): Stages | Contradiction | undefined {
   const writers = writersOf(operations, initial);
   if (writers === undefined) return undefined;
-  const seen = seenValues(operations, writers, textOf(initial));
-  if ("involved" in seen) return seen;
+  const observed = seenValues(operations, writers, textOf(initial));
+  if ("involved" in observed) return observed;
 
   const byValue = new Map<string, Stage>([
     [textOf(initial), { value: textOf(initial), writer: undefined, reads: [], next: undefined }],
   ]);
   for (const [value, writer] of writers) {
-    const happened = operations[writer]?.return !== Infinity || seen.seen.has(value);
+    const happened = operations[writer]?.return !== Infinity || observed.seen.has(value);
     if (happened) byValue.set(value, { value, writer, reads: [], next: undefined });
   }
 
+  operations.forEach((operation, at) => {
+    if (isAnsweredRead(operation)) byValue.get(textOf(operation.result as Json))?.reads.push(at);
+  });
+  return linkStages(byValue, operations);
+}
+
+function isAnsweredRead(operation: TimedOperation): boolean {
+  return operation.f === "read" && operation.return !== Infinity;
+}
+
+/** Sets `next` in each stage that a cas has ended, and finds the roots. */
+function linkStages(
+  byValue: ReadonlyMap<string, Stage>,
+  operations: readonly TimedOperation[],
+): Stages | Contradiction {
   const roots: Stage[] = [];
   for (const stage of byValue.values()) {
     const writer = stage.writer === undefined ? undefined : operations[stage.writer];
@@ -106,11 +126,6 @@ function buildStages(
       return { involved: withWitnesses([before.next, stage.writer!], operations, byValue) };
     before.next = stage.writer;
   }
-
-  operations.forEach((operation, at) => {
-    if (operation.f === "read" && operation.return !== Infinity)
-      byValue.get(textOf(operation.result as Json))?.reads.push(at);
-  });
 
   const stages = { byValue, roots };
   return findCycle(stages, operations) ?? stages;
@@ -152,7 +167,9 @@ function writersOf(operations: readonly TimedOperation[], initial: Json): Map<st
   return writers;
 }
 
-/** The values observed by operations that happened. */
+/**
+ * The values observed by operations that happened. Observing a value that nobody wrote is a contradiction.
+ */
 function seenValues(
   operations: readonly TimedOperation[],
   writers: ReadonlyMap<string, number>,
@@ -186,7 +203,11 @@ function withWitnesses(
   return [...new Set([...involved, ...involved.flatMap((at) => witnesses(at, operations, byValue))])];
 }
 
-/** Operations that show that an unanswered one happened. */
+/**
+ * Operations that show that an unanswered write or cas happened: a read of its value, or else a cas that
+ * found the value, with that one's witnesses. Without them, a reported contradiction would not stand by
+ * itself.
+ */
 function witnesses(
   at: number,
   operations: readonly TimedOperation[],
@@ -196,7 +217,7 @@ function witnesses(
   if (operation.return !== Infinity) return [];
   const value = writtenValue(operation);
   const read = operations.findIndex(
-    (other) => other.f === "read" && other.return !== Infinity && textOf(other.result as Json) === value,
+    (other) => isAnsweredRead(other) && textOf(other.result as Json) === value,
   );
   if (read !== -1) return [read];
   const next = [...byValue.values()]
@@ -261,8 +282,14 @@ function precedeEachOther(a: Cluster, b: Cluster): boolean {
  * A cluster is *forward* if one of its operations returns before another is called. The register then
  * holds its values throughout that interval, and no other cluster fits inside.
  *
- * The operations of any other cluster all overlap, so it can take effect in one moment. After sorting, it is
- * enough to compare each cluster with the last forward one before it.
+ * The operations of any other cluster all overlap, so it can take effect in one moment, anywhere from its
+ * last call to its first return.
+ *
+ *     forward        [write 1]=============[read 1]
+ *     not forward               [write 2]               lies inside the interval: a violation
+ *
+ * Clusters are sorted by the starts of these intervals. Up to the first violation, the forward intervals are
+ * disjoint, so the last one reaches furthest. It is therefore enough to compare each cluster with that one.
  */
 function orderClusters(
   clusters: readonly Cluster[],

@@ -11,6 +11,12 @@ const lookupsMax = 10_000_000;
  * late and the removal as early as the lookups that found it allow, which is best for the lookups that did
  * not. A whole read is a lookup of each element. If there are whole reads, this algorithm can only refute a
  * history. O(n) for an element, or O(n log n) with the order.
+ *
+ *     [--- add ---]               [--- remove ---]
+ *        [found]                       [found]
+ *              |=======================|               the element must be present here
+ *
+ * A lookup that missed the element is wrong only if it lies wholly inside that interval.
  */
 export const distinctSet: SpecialisedAlgorithm = {
   name: "set, added once",
@@ -27,7 +33,10 @@ export const distinctSet: SpecialisedAlgorithm = {
   },
 };
 
-/** Looks for an element that has no explanation by itself. */
+/**
+ * Looks for an element that has no explanation by itself. Finding none proves nothing, because a whole read
+ * must see all elements at the same moment.
+ */
 function refuteElements(
   operations: readonly TimedOperation[],
   elements: ReadonlySet<string>,
@@ -49,14 +58,12 @@ function refuteElements(
   for (const [element, elementOperations] of byElement) {
     const indexes = [...elementOperations, ...reads].sort((a, b) => a - b);
     const argument = operations[elementOperations[0]!]!.argument;
-    const decision = decideElement(
-      indexes.map((at): TimedOperation => {
-        const operation = operations[at]!;
-        return operation.f === "read"
-          ? { ...operation, f: "contains", argument, result: shown[at]?.has(element) }
-          : operation;
-      }),
-    );
+    const projected = indexes.map((at): TimedOperation => {
+      const operation = operations[at]!;
+      if (operation.f !== "read") return operation;
+      return { ...operation, f: "contains", argument, result: shown[at]?.has(element) };
+    });
+    const decision = decideElement(projected);
     if (decision?.verdict === "violated")
       return {
         verdict: "violated",
@@ -85,46 +92,52 @@ function decideElement(operations: readonly TimedOperation[]): SpecialisedDecisi
   const parts = classifyOperations(operations);
   if (parts === undefined) return undefined;
   const { add, remove, found, missed } = parts;
-  if (add === undefined) {
-    const impossible =
-      found[0] ?? (remove !== undefined && isAnswered(operations, remove) ? remove : undefined);
-    if (impossible !== undefined) return { verdict: "violated", involved: [impossible] };
-    return {
-      verdict: "holds",
-      order: missed.toSorted((a, b) => callOf(operations, a) - callOf(operations, b)),
-    };
-  }
+  if (add === undefined) return decideNeverAdded(operations, parts);
+  const call = (at: number): number => callOf(operations, at);
+  const returned = (at: number): number => returnOf(operations, at);
+  const precedes = (a: number, b: number): boolean => returned(a) < call(b);
 
-  const earliest = (a: number, b: number): number =>
-    returnOf(operations, b) < returnOf(operations, a) ? b : a;
-  const latest = (a: number, b: number): number => (callOf(operations, b) > callOf(operations, a) ? b : a);
   // The element is present at the latest when this operation returns.
-  const firstWitness = found.reduce(earliest, add);
-  if (returnOf(operations, firstWitness) < callOf(operations, add))
-    return { verdict: "violated", involved: [add, firstWitness] };
-  let added = returnOf(operations, firstWitness);
+  const firstWitness = found.reduce((first, at) => (returned(at) < returned(first) ? at : first), add);
+  if (precedes(firstWitness, add)) return violation(add, firstWitness);
+  const added = returned(firstWitness);
   if (remove === undefined) {
-    const lateMiss = missed.find((at) => callOf(operations, at) > added);
-    if (lateMiss !== undefined) return { verdict: "violated", involved: [add, firstWitness, lateMiss] };
+    const lateMiss = missed.find((at) => precedes(firstWitness, at));
+    if (lateMiss !== undefined) return violation(add, firstWitness, lateMiss);
     return linearize(operations, parts, added, Infinity);
   }
 
   // The element is present at least until this operation is called.
-  const lastWitness = found.reduce(latest, remove);
-  let removed = callOf(operations, lastWitness);
-  if (returnOf(operations, remove) < removed)
-    return { verdict: "violated", involved: [add, remove, lastWitness] };
-  if (returnOf(operations, remove) < callOf(operations, add))
-    return { verdict: "violated", involved: [add, remove] };
+  const lastWitness = found.reduce((last, at) => (call(at) > call(last) ? at : last), remove);
+  if (precedes(remove, lastWitness)) return violation(add, remove, lastWitness);
+  if (precedes(remove, add)) return violation(add, remove);
+  const removed = call(lastWitness);
   if (added > removed) {
-    // All these operations overlap, so the element need only be present for one moment.
-    removed = Math.max(removed, callOf(operations, add));
-    added = removed;
+    // All these operations overlap, so the element need only be present for one moment. No miss fits in that.
+    const moment = Math.max(removed, call(add));
+    return linearize(operations, parts, moment, moment);
   }
-  const wrongMiss = missed.find((at) => callOf(operations, at) > added && returnOf(operations, at) < removed);
-  if (wrongMiss !== undefined)
-    return { verdict: "violated", involved: [add, remove, firstWitness, lastWitness, wrongMiss] };
+
+  const wrongMiss = missed.find((at) => precedes(firstWitness, at) && precedes(at, lastWitness));
+  if (wrongMiss !== undefined) return violation(add, remove, firstWitness, lastWitness, wrongMiss);
   return linearize(operations, parts, added, removed);
+}
+
+/** Nobody can have found or removed an element that was never added. */
+function decideNeverAdded(
+  operations: readonly TimedOperation[],
+  { remove, found, missed }: ElementOperations,
+): SpecialisedDecision {
+  if (found.length > 0) return violation(found[0]!);
+  if (remove !== undefined && isAnswered(operations, remove)) return violation(remove);
+  return {
+    verdict: "holds",
+    order: missed.toSorted((a, b) => callOf(operations, a) - callOf(operations, b)),
+  };
+}
+
+function violation(...involved: number[]): SpecialisedDecision {
+  return { verdict: "violated", involved };
 }
 
 function linearize(
@@ -166,11 +179,10 @@ function classifyOperations(operations: readonly TimedOperation[]): ElementOpera
       remove = at;
     }
   }
-  if (add !== undefined && !isAnswered(operations, add)) {
-    // An unanswered addition that was never observed need not have happened.
-    if (found.length === 0 && (remove === undefined || !isAnswered(operations, remove)))
-      return { add: undefined, remove: undefined, found, missed };
-  }
+  // An unanswered addition that was never observed need not have happened.
+  const wasObserved = found.length > 0 || (remove !== undefined && isAnswered(operations, remove));
+  if (add !== undefined && !isAnswered(operations, add) && !wasObserved)
+    return { add: undefined, remove: undefined, found, missed };
   return { add, remove, found, missed };
 }
 

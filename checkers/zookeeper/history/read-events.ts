@@ -32,7 +32,7 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
   return reader.end();
 }
 
-/** Turns a history's events into steps, one event after the other. */
+/** Turns a history's events into steps, one event after the other. A step is a request with its response. */
 export class StepReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<Step | undefined>;
@@ -41,8 +41,11 @@ export class StepReader {
   readonly #steps: Step[] = [];
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
+  /** The operations that do not become steps: how often each name occurs. */
   readonly #others = new Map<string, number>();
+  /** Responses to reads whose results are not checked, but which show a zxid. */
   readonly #otherResponses: OtherResponse[] = [];
+  /** The first request that is neither a step nor a known read. */
   #unknown: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ZnodeRequest["op"]>();
@@ -117,15 +120,16 @@ const noIdentities: readonly AuthId[] = [];
 
 /** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
 function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
+  // An addAuth cannot be matched with the requests of an unknown session, so everything is permitted.
   if (steps.some((step) => isUnknownSession(step.session))) {
     for (const step of steps) step.identities = superUser;
     return;
   }
   const identities = new Map<string, readonly AuthId[]>();
-  let connected = 0;
+  let nextSessionEvent = 0;
   for (const step of steps) {
-    for (; connected < sessions.length; connected++) {
-      const { index, event } = sessions[connected] as SessionStep;
+    for (; nextSessionEvent < sessions.length; nextSessionEvent++) {
+      const { index, event } = sessions[nextSessionEvent] as SessionStep;
       if (index > step.invokedAt) break;
       if (event.f === "connect") identities.delete(event.session);
     }
@@ -154,6 +158,7 @@ function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step
   // A connection answers in order, so a pipelined read need not wait for the response to its sync.
   const isPipelined = sync.completedAt > invokedAt;
   if (isPipelined) return server !== "" && sync.server === server ? sync.invokedAt : undefined;
+  // Otherwise the same process must have sent both. A server that is unknown ("") may be the same one.
   const sameServer = server === "" || sync.server === "" || sync.server === server;
   return sameServer && sync.process === process ? sync.invokedAt : undefined;
 }

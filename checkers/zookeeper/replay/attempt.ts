@@ -25,6 +25,7 @@ export interface UnrequestedChange {
 export interface ReplayInput extends InferenceSources {
   /** The answered operations whose response the tree determines, in the order of their zxids. */
   readonly steps: readonly Step[];
+  /** Transactions that nobody acknowledged, but whose zxids a response shows, such as an mzxid. In order. */
   readonly implied: readonly ImpliedTransaction[];
   readonly acknowledged: WritesByZxid;
   /** The least zxid of the history. Older transactions happened before it. */
@@ -109,6 +110,9 @@ const branchDensity = 16;
  *
  * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts
  * at the last checkpoint before it.
+ *
+ * For example, two creates of /a are unanswered, and an `exists` shows /a. The first attempt chooses one of
+ * them. If a later read shows the other's data, that attempt is *stuck*, and the next chooses the other.
  */
 export class Replay {
   readonly #input: ReplayInput;
@@ -146,14 +150,17 @@ export class Replay {
       this.#checkpointIfDue(stepIndex, impliedIndex, branchIndex);
       while ((implied[impliedIndex]?.zxid ?? Infinity) <= step.zxid)
         this.#insertImplied(implied[impliedIndex++]!);
-      if (this.#isStuck()) break;
+      if (this.#stopOrAccept() === "stop") break;
       this.#replayer.replay(step);
-      if (this.#isStuck()) break;
+      if (this.#stopOrAccept() === "stop") break;
       this.#options.afterStep?.(step, this.#state.tree);
     }
     this.#choices.at = stepIndex;
-    for (; impliedIndex < implied.length && !this.#isStuck(); impliedIndex++)
-      this.#insertImplied(implied[impliedIndex] as ImpliedTransaction);
+    for (; impliedIndex < implied.length; impliedIndex++) {
+      if (this.#stopOrAccept() === "stop") break;
+      this.#insertImplied(implied[impliedIndex]!);
+    }
+    const isStuck = this.#stopOrAccept() === "stop";
 
     return {
       contradictions: this.#contradictions,
@@ -165,16 +172,18 @@ export class Replay {
       isExcerpt: this.#state.isExcerpt,
       replayed: stepIndex,
       spent: stepIndex - from.stepIndex,
-      stuckAt: this.#isStuck() ? (this.#stuckAt ?? this.#state.outOfOrderPath) : undefined,
+      stuckAt: isStuck ? (this.#stuckAt ?? this.#state.outOfOrderPath) : undefined,
     };
   }
 
   /** Restores the last checkpoint whose choices all agree with the prefix. */
   #restoreCheckpoint(prefix: readonly number[]): Checkpoint {
     const { taken } = this.#choices;
-    let same = 0;
-    while (same < prefix.length - 1 && taken[same]?.chosen === prefix[same]) same++;
-    while (this.#checkpoints.length > 1 && (this.#checkpoints.at(-1) as Checkpoint).choices > same)
+    // The last choice of the prefix is the new one, so it must be made again in any case.
+    let sharedChoices = 0;
+    while (sharedChoices < prefix.length - 1 && taken[sharedChoices]?.chosen === prefix[sharedChoices])
+      sharedChoices++;
+    while (this.#checkpoints.length > 1 && (this.#checkpoints.at(-1) as Checkpoint).choices > sharedChoices)
       this.#checkpoints.pop();
     const last = this.#checkpoints.at(-1) as Checkpoint;
     this.#state.restore(last.state);
@@ -202,25 +211,26 @@ export class Replay {
   #checkpointIfDue(stepIndex: number, impliedIndex: number, branchIndex: number | undefined): void {
     const { unanswered, steps } = this.#input;
     if (unanswered.candidates.length === 0 || this.#options.fromTheBeginning === true) return;
-    const since = stepIndex - (this.#checkpoints.at(-1) as Checkpoint).stepIndex;
-    const between = Math.max(stepsBetweenMin, stepsPerNode * this.#state.tree.size);
-    const distanceMin =
-      stepIndex === branchIndex ? between / branchDensity : Math.max(between, steps.length / checkpointsMax);
-    if (since < distanceMin) return;
+    const distance = stepIndex - this.#checkpoints.at(-1)!.stepIndex;
+    // A checkpoint copies the tree, so a larger tree gets fewer of them.
+    const costInSteps = Math.max(stepsBetweenMin, stepsPerNode * this.#state.tree.size);
+    const regularDistance = Math.max(costInSteps, steps.length / checkpointsMax);
+    const distanceMin = stepIndex === branchIndex ? costInSteps / branchDensity : regularDistance;
+    if (distance < distanceMin) return;
     this.#checkpoints.push(this.#createCheckpoint(stepIndex, impliedIndex));
   }
 
   /**
-   * True if something cannot be explained this way and other choices remain. If none remain, the
-   * contradictions are final, and this clears the marks so that the attempt continues.
+   * Deals with what is unexplained so far. The attempt stops if other choices might explain it. Otherwise
+   * this accepts the contradictions as final, and the attempt continues.
    */
-  #isStuck(): boolean {
-    if (this.#stuckAt === undefined && this.#state.outOfOrderPath === undefined) return false;
+  #stopOrAccept(): "stop" | "continue" {
+    if (this.#stuckAt === undefined && this.#state.outOfOrderPath === undefined) return "continue";
     const hasOpenChoices = this.#choices.taken.length > this.#attempt.settled;
-    if (hasOpenChoices && this.#attempt.toTheEnd !== true) return true;
+    if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
     this.#stuckAt = undefined;
     this.#state.outOfOrderPath = undefined;
-    return false;
+    return "continue";
   }
 
   /** Inserts a transaction that causes the observed changes, or reports that no request can have. */
@@ -230,6 +240,7 @@ export class Replay {
     for (const change of changes) if (change.type === "children") inferred.addChildChange(change.path, zxid);
     for (const change of changes) if (change.type === "data") this.#fillVersionsBefore(change);
 
+    // A zxid belongs to one transaction. So the first change that places a write there ends the search.
     let unexplained: ImpliedChange | undefined;
     for (const change of changes) {
       if (inferred.isPlaced(zxid)) return;

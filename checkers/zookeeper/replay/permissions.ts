@@ -31,7 +31,8 @@ export function hasDoubtfulAcl(
 
 /**
  * Like `hasDoubtfulAcl`, for all znodes of a write. A leader keeps using an old ACL for as long as other
- * changes of that znode are outstanding.
+ * changes of that znode are outstanding. So an ACL that was ever changed is doubtful too. Parents count,
+ * because their ACLs decide on creates and deletes.
  */
 export function hasDoubtfulPermission(
   host: Pick<InferenceHost, "tree">,
@@ -40,9 +41,9 @@ export function hasDoubtfulPermission(
 ): boolean {
   if (request.op !== "multi" && !("path" in request)) return false;
   const parts = request.op === "multi" ? request.operations : [request];
-  return parts
-    .flatMap(({ path }) => [path, parentPath(path)])
-    .some((path) => hasDoubtfulAcl(host, unanswered, path) || (host.tree.node(path)?.aversion ?? 0) > 0);
+  const paths = parts.flatMap(({ path }) => [path, parentPath(path)]);
+  const hasChangedAcl = (path: string): boolean => (host.tree.node(path)?.aversion ?? 0) > 0;
+  return paths.some((path) => hasDoubtfulAcl(host, unanswered, path) || hasChangedAcl(path));
 }
 
 /** The identities of a step, and the permission to do anything. */

@@ -70,14 +70,23 @@ export const noWitness = -1;
  * A node is *partial* if it may have children that the tree lacks. The *witness* of a node is the index of
  * the event from which its state was inferred. If a later response contradicts that state, either may be
  * the wrong one.
+ *
+ * For example, a history begins with a read of /a/b. `observe` adds that node, and assumes that /a is older
+ * than the history. Both are partial until `markComplete` says that all their children are known.
+ *
+ * `save` copies only the tree. The other collections change through `undoLog`, which `restore` rolls back,
+ * and `changes` is cut back by `#changed`. `isExcerpt` and the assumed release survive a restore.
  */
 export class ReplayState implements TreeListener {
   tree: ZnodeTree;
+  /** Turns a request into a transaction on `tree`, as a leader does. */
   preparation: RequestPreparation;
+  /** Inserts unseen transactions. Those that it has inserted are in `happened` and `expired`. */
   readonly inferred: InferredWrites;
   readonly undoLog: UndoLog = new UndoLog();
   readonly happened: InferredWrite[] = [];
   readonly expired: InferredExpiry[] = [];
+  /** By path, in order: the changes that `keepsChange` selects. */
   readonly changes: Map<string, ZnodeChange[]> = new Map();
   /** The path of an inferred write that breaks the order of its session's writes. */
   outOfOrderPath: string | undefined;
@@ -139,7 +148,7 @@ export class ReplayState implements TreeListener {
     this.tree = tree.copy(this);
     this.preparation = createPreparation(this.tree, this.#features);
     this.undoLog.backTo(undoMark);
-    while (this.#changed.length > changes) this.changes.get(this.#changed.pop() as string)?.pop();
+    for (const path of this.#changed.splice(changes)) this.changes.get(path)?.pop();
     this.outOfOrderPath = undefined;
   }
 
@@ -176,6 +185,7 @@ export class ReplayState implements TreeListener {
     // It may be a container or a TTL node, or belong to a session that the history does not have.
     if (stat.czxid < this.unanswered.floor && !path.startsWith("/zookeeper"))
       this.undoLog.add(this.#parentsOfExpiring, parentPath(path));
+    // Even a new ensemble has nodes below /zookeeper.
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
 
@@ -239,8 +249,9 @@ export class ReplayState implements TreeListener {
   }
 
   /**
-   * Learns how the leader's release counts versions: from 3.10 on, it skips -1. Returns true if a response
-   * shows that the assumption was wrong.
+   * Learns the leader's release from a znode's versions before and after a write. A version that has wrapped
+   * around goes from -2 to -1, but from 3.10 on it goes to 0. No other step tells the releases apart. Returns
+   * true if the assumption was wrong.
    */
   learnRelease(before: number, after: number): boolean {
     if (before !== -2 || (after !== 0 && after !== -1)) return false;

@@ -8,7 +8,11 @@ import type { Zxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
-/** A write that nobody answered. It may have taken effect, at most once. */
+/**
+ * A write that nobody answered. It may have taken effect, at most once, so it is a *candidate* for explaining
+ * a change. If it was sent after a response with zxid 5, and its session's next write got zxid 9, its own
+ * zxid should be 6, 7 or 8.
+ */
 export interface UnansweredWrite {
   readonly step: Step;
   /** The write, or the parts of a multi. */
@@ -37,6 +41,7 @@ export class UnansweredWrites {
   readonly #parents = new Set<string>();
   /** Creates of ephemeral nodes, by session. */
   readonly #ephemerals = new Map<string, UnansweredWrite[]>();
+  /** The paths of unanswered setACL requests. */
   readonly #acls: ReadonlySet<string>;
   readonly candidates: readonly UnansweredWrite[];
   /** Transactions below this zxid may be older than the history. */
@@ -84,8 +89,9 @@ export class UnansweredWrites {
   }
 
   /**
-   * The writes that may have changed the path: they were sent before `seenAt` and can have taken effect
-   * before `zxid`.
+   * The writes that may have changed the path: they were sent before the event with the index `seenAt`, and
+   * can have taken effect by `zxid`. This ignores `below`, so that a write that came too late can still be
+   * found.
    */
   find(kind: CandidateKind, path: string, zxid: Zxid, seenAt: number): UnansweredWrite[] {
     const found: UnansweredWrite[] = [];
@@ -136,7 +142,10 @@ export function requestsOf(step: Step): readonly SubRequest[] {
   return isOne ? [step.writeRequest as SubRequest] : [];
 }
 
-/** For each open step: the newest zxid in a reply before its invocation. */
+/**
+ * For each open step: the newest zxid in a reply before its invocation. One pass is enough, because `open` is
+ * ordered by invocation, and `answered` by completion.
+ */
 function newestSeen(open: readonly Step[], answered: readonly Step[]): Float64Array {
   const seen = new Float64Array(open.length);
   let newest = 0;
@@ -152,7 +161,10 @@ function newestSeen(open: readonly Step[], answered: readonly Step[]): Float64Ar
   return seen;
 }
 
-/** For each open step: the least zxid of a later acknowledged write of its session. */
+/**
+ * For each open step: the least zxid of a later acknowledged write of its session. Both lists are ordered by
+ * invocation. This walks them backwards, and keeps the least zxid so far for each session with an open step.
+ */
 function nextWrites(open: readonly Step[], acknowledged: readonly Step[]): Float64Array {
   const next = new Float64Array(open.length).fill(Infinity);
   const bySession = new Map<string, Zxid>(open.map(({ session }) => [session, Infinity]));

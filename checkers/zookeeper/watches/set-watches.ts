@@ -16,8 +16,12 @@ interface Missed {
 }
 
 /**
- * A setWatches that a server is answering. The server reports the missed changes of each watch separately,
- * and then replies. They are known exactly if no change of the path can have been overlooked.
+ * A setWatches that a server is answering. A client sends it after a reconnect, with its watches and the last
+ * zxid that it has seen. For each watch, the server either reports a change that the client has missed, or
+ * sets the watch again. Then it replies.
+ *
+ * This class matches the events with the expected reports. That can be ambiguous: if /a has a data watch and
+ * a child watch, one NodeDeleted does not say which of them has fired.
  */
 export class AnsweredSetWatches {
   readonly step: Step;
@@ -35,16 +39,18 @@ export class AnsweredSetWatches {
     mayHide: (path: string) => boolean,
   ) {
     this.step = step;
+    const isPredictable = (path: string): boolean =>
+      missed !== undefined && !changes.isUncertain(path) && !mayHide(path);
     // Where the replay knows all changes of a path, it says exactly what the server reports.
     for (const change of missed ?? []) {
       const { list, path } = change;
-      if (changes.isUncertain(path) || mayHide(path)) continue;
+      if (!isPredictable(path)) continue;
       this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
     }
     // Elsewhere each watch may report something, and has to if a known change is visible.
     for (const list of ["data", "exists", "children"] as const) {
       for (const path of pathsOf(step, list)) {
-        if (missed !== undefined && !changes.isUncertain(path) && !mayHide(path)) continue;
+        if (isPredictable(path)) continue;
         const isRequired = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
         this.#add({ list, path, type: undefined, isRequired, isDelivered: false });
       }
@@ -89,9 +95,10 @@ export class AnsweredSetWatches {
     if (this.doubtful.includes(path)) return undefined;
     const missed = this.#missedAt(path).find((change) => change.list === list);
     if (missed === undefined) return true;
-    if (missed.isDelivered || missed.isRequired) return this.#isOneOfSeveral(missed) ? undefined : false;
+    const hasFired = missed.isDelivered || missed.isRequired;
+    if (hasFired) return this.#isOneOfSeveral(missed) ? undefined : false;
+    // Its report was optional, but an event that was matched with another watch may have been that report.
     return this.#deliveredPaths.has(path) ? undefined : true;
-    // Its report was optional, but an event of this path may have been that report.
   }
 
   /** True if another watch of the path may have sent this report. */

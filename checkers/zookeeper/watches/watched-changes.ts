@@ -26,14 +26,20 @@ export interface WatchedReplay {
   readonly missed: ReadonlyMap<Step, readonly MissedChange[]>;
 }
 
-/** All changes of the tree that watches can report. */
+/**
+ * All changes of the tree that watches can report. They come from the *replay*, which applies the history's
+ * writes in the order of their zxids, and infers unanswered ones from their effects. It can miss a change, or
+ * know only its order. So `reportable` and `visible` list only certain changes, for which an event can be
+ * demanded, and `isUncertain` says where there may have been more.
+ */
 export class WatchedChanges {
   readonly #changes: ReadonlyMap<string, readonly ZnodeChange[]>;
   readonly #acknowledged: WritesByZxid;
-  /** By kind and path: the changes that a watch reports. */
+  /** The cached results of the methods with these names. */
   readonly #reportable = new ByKind<readonly ZnodeChange[]>();
   readonly #visible = new ByKind<readonly ZnodeChange[]>();
   readonly #unreadable: UnreadablePaths;
+  /** The cached results of `isUncertain`. */
   readonly #uncertain = new Map<string, boolean>();
   /** For each path, the changed paths below it. Filled if there are recursive watches. */
   readonly #byAncestor = new Map<string, string[]>();
@@ -84,6 +90,7 @@ export class WatchedChanges {
     return list;
   }
 
+  /** True for a change at the end of a session, if an unanswered write may have made it earlier. */
   #mayBeGoneBefore({ path, zxid }: ZnodeChange): boolean {
     if (!this.unanswered.mayChange(path)) return false;
     return this.#endings.has(zxid) || this.#acknowledged.at(zxid)?.op === "closeSession";
@@ -143,25 +150,27 @@ export class WatchedChanges {
 
   /** False if the history shows the creation of the znode, or of an ancestor if the znode never changed. */
   #mayBeOlder(path: string): boolean {
-    const first = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;
     if (path.startsWith("/zookeeper")) return true;
-    if (first(path) !== undefined) return first(path) !== "created";
-    return !pathsUpwards(path).some((above) => first(above) === "created");
+    const firstChange = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;
+    if (firstChange(path) !== undefined) return firstChange(path) !== "created";
+    return !pathsUpwards(path).some((ancestor) => firstChange(ancestor) === "created");
   }
 
   /** The changes of the path and of all nodes below it. */
   #subtreeChanges(path: string): readonly ZnodeChange[] {
-    if (this.#byAncestor.size === 0)
-      for (const znode of this.#changes.keys())
-        for (const above of pathsUpwards(znode)) {
-          const paths = this.#byAncestor.get(above);
-          if (paths === undefined) this.#byAncestor.set(above, [znode]);
-          else paths.push(znode);
-        }
-    const found: ZnodeChange[] = [];
-    for (const znode of this.#byAncestor.get(path) ?? [])
-      for (const change of this.#changes.get(znode) ?? []) found.push(change);
-    return found.sort((a, b) => a.order - b.order);
+    if (this.#byAncestor.size === 0) this.#indexByAncestor();
+    const znodes = this.#byAncestor.get(path) ?? [];
+    return znodes.flatMap((znode) => this.#changes.get(znode) ?? []).sort((a, b) => a.order - b.order);
+  }
+
+  #indexByAncestor(): void {
+    for (const znode of this.#changes.keys()) {
+      for (const ancestor of pathsUpwards(znode)) {
+        const paths = this.#byAncestor.get(ancestor);
+        if (paths === undefined) this.#byAncestor.set(ancestor, [znode]);
+        else paths.push(znode);
+      }
+    }
   }
 }
 

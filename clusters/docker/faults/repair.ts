@@ -53,8 +53,8 @@ export async function restart(
   const member = ensemble.member(server);
   return await ensemble.inTurn(async () => {
     const { running, paused } = await member.state();
-    const ended = !running && !member.killed;
-    if (paused || (ended && !revive)) return false;
+    const hasExitedByItself = !running && !member.killed;
+    if (paused || (hasExitedByItself && !revive)) return false;
     if (running) await member.stopServer();
     await meanwhile?.(member);
     return await startDead(member, ensemble);
@@ -147,18 +147,22 @@ async function silentServers(ensemble: DockerEnsemble, timeoutMs: number): Promi
   }
 }
 
-/** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
-async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
+async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
   const snapshots: Zxid[] = [];
-  const isLog = (name: string): boolean => /\/version-2\/log\.[0-9a-f]+$/.test(name);
-  const logs = await member.readFiles(member.logFolder, isLog);
   // Only the names of the snapshots matter, so none is read.
   await member.readFiles("/data", (name) => {
     const zxid = /\/version-2\/snapshot\.([0-9a-f]+)$/.exec(name)?.[1];
     if (zxid !== undefined) snapshots.push(Number.parseInt(zxid, 16));
     return false;
   });
-  const lost = lostRecords(logs, snapshots);
+  return snapshots;
+}
+
+/** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
+async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
+  const isLog = (name: string): boolean => /\/version-2\/log\.[0-9a-f]+$/.test(name);
+  const logs = await member.readFiles(member.logFolder, isLog);
+  const lost = lostRecords(logs, await snapshotZxids(member));
   if (lost === undefined) return;
   const emptied = await awaitOthersServing(member.name, ensemble);
   if (emptied) await member.emptyData();
@@ -206,8 +210,8 @@ export async function repairIfStartRefused(server: ServerName, ensemble: DockerE
   }
   const refusal = knownRefusal(await member.log(logTailLines));
   if (refusal === undefined) return;
-  const serve = await awaitOthersServing(server, ensemble);
-  const emptied = serve && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));
+  const isWipeSafe = await awaitOthersServing(server, ensemble);
+  const emptied = isWipeSafe && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));
   ensemble.repaired({
     server,
     kind: "refusal",

@@ -193,20 +193,24 @@ function nameFromPath(path: string): string {
   return stem.replaceAll(/[^\w.-]+/g, "-").replace(/^[^a-z0-9]+/i, "") || "plan";
 }
 
+/** Keys whose values are paths, and keys whose values are either paths or built-in names. */
+const pathKeys = ["distribution", "config", "schedule", "credentials", "mutant"];
+const moduleKeys = ["workload", "workloads", "model"];
+/** Below these keys, users choose the names, so a name does not say that its value is a path. */
+const freeFormKeys = ["options", "set"];
+
 /**
  * A plan names its files relative to itself. Those that are not there are left to be found in the working
  * directory.
  */
 function withPathsFrom(folder: string, written: unknown, key: string = ""): unknown {
   if (Array.isArray(written)) return written.map((item) => withPathsFrom(folder, item, key));
-  if (isRecord(written) && key !== "options" && key !== "set")
+  if (isRecord(written) && !freeFormKeys.includes(key))
     return Object.fromEntries(
       Object.entries(written).map(([name, value]) => [name, withPathsFrom(folder, value, name)]),
     );
   if (typeof written !== "string") return written;
-  const isPath = ["workload", "workloads", "model"].includes(key)
-    ? isModule(written)
-    : ["distribution", "config", "schedule", "credentials", "mutant"].includes(key);
+  const isPath = pathKeys.includes(key) || (moduleKeys.includes(key) && isModule(written));
   if (!isPath) return written;
   const file = written.replace(/#.*/, ""); // "./models.js#lock" names one export of a file.
   return existsSync(resolve(folder, file)) ? resolve(folder, written) : written;
@@ -245,7 +249,10 @@ async function withLocation<T>(where: string, step: () => T | Promise<T>): Promi
   }
 }
 
-/** Throws InputError unless each of its runs could begin. */
+/**
+ * Expands an entry of `runs` into releases × workloads × faults. All its other options are shared by these
+ * combinations. Throws InputError unless each of the runs could begin.
+ */
 async function parseMatrix(
   matrix: z.infer<typeof runMatrix> & Omit<RunOptions, "faults">,
   logPatterns: readonly WrittenLogPattern[] | undefined,
@@ -275,26 +282,25 @@ async function parseMatrix(
     throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
 
+  const sources = workloads.flatMap((name) => (name === "all" ? workloadNames : [name]));
   const combinations: Combination[] = [];
   for (const oneRelease of releaseList) {
-    for (const given of workloads.flatMap((name) => (name === "all" ? workloadNames : [name]))) {
-      const loaded = await loadWorkload(given);
-      for (const list of faults) {
+    for (const source of sources) {
+      const loaded = await loadWorkload(source);
+      for (const faultList of faults) {
         const options = {
           ...patterns,
           ...shared,
           release: oneRelease,
-          faults: list,
+          faults: faultList,
           // In a matrix, these are meant for the runs that have their fault.
-          upgradeTo: mayHaveFault("upgrade", list, shared) ? shared.upgradeTo : undefined,
-          faultCommand: mayHaveFault("command", list, shared) ? shared.faultCommand : undefined,
+          upgradeTo: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeTo : undefined,
+          faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
-        prepareClients(
-          parseRunSpec(given, { ...options, seed: seed ?? 0 }, (key) => key),
-          loaded,
-        );
-        combinations.push({ workload: given, name: loaded.name, options });
+        const spec = parseRunSpec(source, { ...options, seed: seed ?? 0 }, (key) => key);
+        prepareClients(spec, loaded);
+        combinations.push({ workload: source, name: loaded.name, options });
       }
     }
   }

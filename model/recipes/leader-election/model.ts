@@ -56,6 +56,17 @@ import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateS
 import { candidateClaim, candidatesPath } from "./history-form.ts";
 import { elections, type Guard } from "./variants.ts";
 
+/*
+ * Each candidate creates an ephemeral sequential znode, and the lowest one leads (decisions.ts). A leader may
+ * not notice that its session has expired, so two clients can believe that they lead. Fencing makes that
+ * harmless: each leader writes with a token that is greater than its predecessor's. The *guard* says who
+ * compares the tokens:
+ *
+ *     "resource"   the resource, in the same step as the write; this is correct
+ *     "client"     the client, in an earlier step; a successor can write in between
+ *     "nobody"     every write is accepted
+ */
+
 /**
  * The service, its candidates, and a resource outside of ZooKeeper that leaders write to under their fencing
  * token.

@@ -10,6 +10,9 @@ import {
   withPlainRefusals,
 } from "./lock-calls.ts";
 
+/** Locks and owners are named by JSON texts. This is the lock of a call that names none. */
+const unnamedLock = "null";
+
 /** What all locks have in common: how their calls are read, separated and shown. */
 export const lockCalls: Required<
   Pick<SequentialSpecification<unknown>, "interpret" | "partition" | "readOnly" | "describeCall">
@@ -21,10 +24,13 @@ export const lockCalls: Required<
   },
   readOnly: (call) => lockCall(call)?.isRefused === true,
   describeCall: (call) => {
-    const { lock, owner, permits } = lockCall(call) ?? { lock: "null", owner: undefined, permits: 1 };
-    const what = `${call.f}${lock === "null" ? "" : ` ${lock}`}${permits === 1 ? "" : ` (${permits} permits)`}`;
+    const { lock, owner, permits } = lockCall(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
+    const words = [call.f];
+    if (lock !== unnamedLock) words.push(lock);
+    if (permits !== 1) words.push(`(${permits} permits)`);
+    if (owner !== undefined) words.push(`by ${owner}`);
     const response = call.result === undefined ? "?" : JSON.stringify(call.result);
-    return `${what}${owner === undefined ? "" : ` by ${owner}`} -> ${response}`;
+    return `${words.join(" ")} -> ${response}`;
   },
 };
 
@@ -111,10 +117,12 @@ function afterAcquire(
   mayAcquire: (state: MutexState, owner: string, permits: number) => boolean,
 ): MutexState | undefined {
   if (!mayAcquire(state, owner, permits)) return undefined;
-  // A new owner needs a greater token. A further acquire may repeat the token.
-  const isFirst = state.holders.length === 0;
-  const order = fence === undefined ? 1 : compareNumbers(fence, state.fence);
-  if (order < 0 || (order === 0 && isFirst)) return undefined;
+  if (fence !== undefined) {
+    // A new owner needs a greater token. A further acquire may repeat the token.
+    const isNewOwner = state.holders.length === 0;
+    const order = compareNumbers(fence, state.fence);
+    if (order < 0 || (order === 0 && isNewOwner)) return undefined;
+  }
   const holders = [...state.holders, ...Array<string>(permits).fill(owner)].sort();
   return { holders, fence: fence ?? state.fence };
 }
@@ -176,33 +184,40 @@ export function refuseLockCall(
 }
 
 /**
- * The calls, with the lock and its owner in their argument. The owner is the one named by the call, or by
- * other calls with the same process or value. If no call names an owner, it is the process, unless one of its
- * calls was not answered: then its client may continue as another process.
+ * Returns a function that infers the owner of a call that names none; undefined stands for anybody.
+ *
+ * If other calls name owners, it is that of the last one with the same value, or else with the same process.
+ * If no call does, the process is the owner, unless one of its calls was not answered: then its client may
+ * continue as another process, and release the lock from there.
  */
+function ownerInference(
+  calls: readonly RecordedCall[],
+  parsed: readonly (LockCall | undefined)[],
+): (call: RecordedCall) => string | undefined {
+  const byProcess = new Map<string, string>();
+  const byValue = new Map<Json, string>();
+  for (const [at, { process, argument }] of calls.entries()) {
+    const owner = parsed[at]?.owner;
+    if (owner === undefined) continue;
+    byProcess.set(String(process), owner);
+    if (typeof argument === "string") byValue.set(argument, owner);
+  }
+  if (byProcess.size > 0)
+    return ({ process, argument }) => byValue.get(argument) ?? byProcess.get(String(process));
+
+  const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
+  return ({ process }) => (crashed.has(process) ? undefined : JSON.stringify(process));
+}
+
+/** Rewrites each argument as `{lock, permits, owner}`, so that a call can be read without the others. */
 function interpretLockCalls<Recorded extends RecordedCall>(
   recorded: readonly Recorded[],
 ): readonly Recorded[] {
   const calls = withPlainRefusals(recorded);
   const valuesName = valuesNameIn(calls);
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
-
-  // The owners that calls have named, by "process 3" and by "value a".
-  const known = new Map<Json, string>();
-  parsed.forEach((lock, at) => {
-    const { process, argument } = calls[at] as Recorded;
-    if (lock?.owner === undefined) return;
-    known.set(`process ${String(process)}`, lock.owner);
-    if (typeof argument === "string") known.set(`value ${argument}`, lock.owner);
-  });
-  const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
-  const ownerOf = ({ process, argument }: Recorded): string | undefined => {
-    if (known.size === 0) return crashed.has(process) ? undefined : JSON.stringify(process);
-    const ofValue = typeof argument === "string" ? known.get(`value ${argument}`) : undefined;
-    return ofValue ?? known.get(`process ${String(process)}`);
-  };
-
-  const hasNames = parsed.some((lock) => lock !== undefined && lock.lock !== "null");
+  const ownerOf = ownerInference(calls, parsed);
+  const hasNames = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
   return calls.map((call, at) => {
     const lock = parsed[at];
     if (lock === undefined) return call;

@@ -17,15 +17,19 @@ export function digestIdentity(userAndPassword: string): AuthId {
 export function isPermitted(acl: readonly Acl[], wanted: number, identities: readonly AuthId[]): boolean {
   if (acl === openAcl || acl.length === 0) return true;
   for (const entry of acl) {
-    if ((entry.permissions & wanted) === 0) continue;
-    if (entry.scheme === "world" && entry.id === "anyone") return true;
-    for (const identity of identities) {
-      if (identity.scheme !== entry.scheme) continue;
-      if (entry.scheme === "ip" ? addressMatches(identity.id, entry.id) : identity.id === entry.id)
-        return true;
-    }
+    if ((entry.permissions & wanted) !== 0 && appliesTo(entry, identities)) return true;
   }
   return identities.some((identity) => identity.scheme === "super");
+}
+
+function appliesTo({ scheme, id }: Acl, identities: readonly AuthId[]): boolean {
+  if (scheme === "world" && id === "anyone") return true;
+  for (const identity of identities) {
+    if (identity.scheme !== scheme) continue;
+    const matches = scheme === "ip" ? addressMatches(identity.id, id) : identity.id === id;
+    if (matches) return true;
+  }
+  return false;
 }
 
 /**
@@ -44,10 +48,10 @@ export function resolveAcl(
   if (unique.length === 0) return undefined;
   for (const entry of unique) {
     if (entry.scheme === "auth") {
-      const own = identities.filter((identity) => identity.scheme === "digest");
-      if (own.length === 0) return undefined;
+      const digests = identities.filter((identity) => identity.scheme === "digest");
+      if (digests.length === 0) return undefined;
       // A connection that authenticates twice in the same way has that identity once.
-      for (const id of new Set(own.map((identity) => identity.id)))
+      for (const id of new Set(digests.map((identity) => identity.id)))
         resolved.push({ permissions: entry.permissions, scheme: "digest", id });
     } else if (isValidEntry(entry)) resolved.push(entry);
     else return undefined;
@@ -78,14 +82,7 @@ export function withoutPasswords<Request extends ClientRequest | SubRequest>(req
 }
 
 function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
-  return (
-    a === b ||
-    (a.length === b.length &&
-      a.every((entry, i) => {
-        const other = b[i];
-        return other !== undefined && sameEntry(entry, other);
-      }))
-  );
+  return a.length === b.length && a.every((entry, i) => sameEntry(entry, b[i]!));
 }
 
 function sameEntry(a: Acl, b: Acl): boolean {
@@ -94,11 +91,13 @@ function sameEntry(a: Acl, b: Acl): boolean {
 
 function isValidEntry(entry: Acl): boolean {
   if (entry.scheme === "world") return entry.id === "anyone";
+  // "user:hash". Colons may follow, because Java's `split` drops empty parts at the end.
   if (entry.scheme === "digest") return /^[^:]*:[^:]+:*$/.test(entry.id);
   if (entry.scheme === "ip") return parseBlock(entry.id) !== undefined;
   return false;
 }
 
+/** Reads "10.0.0.0/8", or a single address such as "10.0.0.1". `bits` is the length of the prefix. */
 function parseBlock(text: string): { address: number; bits: number } | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?:\/(\d{1,2}))?$/.exec(text);
   if (match === null) return undefined;

@@ -101,7 +101,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     const zxid = this.#tree.lastProcessedZxid;
     switch (request.op) {
       case "exists":
-        return this.#exists(request.path, request.watch === true ? watcher : undefined, watcher);
+        return this.#exists(request, watcher);
       case "getData":
         return this.#read(request.path, watcher, permission.read, (node) => {
           if (request.watch === true) this.#dataWatches.add(request.path, watcher);
@@ -142,13 +142,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
         return this.#read(request.path, watcher, permission.read, () => {
           return { error: null, zxid, result: { count: countBelow(this.#tree, request.path) } };
         });
-      case "checkWatches": {
-        const { path, kind } = request;
-        const mode = kind === "any" ? undefined : watchMode.standard;
-        const children = kind !== "data" && this.#childWatches.has(path, watcher, mode);
-        const found = children || (kind !== "children" && this.#dataWatches.has(path, watcher, mode));
-        return found ? { error: null, zxid, result: {} } : { error: "NoWatcher", zxid };
-      }
+      case "checkWatches":
+        if (!this.#hasWatch(request.path, request.kind, watcher)) return { error: "NoWatcher", zxid };
+        return { error: null, zxid, result: {} };
       case "whoAmI":
         return { error: null, zxid, result: { identities: shownIdentities(this.#identities(watcher)) } };
     }
@@ -167,6 +163,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
   }
 
   deleted(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
+    // A connection with both kinds of watches on the path gets only one NodeDeleted.
     const notified = this.#dataWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify);
     this.#childWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify, notified);
     this.#childWatches.trigger(parent, "NodeChildrenChanged", zxid, parentAcl, this.#notify);
@@ -215,7 +212,11 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return { error: null, zxid, result: { acl, stat: statOf(node) } };
   }
 
-  #exists(path: string, watch: Watcher | undefined, watcher: Watcher): ZnodeResponse {
+  /** Unlike other reads, this also sets its watch on a node that does not exist. */
+  #exists(
+    { path, watch }: { readonly path: string; readonly watch?: boolean | undefined },
+    watcher: Watcher,
+  ): ZnodeResponse {
     const zxid = this.#tree.lastProcessedZxid;
     if (path.includes("\0")) return { error: "BadArguments", zxid };
     const node = this.#tree.node(path);
@@ -223,7 +224,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
       if (!isPermitted(node.acl, permission.read, this.#identities(watcher)))
         return { error: "NoAuth", zxid };
     }
-    if (watch !== undefined) this.#dataWatches.add(path, watch);
+    if (watch === true) this.#dataWatches.add(path, watcher);
     if (node === undefined) return { error: "NoNode", zxid };
     return { error: null, zxid, result: { stat: statOf(node) } };
   }
@@ -237,6 +238,12 @@ export class ZnodeServer<Watcher> implements TreeListener {
       this.#childWatches.add(request.path, watcher, mode);
     }
     return { error: null, zxid, result: {} };
+  }
+
+  #hasWatch(path: string, kind: WatcherKind, watcher: Watcher): boolean {
+    const mode = kind === "any" ? undefined : watchMode.standard;
+    if (kind !== "data" && this.#childWatches.has(path, watcher, mode)) return true;
+    return kind !== "children" && this.#dataWatches.has(path, watcher, mode);
   }
 
   #removeWatches(path: string, kind: WatcherKind, watcher: Watcher): boolean {
