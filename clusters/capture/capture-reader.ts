@@ -51,8 +51,7 @@ const holdBack = { us: 2e6, eventsMax: 20_000 };
  * - Two hosts have captured it. Each byte belongs to the capture that has claimed it first.
  * - One host has captured it before and after translating its addresses. The later flow is ignored.
  * - A proxy has forwarded it on another connection, the *second leg*. That shows only after decoding, so
- * events
- *   are held back for a while.
+ *   events are held back for a while.
  */
 export class CaptureReader {
   #packets = new PacketReader((packet) => this.#handlePacket(packet));

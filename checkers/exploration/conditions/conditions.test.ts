@@ -135,6 +135,19 @@ test("a negated condition gets the parentheses that keep its meaning", () => {
   ]);
 });
 
+test("a constant keeps its meaning as an operand, and a variable may lack a value", () => {
+  const effect = (state: State, next: State, _: string, count: number) => {
+    const total = state.log.length + count;
+    if (total * 2 > 9) return disabled;
+    let zxid;
+    if (count > 1) zxid = count;
+    next.last = { zxid: zxid ?? 0 };
+  };
+  expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [s1 as Value, 2])).toEqual([
+    "(state.log.length + 2) * 2 <= 9",
+  ]);
+});
+
 test("a false property names the part that is false, and its values", () => {
   const holds = (state: State, server: string): unknown => {
     if (state.log.length === 0) return vacuous;

@@ -36,7 +36,8 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
   for (const statement of text.statements) {
     if (isGuard(statement)) conditions.push(...negate(childOf(statement, "test"), text, names));
     for (const { id, init } of declarationsIn(statement)) {
-      if (id.type === "Identifier") names.set(id["name"] as string, substituteNames(init, text, names));
+      if (id.type === "Identifier" && init !== null)
+        names.set(id["name"] as string, substituteNames(init, text, names));
     }
   }
   return conditions;
@@ -45,7 +46,8 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
 /** `const id = init` */
 interface Declaration {
   readonly id: SyntaxNode;
-  readonly init: SyntaxNode;
+  /** Null in `let id;`. */
+  readonly init: SyntaxNode | null;
 }
 
 function declarationsIn(statement: SyntaxNode): readonly Declaration[] {
@@ -87,9 +89,8 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
-  return negated === undefined
-    ? [prefixNot(substituteNames(node, text, names))]
-    : [`${substituteNames(left, text, names)} ${negated} ${substituteNames(right, text, names)}`];
+  if (negated === undefined) return [prefixNot(substituteNames(node, text, names))];
+  return [[left, right].map((side) => substituteNames(side, text, asOperands(names))).join(` ${negated} `)];
 }
 
 /** `!x.has(k)`, but `!(k in x)`. */
@@ -107,11 +108,14 @@ function conjunction(conditions: readonly string[]): string {
 
 /** This takes text and not a node, because a name may have been replaced by a whole expression. */
 function outermostOperator(expression: string): string | undefined {
+  return tryParse(expression)?.["operator"] as string | undefined;
+}
+
+/** Undefined for a text that is not JavaScript, as the values of a model often are. */
+function tryParse(expression: string): SyntaxNode | undefined {
   try {
-    return parseExpression(expression)["operator"] as string | undefined;
+    return parseExpression(expression);
   } catch {
-    // A value is not always shown as valid JavaScript. The callers then add parentheses, which is always
-    // safe.
     return undefined;
   }
 }
@@ -130,9 +134,19 @@ function findReplacements(node: SyntaxNode, names: Names): readonly Replacement[
   }
   // In `a.b`, only `a` is a variable.
   if (node.type === "MemberExpression" && node["computed"] !== true)
-    return findReplacements(childOf(node, "object"), names);
+    return findReplacements(childOf(node, "object"), asOperands(names));
   const visible = node.type.includes("Function") ? withoutShadowed(names, node) : names;
-  return childrenOf(node).flatMap((child) => findReplacements(child, visible));
+  const inner =
+    operatorTypes.includes(node.type) || node.type === "UnaryExpression" ? asOperands(visible) : visible;
+  return childrenOf(node).flatMap((child) => findReplacements(child, inner));
+}
+
+const operatorTypes = ["BinaryExpression", "LogicalExpression", "ConditionalExpression"];
+
+/** Adds parentheses where needed: if n stands for `a + b`, then `n * 2` must become `(a + b) * 2`. */
+function asOperands(names: Names): Names {
+  const isCompound = (value: string): boolean => operatorTypes.includes(tryParse(value)?.type ?? "");
+  return new Map([...names].map(([name, value]) => [name, isCompound(value) ? `(${value})` : value]));
 }
 
 function withoutShadowed(names: Names, innerFunction: SyntaxNode): Names {

@@ -59,8 +59,8 @@ export type AuditCondition = (
  *
  * 1. It is evaluated once for each value of `role[s1]`, and the result is remembered (`#outcomes`).
  * 2. After a step that writes only `log[s1]`, it is skipped: the state before gave the same result
- * (`checkAfter`). 3. If no predicate reads `log[s1]`, states that differ only there are checked once
- * (`projections`).
+ *    (`checkAfter`).
+ * 3. If no predicate reads `log[s1]`, states that differ only there are checked once (`projections`).
  *
  * Shortcuts 2 and 3 rely on all reads so far, so `catchUp` resets them when there are new ones.
  *
@@ -68,8 +68,7 @@ export type AuditCondition = (
  *   component's value.
  * - An *effect* is what a step writes. It is given as `record`, its position in `Effects.records`.
  * - `Knowledge` is shared by all workers. It has the components that each predicate has read, and the
- * *flags*,
- *   which say that a property had a certain result in some state.
+ *   *flags*, which say that a property had a certain result in some state.
  * - An *audit* runs the model's function without shortcuts, and compares the results.
  * - `p` is an index into `all`.
  */
