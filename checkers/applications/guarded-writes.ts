@@ -15,10 +15,23 @@ import {
   isWithin,
 } from "./ownership.ts";
 
-/**
- * A guarded write is a violation if its session surely had no candidate at that zxid, or if another one
- * surely came first.
+/*
+ * A *candidate* is a znode by which a session competes for an election or a lock. The session with the lowest
+ * candidate is the *owner*, and only the owner may write the *guarded* znodes.
+ *
+ * Captured traffic may lack requests and session ids. So a write can look wrong only because we have missed
+ * the writer's candidate, or the deletion of a lower one. `Standing` says how much the traffic proves.
  */
+
+type Standing =
+  | "owner"
+  /** The writer surely had no candidate at that zxid, or another one surely came first. */
+  | "not-owner"
+  /** All that we saw speaks against the writer, but unseen requests could excuse it. */
+  | "seemingly-not-owner"
+  | "unknown";
+
+/** Checks that every guarded write comes from the owner. A guard that nobody writes is not tested. */
 export function checkGuardedWrites(
   history: ZookeeperHistory,
   { writes, candidacies }: Ownership,
@@ -29,29 +42,21 @@ export function checkGuardedWrites(
     "guarded-writes",
     "Only the owner of an election or a lock writes what it guards.",
   );
-  const knowsCandidates = candidatesKnown(history, options);
-  const existsAt = existenceTest(history, options);
-  const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
+  const standingAt = standingTest(history, candidacies, options);
   for (const write of writes) {
-    const { step, isSetup, lowest, isPlaced, writerCandidacy } = write;
-    const isFirst = writerCandidacy !== undefined && writerCandidacy === lowest;
-    const isBehind = !isFirst && lowest !== undefined && existsAt(lowest, step);
-    // If the writer may have unseen candidates, only two different session ids prove a violation.
-    const hasOtherOwner = isBehind && ownerId(write) !== undefined && isSessionId(step.session);
-    const isProven = knowsCandidates(step) ? writerCandidacy === undefined || isBehind : hasOtherOwner;
-    const isWriterKnown = isSessionId(step.session) || competitors.has(step.session);
-    // If the owner's session or the writer's is unknown, they may be the same.
-    const mayOwn = isFirst || lowest?.sessions.size === 0 || !isWriterKnown;
-
-    if (isFirst && isPlaced) guarantee.checked();
-    else if (preparesLayout(step, candidacies))
-      guarantee.notChecked("a candidate may create empty znodes before it joins");
-    else if (isSetup) guarantee.notChecked("anybody may create the guarded znode");
-    else if (!isProven && mayOwn)
-      guarantee.notChecked("the traffic does not show whether the writer was the owner");
-    else {
+    const standing = standingAt(write);
+    if (standing === "owner") {
       guarantee.checked();
-      guarantee.broken({ ...reportWrite(write, election), doubt: isProven ? undefined : "unseen-requests" });
+    } else if (preparesLayout(write.step, candidacies)) {
+      guarantee.notChecked("a candidate may create empty znodes before it joins");
+    } else if (write.isSetup) {
+      guarantee.notChecked("anybody may create the guarded znode");
+    } else if (standing === "unknown") {
+      guarantee.notChecked("the traffic does not show whether the writer was the owner");
+    } else {
+      const doubt = standing === "not-owner" ? undefined : "unseen-requests";
+      guarantee.checked();
+      guarantee.broken({ ...reportWrite(write, election), doubt });
     }
   }
 
@@ -63,6 +68,35 @@ export function checkGuardedWrites(
     verdict: "unknown",
     vacuous: false,
     detail: `the traffic shows no write of ${unwritten}`,
+  };
+}
+
+/** Returns a function that gives the standing of a write's session at the zxid of that write. */
+function standingTest(
+  history: ZookeeperHistory,
+  candidacies: readonly SeenCandidacy[],
+  options: ElectionOptions,
+): (write: GuardedWrite) => Standing {
+  const knowsCandidates = candidatesKnown(history, options);
+  const existsAt = existenceTest(history, options);
+  const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
+  return (write) => {
+    const { step, lowest, isPlaced, writerCandidacy } = write;
+    const hasCandidate = writerCandidacy !== undefined;
+    if (hasCandidate && writerCandidacy === lowest) return isPlaced ? "owner" : "unknown";
+
+    const isBehind = lowest !== undefined && existsAt(lowest, step);
+    if (knowsCandidates(step)) {
+      if (!hasCandidate || isBehind) return "not-owner";
+    } else if (isBehind && ownerId(write) !== undefined && isSessionId(step.session)) {
+      // The writer may have unseen candidates, so only two different session ids are proof.
+      return "not-owner";
+    }
+
+    // If the owner's session or the writer's is unknown, they may be the same.
+    const isOwnerUnknown = lowest?.sessions.size === 0;
+    const isWriterUnknown = !isSessionId(step.session) && !competitors.has(step.session);
+    return isOwnerUnknown || isWriterUnknown ? "unknown" : "seemingly-not-owner";
   };
 }
 
@@ -99,6 +133,7 @@ function existenceTest(
 ): (candidacy: SeenCandidacy, write: Step) => boolean {
   const facts = new HistoryFacts(history, []);
   const writes = history.positioned.filter(({ outcome, op }) => outcome === "ok" && op !== "closeSession");
+  // By session: the zxid of its last successful write, because later entries replace earlier ones.
   const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));
   const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));
   return ({ znode, last, sessions }, { zxid }) => {

@@ -17,6 +17,10 @@ import { type MetTrigger, findTriggers } from "./triggers.ts";
  * a finding that the defect causes directly. A *sighting* is a symptom that follows its trigger. An
  * *echo* is the same incident, as another check reports it. `WrongData` tracks where a defect has left
  * wrong data, which can explain further findings.
+ *
+ * The steps are: find the triggers in the evidence, pair them with symptoms, and follow the wrong data that
+ * these sightings leave. A defect then explains a finding if that is its sighting, an echo of one, or a
+ * result of the wrong data. A symptom without its trigger only *resembles* the defect, and is not excused.
  */
 
 /**
@@ -65,16 +69,17 @@ class Causes {
 
   /** The ids of the defects that explain a finding: as their symptom, or else as a consequence of one. */
   explain(finding: Finding): readonly string[] {
-    const { kind, severity, blame, causes = [] } = finding;
-    // The user has said what this line means.
-    if (kind === "user-pattern")
-      return causes.filter(
-        (id) =>
-          !this.#facts.fixed.includes(id) && isPossibleIn(this.#facts.releases(blamedServers(blame)), id),
-      );
-    const direct = this.#asSymptom(finding);
-    const found = direct.length > 0 || severity === "warning" ? direct : this.#asConsequence(finding);
-    return found.map(({ defect }) => defect.id);
+    if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
+    const sightings = this.#asSymptom(finding);
+    if (sightings.length > 0) return sightings.map(({ defect }) => defect.id);
+    if (finding.severity === "warning") return [];
+    return this.#asConsequence(finding).map(({ defect }) => defect.id);
+  }
+
+  /** The causes that the user has given for a pattern, as far as the build can have these defects. */
+  #declaredCauses({ blame, causes = [] }: Finding): readonly string[] {
+    const releases = this.#facts.releases(blamedServers(blame));
+    return causes.filter((id) => !this.#facts.fixed.includes(id) && isPossibleIn(releases, id));
   }
 
   /** The defects with this symptom that lack their trigger, or that the release has fixed. */
@@ -154,24 +159,30 @@ class Causes {
   #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
     const [server = ""] = blamedServers(symptom.blame);
     const isSameServer = blamedServers(finding.blame).includes(server);
-    const isListed = mechanism.echoes?.includes(finding.kind) === true;
+    const isDeclaredEcho = mechanism.echoes?.includes(finding.kind) === true;
 
     if (finding.kind === "not-serving")
-      return isSameServer && (isListed || this.#keepsRefusing(server, symptom));
-    if (finding.kind === "server-down" || finding.kind === "cannot-start") {
-      const staysDown =
-        this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity;
-      return isSameServer && staysDown && (isListed || preventsStart(symptom.kind));
-    }
+      return isSameServer && (isDeclaredEcho || this.#keepsRefusing(server, symptom));
+    if (finding.kind === "server-down" || finding.kind === "cannot-start")
+      return (
+        isSameServer && this.#staysDown(server, symptom) && (isDeclaredEcho || preventsStart(symptom.kind))
+      );
 
     // The finding comes after a record that the same server has logged twice.
     if (finding.details?.["followsRepeat"] === true)
       return isSameServer && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
-    if (!isListed) return false;
-    if (finding.events.some((index) => symptom.events.includes(index))) return true;
-    // A watch is known by its session and path, and a write by its zxid.
-    return finding.path === undefined
-      ? finding.zxid !== undefined && finding.zxid === symptom.zxid
-      : finding.path === symptom.path && finding.session === symptom.session;
+    return isDeclaredEcho && hasSameSubject(finding, symptom);
   }
+
+  /** True if the server never reaches an election again after the symptom. */
+  #staysDown(server: string, { timeNs = Infinity }: Finding): boolean {
+    return this.#facts.next("looks for a leader", server, timeNs) === Infinity;
+  }
+}
+
+/** True if both are about the same event, the same watch (session and path), or the same write (zxid). */
+function hasSameSubject(finding: Finding, symptom: Finding): boolean {
+  if (finding.events.some((index) => symptom.events.includes(index))) return true;
+  if (finding.path !== undefined) return finding.path === symptom.path && finding.session === symptom.session;
+  return finding.zxid !== undefined && finding.zxid === symptom.zxid;
 }

@@ -5,6 +5,15 @@ import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/inde
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import type { Facts } from "./facts.ts";
 
+/*
+ * A *trigger* is the situation in which a known defect strikes, such as a disk error. A finding is blamed on
+ * a defect only if the run shows its trigger. This file collects them from the servers' logs, the faults,
+ * the disks and other findings.
+ *
+ * A trigger that is too wide would excuse a new bug. So each one is narrowed as far as the evidence allows:
+ * to a span of time, a range of zxids, a session or a learner.
+ */
+
 /** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
 export interface MetTrigger {
   readonly kind: TriggerKind;
@@ -53,25 +62,33 @@ function resolveTrigger(
   const untilNs = facts.clock(server, untilMs);
   const met = { kind, server, timeNs };
 
-  if (kind === "disk-error" || kind === "disk-error-in-sync")
-    return [{ ...met, zxids: zxidsAtRisk(server, timeNs, facts) }];
-  if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
-  if (kind === "commit-outlives-term") {
-    // What is found on a disk has no time, so its zxid must show that it came later.
-    const { after } = zxidsAtRisk(server, timeNs, facts);
-    const concerns = (finding: Finding): boolean =>
-      finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after;
-    return [{ ...met, untilNs, concerns }];
+  switch (kind) {
+    case "disk-error":
+    case "disk-error-in-sync":
+      return [{ ...met, zxids: zxidsAtRisk(server, timeNs, facts) }];
+    case "commit-outlives-term": {
+      // What is found on a disk has no time, so its zxid must show that it came later.
+      const { after } = zxidsAtRisk(server, timeNs, facts);
+      const concerns = (finding: Finding): boolean =>
+        finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after;
+      return [{ ...met, untilNs, concerns }];
+    }
+    case "proposal-outlives-term":
+      // Any server may have received the proposal.
+      return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
+    case "open-log-deleted": {
+      // As after a disk error, the loss ends with the server's next start.
+      const to = Math.min(zxids!.to, zxidsAtRisk(server, timeNs, facts).to);
+      return [{ ...met, zxids: { after: zxids!.after, to } }];
+    }
+    case "leads-after-diff":
+      return [{ ...met, timeNs: facts.startOfTerm(server, timeNs), zxids }];
+    default:
+      break;
   }
-  // Any server may have received the proposal.
-  if (kind === "proposal-outlives-term")
-    return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
-  if (kind === "open-log-deleted") {
-    const to = Math.min(zxids!.to, zxidsAtRisk(server, timeNs, facts).to);
-    return [{ ...met, zxids: { after: zxids!.after, to } }];
-  }
-  if (kind === "leads-after-diff") return [{ ...met, timeNs: facts.startOfTerm(server, timeNs), zxids }];
 
+  // The other kinds keep the limits that were logged. A log names a learner only by its id.
+  if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
   if (learnerId === undefined) return [{ ...met, untilNs, zxids }];
   const learner = facts.logs.find((log) => log.facts?.id === learnerId)?.server;
   if (learner === undefined) return [];
@@ -133,10 +150,11 @@ function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
   return disks.flatMap(({ name: server, logs }) =>
     logs.flatMap(({ path, firstZxid, end }, at): MetTrigger | [] => {
       if (end.kind !== "damaged" || end.isPadded !== true) return [];
-      const concerns = ({ kind, file, zxid = Infinity }: Finding): boolean =>
-        kind === "damaged-log" || kind === "records-behind-end"
-          ? file === path
-          : kind in diskKinds && zxid >= firstZxid;
+      const concerns = ({ kind, file, zxid = Infinity }: Finding): boolean => {
+        const isAboutOneFile = kind === "damaged-log" || kind === "records-behind-end";
+        if (isAboutOneFile) return file === path;
+        return kind in diskKinds && zxid >= firstZxid;
+      };
       const zxids = { after: firstZxid - 1, to: logs[at + 1]?.firstZxid ?? Infinity };
       return { kind: "padding-in-record", server, timeNs: -Infinity, zxids, concerns };
     }),
@@ -157,19 +175,24 @@ export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | 
  */
 function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
   const refusedAt = new Map<string, Zxid>();
-  for (const { records } of disks.flatMap(({ logs }) => logs))
-    for (const { header, body } of records.map(({ transaction }) => transaction)) {
-      if (refusalIn(body)?.error === "SessionMoved")
-        refusedAt.set(`${header.session} ${header.cxid}`, header.zxid);
-    }
+  const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
+  for (const { transaction } of records) {
+    const { session, cxid, zxid } = transaction.header;
+    if (refusalIn(transaction.body)?.error === "SessionMoved") refusedAt.set(requestKey(session, cxid), zxid);
+  }
   if (refusedAt.size === 0) return [];
   return events.flatMap((event) => {
     const sessionEvent = parseSessionEvent(event);
     if (sessionEvent?.f !== "disconnect" || sessionEvent.breach?.kind !== "skipped") return [];
     const { server, session, breach } = sessionEvent;
-    if ((refusedAt.get(`${session} ${breach.skippedXid}`) ?? Infinity) > breach.zxid) return [];
+    const refusal = refusedAt.get(requestKey(session, breach.skippedXid));
+    if (refusal === undefined || refusal > breach.zxid) return [];
     return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
   });
+}
+
+function requestKey(session: string, xid: number): string {
+  return `${session} ${xid}`;
 }
 
 /** The kinds of findings that trigger other symptoms than themselves. */

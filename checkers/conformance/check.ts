@@ -41,18 +41,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
 
-  // The model follows the messages up to the earlier of the two ends, or up to its first deviation.
-  const reliableEnd = findEndOfReliableRecord(sorted);
-  const [end] = [reliableEnd, options.end]
-    .filter((candidate) => candidate !== undefined)
-    .toSorted((one, other) => one.timeMs - other.timeMs);
-  const forModel = eventsBefore(sorted, end);
-  const byModel = walk(forModel, options.voters, options);
-
-  // The rules of the broadcast take over from there.
-  const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
-  const reliable = eventsBefore(sorted, reliableEnd);
-  const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
+  const { end, byModel, byRules } = checkInStages(sorted, options);
   const deviations = [byModel.deviation ?? [], byRules?.deviations ?? []].flat();
 
   const steps = [...byModel.taken.values()].reduce((sum, count) => sum + count, 0);
@@ -87,6 +76,35 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, counts };
   if (end?.isUnreadable === true) return { ...verdict, verdict: "unknown" };
   return steps === 0 ? { ...verdict, vacuous: true } : verdict;
+}
+
+interface Stages {
+  /** Where the model had to stop even without a deviation. */
+  readonly end: RecordEnd | undefined;
+  readonly byModel: ReturnType<typeof walk>;
+  /** Undefined if the model has left no reliable message over. */
+  readonly byRules: ReturnType<typeof checkBroadcast> | undefined;
+}
+
+/**
+ * Divides the messages between the two checks:
+ *
+ *     |---- the model ----|---- the rules of the broadcast ----|---- not checked ----|
+ *                  first deviation,                      first dropped or
+ *                  or `options.end`                      undecoded message
+ */
+function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOptions): Stages {
+  const reliableEnd = findEndOfReliableRecord(sorted);
+  const [end] = [reliableEnd, options.end]
+    .filter((candidate) => candidate !== undefined)
+    .toSorted((a, b) => a.timeMs - b.timeMs);
+  const forModel = eventsBefore(sorted, end);
+  const byModel = walk(forModel, options.voters, options);
+
+  const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
+  const reliable = eventsBefore(sorted, reliableEnd);
+  const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
+  return { end, byModel, byRules };
 }
 
 function eventsBefore(events: readonly MessageEvent[], end: RecordEnd | undefined): readonly MessageEvent[] {
@@ -127,7 +145,10 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
   };
 }
 
-/** The transactions that a follower has lost by TRUNC. */
+/**
+ * The transactions that a follower has lost by TRUNC, within the epoch of the last one. If it had 2:5 and
+ * kept 2:3, these are 2:4 to 2:5. If it kept 1:9, they are 2:1 to 2:5. Empty for other deviations.
+ */
 function truncatedRange({ details }: WrongMessage): Pick<Finding, "zxid" | "lastZxid"> {
   if (!("kept" in details)) return {};
   const [epoch, counter] = details.zxid;

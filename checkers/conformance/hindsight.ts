@@ -28,6 +28,12 @@ type DiskMark =
 /**
  * What later messages reveal. No message shows what a server wrote just before it died, but its next vote
  * does. This only chooses among steps that the model allows, so it cannot make a wrong record pass.
+ *
+ * For example, a follower receives the proposals 1:4 and 1:5, and dies without an ACK. It may have logged
+ * none, one or both. If it later votes for itself with 1:4, the model must log exactly the first.
+ *
+ * The constructor reads all messages once, and the public methods only look up. A *moment* (`at`, `begin`)
+ * is a position among the events.
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];
@@ -58,10 +64,13 @@ export class Hindsight {
 
   /** Undefined if the leader never answered on this connection. */
   termOf({ leader, epoch }: LearnerConnection): RecordedTerm | undefined {
-    return this.#terms.get(`${leader} ${epoch}`);
+    return epoch === undefined ? undefined : this.#terms.get(termKey(leader, epoch));
   }
 
-  /** What was on a server's disk at the end of the synchronization or term that began at this moment. */
+  /**
+   * What was on a server's disk at the end of the synchronization or term that began at this moment. Only the
+   * reports before its next synchronization or term can show that. Undefined if there is none.
+   */
   diskAfter(server: number, begin: number): DiskReport | undefined {
     let vote: DiskReport | undefined;
     for (const mark of this.#disks.get(server) ?? []) {
@@ -100,24 +109,31 @@ export class Hindsight {
     const { leader, epoch } = link;
     if (epoch === undefined || hex === undefined) return;
     const term = this.termOf(link);
-    if (term !== undefined) {
-      const zxid = parseZxid(hex);
-      term.end = at;
-      if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
-      const namesCommitted = type === "COMMIT" || at === link.sync.begin;
-      if (namesCommitted && isLater(zxid, term.lastCommitted)) term.lastCommitted = zxid;
-    } else if (type === "LEADERINFO") {
-      const start: ZabZxid = [epoch, 0];
-      this.#terms.set(`${leader} ${epoch}`, {
-        epoch,
-        begin: at,
-        end: at,
-        lastProposed: start,
-        lastCommitted: start,
-      });
-      add(this.#disks, leader, { at, kind: "changes" });
-      add(this.#accepted, leader, { at, epochMax: epoch - 1 });
+    if (term === undefined) {
+      if (type === "LEADERINFO") this.#beginTerm(leader, epoch, at);
+      return;
     }
+
+    const zxid = parseZxid(hex);
+    term.end = at;
+    if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
+    // DIFF, TRUNC and SNAP name a committed transaction, too.
+    const namesCommitted = type === "COMMIT" || at === link.sync.begin;
+    if (namesCommitted && isLater(zxid, term.lastCommitted)) term.lastCommitted = zxid;
+  }
+
+  #beginTerm(leader: number, epoch: number, at: number): void {
+    const start: ZabZxid = [epoch, 0];
+    this.#terms.set(termKey(leader, epoch), {
+      epoch,
+      begin: at,
+      end: at,
+      lastProposed: start,
+      lastCommitted: start,
+    });
+    add(this.#disks, leader, { at, kind: "changes" });
+    // A leader chooses an epoch above the one that it has accepted.
+    add(this.#accepted, leader, { at, epochMax: epoch - 1 });
   }
 
   #addHandshake(event: MessageEvent, at: number): void {
@@ -126,7 +142,8 @@ export class Hindsight {
     if (type === "FOLLOWERINFO") add(this.#accepted, from, { at, epochMax: epoch });
     if (type === "ACKEPOCH") add(this.#disks, from, { at, kind: type, report: parseDiskReport(event) });
     if (type === "DIFF" || type === "TRUNC" || type === "SNAP") add(this.#disks, to, { at, kind: "changes" });
-    if (type === "ACK" && counter === 0) this.#currentEpochs.set(from, epoch);
+    const acknowledgesNewLeader = type === "ACK" && counter === 0;
+    if (acknowledgesNewLeader) this.#currentEpochs.set(from, epoch);
   }
 
   #addVote(event: MessageEvent, at: number): void {
@@ -140,6 +157,10 @@ export class Hindsight {
     this.#currentEpochs.set(from, currentEpoch);
     add(this.#disks, from, { at, kind: "vote", report });
   }
+}
+
+function termKey(leader: number, epoch: number): string {
+  return `${leader} ${epoch}`;
 }
 
 /** An ACKEPOCH has the epoch -1 if the follower had already accepted the leader's epoch. */

@@ -10,9 +10,10 @@ import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
  * The handshake is FOLLOWERINFO (the *greeting*), LEADERINFO, ACKEPOCH, then DIFF, TRUNC or SNAP with the
  * missing transactions, NEWLEADER, ACK and UPTODATE. The broadcast follows.
  */
-export interface LearnerConnection {
-  // What the whole record shows. `collectLinks` fills these in.
+export interface LearnerConnection extends RecordedConnection, CheckProgress {}
 
+/** What the whole record shows of a connection. `collectLinks` fills it in before a check begins. */
+interface RecordedConnection {
   readonly leader: number;
   readonly learner: number;
   /** Counts the connections to this leader, in the order in which they were opened. */
@@ -27,9 +28,10 @@ export interface LearnerConnection {
   /** From LEADERINFO; undefined if the leader never answered. */
   epoch?: number;
   readonly sync: Sync;
+}
 
-  // What a check has seen so far.
-
+/** What a check has seen of a connection so far. The check updates it with each message. */
+interface CheckProgress {
   readonly order: MessageOrder;
   /** From ACKEPOCH on: the end of the leader's history at that moment. The synchronization must reach it. */
   requiredZxid?: ZabZxid;
@@ -42,7 +44,7 @@ export interface LearnerConnection {
   /** When an end has closed: what the learner had logged then, and what the leader had committed. */
   loggedAtEnd?: ZabZxid;
   committedAtEnd?: ZabZxid;
-  /** The learner has acknowledged NEWLEADER. */
+  /** The check has passed the learner's ACK of NEWLEADER. */
   acknowledged: boolean;
   /** The leader has sent UPTODATE. */
   upToDate: boolean;
@@ -61,7 +63,7 @@ interface Sync {
   committed: ZabZxid;
   /** The leader has sent NEWLEADER. */
   isComplete: boolean;
-  /** The learner has acknowledged NEWLEADER. */
+  /** The learner acknowledges NEWLEADER somewhere in the record. */
   isAcknowledged: boolean;
 }
 
@@ -114,12 +116,20 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
 function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: MessageEvent, at: number): void {
   const { sync } = link;
   const zxid = parseZxid(hex);
-  if (type === "ACK") sync.isAcknowledged = sync.isComplete;
-  if (sync.isComplete) return;
+  if (sync.isComplete) {
+    // The first ACK after NEWLEADER ends the handshake. All else belongs to the broadcast.
+    if (type === "ACK") sync.isAcknowledged = true;
+    return;
+  }
+
   if (type === "LEADERINFO") link.epoch = epochPart(zxid);
   if (type === "ACKEPOCH") sync.peerLastZxid = zxid;
-  if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
-    Object.assign(sync, { mode: type, begin: at, zxid, committed: zxid });
+  if (type === "DIFF" || type === "TRUNC" || type === "SNAP") {
+    sync.mode = type;
+    sync.begin = at;
+    sync.zxid = zxid;
+    sync.committed = zxid;
+  }
   // 3.4 repeats the transaction that it is about to apply.
   if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? zeroZxid)) sync.proposals.push(zxid);
   if (type === "COMMIT" && isLater(zxid, sync.committed)) sync.committed = zxid;

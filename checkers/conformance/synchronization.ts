@@ -6,6 +6,20 @@ import type { Hindsight } from "./hindsight.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
 import { epochPart, isEpochStart, lengthUpTo, zeroZxid } from "./zxids.ts";
 
+/*
+ * Checks how a leader brings a learner's log in line with its own. The learner reports where its log ends
+ * (`peerLastZxid`). The leader answers with one of three packets, which carries `sync.zxid`, and then with
+ * the proposals that are still missing. For a leader with the history 1:1 1:2 2:1:
+ *
+ *     learner's log    packet      the learner keeps        proposals
+ *     1:1              DIFF 2:1    its whole log            1:2 2:1
+ *     1:1 1:2 1:3      TRUNC 1:2   its log up to 1:2        2:1
+ *     too far behind   SNAP 2:1    the leader's snapshot    none
+ *
+ * `history` is always the leader's log in the model. Its *initial history* is the part from earlier epochs.
+ * A synchronization is wrong if it *keeps* a transaction that the leader lacks, or *omits* one that it has.
+ */
+
 /**
  * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that
  * lacks fewer than this many is among them for certain.
@@ -23,12 +37,14 @@ export function checkSyncStart(
   const { mode = "DIFF", zxid, peerLastZxid } = sync;
   if (!containsZxid(history, zxid))
     return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
-  const next = history.at(lengthUpTo(history, zxid))?.zxid;
-  if (mode !== "TRUNC" || next === undefined) return undefined;
-  const isInitialHistory = epochPart(next) !== epoch;
-  const learnerHadIt = epochPart(next) === epochPart(zxid) && !isLater(next, peerLastZxid);
+  if (mode !== "TRUNC") return undefined;
+
+  const firstCut = history.at(lengthUpTo(history, zxid))?.zxid;
+  if (firstCut === undefined) return undefined;
+  const isInitialHistory = epochPart(firstCut) !== epoch;
+  const learnerHadIt = epochPart(firstCut) === epochPart(zxid) && !isLater(firstCut, peerLastZxid);
   if (!isInitialHistory || !learnerHadIt) return undefined;
-  return { kind: "sync-omits-transactions", details: { zxid: next, learner, mode } };
+  return { kind: "sync-omits-transactions", details: { zxid: firstCut, learner, mode } };
 }
 
 /** The start of an epoch names all that came before it. */
@@ -37,25 +53,38 @@ function containsZxid(history: Log, zxid: ZabZxid): boolean {
 }
 
 /**
- * A real server's log ends with `kept`, and the model's with `known`. Throws DeviationError if that is the
- * fault of the leader of its last synchronization: the server only lacks proposals which it had acknowledged,
- * and then had to truncate.
+ * A real server's log ends with `realEnd`, and the model's with `modelEnd`. Throws DeviationError if that is
+ * the fault of the leader of its last synchronization.
+ *
+ * For example, a follower acknowledges 2:5, reconnects to the same leader, and gets TRUNC 2:4. Its log now
+ * lacks 2:5, although the leader may have counted its ACK towards a quorum.
  */
 export function checkTruncation(
   lastSync: LearnerConnection | undefined,
-  kept: ZabZxid,
-  known: ZabZxid,
+  realEnd: ZabZxid,
+  modelEnd: ZabZxid,
 ): void {
-  if (lastSync?.sync.mode !== "TRUNC" || epochPart(known) !== lastSync.epoch || !isLater(known, kept)) return;
-  const { sync, finalAck, leader, learner, committedBeforeSync = sync.committed } = lastSync;
-  // What follows TRUNC reaches its disk only at NEWLEADER.
-  const stored = sync.isAcknowledged ? sync.committed : sync.zxid;
-  const lacksMoreThanTruncated =
-    isLater(stored, kept) || isLater(finalAck, kept) || isLater(known, sync.peerLastZxid);
-  if (lacksMoreThanTruncated) return;
-  const wasCommitted = isLater(committedBeforeSync, kept) || isLater(sync.committed, kept);
+  if (lastSync?.sync.mode !== "TRUNC") return;
+  const lacksProposalOfTerm = epochPart(modelEnd) === lastSync.epoch && isLater(modelEnd, realEnd);
+  if (!lacksProposalOfTerm || !truncationExplains(lastSync, realEnd, modelEnd)) return;
+
+  const { sync, leader, learner, committedBeforeSync = sync.committed } = lastSync;
+  const wasCommitted = isLater(committedBeforeSync, realEnd) || isLater(sync.committed, realEnd);
   const kind = wasCommitted ? "commit-truncated" : "counted-ack-truncated";
-  throw new DeviationError(leader, { kind, details: { zxid: known, learner, kept } });
+  throw new DeviationError(leader, { kind, details: { zxid: modelEnd, learner, kept: realEnd } });
+}
+
+/** True if the server had all that it lacks before the TRUNC, and has got none of it back since. */
+function truncationExplains(
+  { sync, finalAck }: LearnerConnection,
+  realEnd: ZabZxid,
+  modelEnd: ZabZxid,
+): boolean {
+  // What follows TRUNC reaches its disk only at NEWLEADER.
+  const storedBySync = sync.isAcknowledged ? sync.committed : sync.zxid;
+  const hadAllBefore = !isLater(modelEnd, sync.peerLastZxid);
+  const hasLostMoreSince = isLater(storedBySync, realEnd) || isLater(finalAck, realEnd);
+  return hadAllBefore && !hasLostMoreSince;
 }
 
 /**
@@ -70,8 +99,9 @@ export function checkLeaderTruncation(
 ): void {
   if (lastSync?.sync.begin === undefined) return;
   const vote = hindsight.diskAfter(lastSync.learner, lastSync.sync.begin);
-  const known = lastZxid(history);
-  if (vote !== undefined && isLater(known, lastSyncedZxid(link))) checkTruncation(lastSync, vote.zxid, known);
+  const modelEnd = lastZxid(history);
+  const endsEarly = isLater(modelEnd, lastSyncedZxid(link));
+  if (vote !== undefined && endsEarly) checkTruncation(lastSync, vote.zxid, modelEnd);
 }
 
 /**
@@ -135,8 +165,9 @@ export function checkSyncMode(
 }
 
 /**
- * The possible contents of the leader's committedLog. Only the transactions around the learner's last one
- * matter, and its own last one.
+ * The possible contents of the leader's committedLog, the recent transactions that it keeps in memory. Either
+ * it reaches back to the learner's log, or it does not, for which the empty list stands. Three entries decide
+ * the choice: the last one that the learner shares, the first that it lacks, and the leader's last.
  */
 function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
   const shared = lengthUpTo(applied, peerLastZxid);

@@ -50,17 +50,26 @@ export function buildVerdict<State>(
   return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
 }
 
-/** The result to report instead of `holds` if no response could have been wrong. */
+function isAnswered(operation: TimedOperation): boolean {
+  return operation.return !== Infinity;
+}
+
+/** The fields that replace those of a verdict `holds` if nothing was tested. */
+type UntestedResult = Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail">;
+
+/** Undefined if some response could have been wrong. */
 function untestedResult<State>(
   objects: readonly KeyedObject<State>[],
   specification: SequentialSpecification<State>,
-): Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail"> | undefined {
+): UntestedResult | undefined {
+  // An operation with an `effect`, such as a plain write, is possible in every state.
   const canBeWrong = (operation: TimedOperation): boolean =>
-    operation.return !== Infinity && specification.effect?.(operation) === undefined;
+    isAnswered(operation) && specification.effect?.(operation) === undefined;
   if (objects.some(({ check }) => check.operations.some(canBeWrong))) return undefined;
+
   const operations = objects.flatMap(({ check }) => check.operations);
   if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
-  const answered = operations.filter((operation) => operation.return !== Infinity);
+  const answered = operations.filter(isAnswered);
   if (answered.length === 0)
     return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
   const functions = [...new Set(answered.map(({ f }) => f))].join(" and ");
@@ -94,7 +103,7 @@ function objectVerdict<State>(
     );
   }
   if (finding.verdict === "unknown") {
-    const answered = check.operations.filter((operation) => operation.return !== Infinity).length;
+    const answered = check.operations.filter(isAnswered).length;
     const detail =
       `${String(finding.ranOut)} ran out after ${finding.configurations} configurations; ` +
       `explained up to ${finding.passed} of ${answered} completions`;
@@ -109,7 +118,9 @@ function objectVerdict<State>(
   return defineLazy(verdict, "explanation", () => explain(check, finding));
 }
 
-/** Adds a property that is computed when it is first read. */
+/**
+ * Adds a property that is computed when it is first read. An explanation, for one, needs further searches.
+ */
 function defineLazy<T extends object, Name extends keyof T>(
   target: T,
   name: Name,
@@ -156,7 +167,7 @@ function combineVerdicts<State>(
   specification: SequentialSpecification<State>,
   objects: readonly ObjectVerdict[],
   operations: number,
-  untested: ReturnType<typeof untestedResult>,
+  untested: UntestedResult | undefined,
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
   const violated = objects.filter((object) => object.verdict === "violated");

@@ -92,6 +92,7 @@ export async function exploreHistories(
     const verdict = tallyVerdict(tally, coverage, explored, examples);
     return meaning === undefined ? verdict : { ...verdict, meaning };
   });
+  // The placeholder for a model without properties is wrong once there are guarantees.
   const verdicts = [
     ...explored.verdicts.filter(({ name }) => name !== noProperty || guarantees.length === 0),
     ...guarantees,
@@ -153,7 +154,7 @@ function tallyVerdict(
   };
   const names = explored.symmetry ? ", and up to the names of clients" : "";
   const histories = `${formatCount(checked)} histories (beginnings included${names})`;
-  const known =
+  const anomalyNote =
     anomalous === 0
       ? ""
       : `; ${formatCount(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is not a violation`;
@@ -171,16 +172,15 @@ function tallyVerdict(
     const detail = `its checker could not decide ${formatCount(unknown)} of ${histories}`;
     return { name, verdict: "unknown", detail, counts };
   }
+
+  const withBounds = (brief: string) => ({ detail: `${brief}; ${bounds}`, brief, counts });
   if (coverage !== "every") {
-    const brief = `not broken in ${histories}${known}: ${describeCoverage(coverage)}`;
-    return { name, verdict: "unknown", detail: `${brief}; ${bounds}`, brief, counts };
+    const brief = `not broken in ${histories}${anomalyNote}: ${describeCoverage(coverage)}`;
+    return { name, verdict: "unknown", ...withBounds(brief) };
   }
-  if (exercised > 0) {
-    const brief = `holds in all ${histories} that runs leave${known}`;
-    return { name, verdict: "holds", detail: `${brief}; ${bounds}`, brief, counts };
-  }
-  const brief = `never exercised in ${histories}`;
-  return { name, verdict: "holds", vacuous: true, detail: `${brief}; ${bounds}`, brief, counts };
+  if (exercised === 0)
+    return { name, verdict: "holds", vacuous: true, ...withBounds(`never exercised in ${histories}`) };
+  return { name, verdict: "holds", ...withBounds(`holds in all ${histories} that runs leave${anomalyNote}`) };
 }
 
 function formatCount(value: number): string {

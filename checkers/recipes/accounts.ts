@@ -11,9 +11,11 @@ export interface AccountOptions {
 }
 
 /**
- * Accounts whose sum never changes: `transfer {from, to, amount}`, `audit {accounts}` -> {balances}, `forge`,
- * which has to be refused; and the final reads of the accounts. Every audit shows all the money. Each final
- * balance must match the acknowledged transfers, give or take the unanswered ones. O(n).
+ * Checks accounts whose sum never changes, in O(n). The operations are:
+ * - `transfer {from, to, amount}`, which moves money;
+ * - `audit {accounts}` -> {balances}, which must show all the money;
+ * - `forge`, a multi with a failing check, which must be refused;
+ * - the final reads, which must match the acknowledged transfers, give or take the unanswered ones.
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
   const audits = new GuaranteeCheck(
@@ -32,17 +34,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
   for (const operation of operations) {
     const { f, invocation, completion } = operation;
     if (f === "audit" && completion?.type === "ok") checkAudit(completion, invocation, initial, audits);
-    if (f === "forge" && completion !== undefined && completion.type !== "info") {
-      failedMultis.checked();
-      if (completion.type === "ok")
-        failedMultis.broken({
-          kind: "accepted-failing-multi",
-          details: {},
-          at: completion,
-          with: [invocation],
-          blame: unknownBlame,
-        });
-    }
+    if (f === "forge") checkForgery(operation, failedMultis);
     if (f === "transfer" && completion?.type !== "fail") applyTransfer(operation, boundsFor);
   }
 
@@ -111,7 +103,23 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
     });
 }
 
-/** An unanswered transfer may have happened. */
+function checkForgery({ invocation, completion }: Operation, failedMultis: GuaranteeCheck): void {
+  if (completion === undefined || completion.type === "info") return;
+  failedMultis.checked();
+  if (completion.type !== "ok") return;
+  failedMultis.broken({
+    kind: "accepted-failing-multi",
+    details: {},
+    at: completion,
+    with: [invocation],
+    blame: unknownBlame,
+  });
+}
+
+/**
+ * An acknowledged transfer moves both bounds of an account. An unanswered one may not have happened, so it
+ * moves only one: after an unanswered transfer of 10 from an account with 100, that has 90 to 100.
+ */
 function applyTransfer({ invocation, completion }: Operation, boundsFor: (path: string) => Bounds): void {
   const amount = Number(field(invocation, "amount"));
   const from = boundsFor(String(field(invocation, "from")));

@@ -19,6 +19,10 @@ import type { Verdict } from "../verdict.ts";
  * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations
  * that explains every response. Plain reads are left out, because they may be stale. Final reads are
  * included.
+ *
+ * Each check has three steps. It rewrites ZooKeeper's operations as calls of a sequential data type, such as
+ * `create /set/a` as `add "a"`. It searches for a linearization of these calls. Then it translates the
+ * findings back, so that they name znodes and the events of the real history.
  */
 
 /** The time limit of a search. Beyond it the verdict is `unknown`. */
@@ -64,8 +68,9 @@ function asVersionedRegisters(
     if (event.type === "invoke") {
       if (!isRelevant(event)) return [];
       open.add(event.process);
-    } else if (!open.delete(event.process)) {
-      return [];
+    } else {
+      const wasRelevant = open.delete(event.process);
+      if (!wasRelevant) return [];
     }
     const f = event.f === "sync+getData" ? "getData" : event.f;
     // Only a failure with a zxid is the response of a server.
@@ -80,7 +85,10 @@ function pathIn(argument: Json): string {
 
 const readFunctions: ReadonlySet<string> = new Set(["getData", "read", "contains"]);
 
-/** Adds the znode to each finding. The leader decides the result of a write, whichever server has sent it. */
+/**
+ * Adds the znode to each finding. Only a wrong read stays blamed on the servers that answered, because the
+ * leader decides the result of a write, whichever server has sent it.
+ */
 function withZnodePaths(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
   // Each object that is not linearizable has one finding, in the same order.
   const unexplained = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
@@ -137,8 +145,12 @@ function asCasRegisters(history: readonly Event[]): readonly Event[] {
     const { type, process, value } = event;
     if (event.f === "cas") return type === "fail" ? [{ ...event, type: "ok", value: false }] : [event];
     if (event.f !== "sync+getData") return [];
-    if (type === "invoke" && isFinalRead(event)) reading.add(process);
-    else if (!reading.delete(process)) return [];
+    if (type === "invoke" && isFinalRead(event)) {
+      reading.add(process);
+    } else {
+      const endsFinalRead = reading.delete(process);
+      if (!endsFinalRead) return [];
+    }
     return [{ ...event, f: "read", value: type === "ok" ? (fieldsOf(value)["data"] ?? null) : value }];
   });
 }

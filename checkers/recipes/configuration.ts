@@ -4,6 +4,7 @@ import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
 interface ConfigurationRead {
+  /** The version of the znode; -1 if there was none. */
   readonly version: number;
   /** The number that was written; -1 if there was none. */
   readonly number: number;
@@ -43,7 +44,9 @@ function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<nu
   for (const { number, version, event } of reads) {
     order.checked();
     const source = written.get(number);
-    if (version >= 0 && (source === undefined || source.index > event.index))
+    const hasConfiguration = version >= 0;
+    const isUnwritten = source === undefined || source.index > event.index;
+    if (hasConfiguration && isUnwritten)
       order.broken({
         kind: "unwritten-data",
         details: { case: "unwritten-configuration", number },
@@ -52,6 +55,8 @@ function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<nu
       });
   }
 
+  // The one writer counts upwards. So each version has one number, and the numbers never fall as the versions
+  // rise. In sorted reads, any breach of that shows between two neighbours.
   const byVersion = reads.toSorted((a, b) => a.version - b.version || a.number - b.number);
   for (const [i, read] of byVersion.entries()) {
     const next = byVersion[i + 1];

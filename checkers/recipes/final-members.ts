@@ -23,51 +23,58 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     "The final member lists contain exactly the live members.",
   );
   const settling = events.find((event) => isSettling(event, "settling"));
-  const hindrance = hindranceOf(events);
-  // The members' states when settling began.
-  const before = new Map<string, MemberState>();
-  // Members that may have changed since. They are not checked.
-  const changedLater = new Set<string>();
-  const recordState = (member: Json, state: MemberState): void => {
-    if (settling === undefined || state.event.index < settling.index) before.set(String(member), state);
-    else changedLater.add(String(member));
-  };
+  const doubt = doubtFromHindrance(hindranceOf(events));
+  const { catchUps, begun, ended } = classifyEvents(events);
+  const summary = "the final lists contain exactly the members";
+  if (settling === undefined) return guarantee.verdict(summary, "lists");
 
-  // The invocation of each catch-up, by its completion.
-  const catchUps = new Map<Event, Event>();
-  // The invocations and the successful completions of joins and leaves.
-  const begun = new Set<Event>();
-  const ended = new Set<Event>();
-  for (const { f, invocation, completion } of pairOperations(events)) {
-    if (f === "catch-up" && completion?.type === "ok") catchUps.set(completion, invocation);
-    if (f !== "join" && f !== "leave") continue;
-    begun.add(invocation);
-    if (completion?.type === "ok") ended.add(completion);
-  }
-
+  // The members whose state was certain when settling began, and has not been touched since.
+  const certain = new Map<string, MemberState>();
   for (const event of events) {
     const { f, value } = event;
-    if (f === "gone" || ended.has(event)) recordState(value, { belongs: f === "join", event });
-    else if (begun.has(event)) {
-      // The member's state is unknown while the operation is in progress.
-      if (settling !== undefined && event.index < settling.index) before.delete(String(value));
-      else changedLater.add(String(value));
+    const isBeforeSettling = event.index < settling.index;
+    const decidesState = f === "gone" || ended.has(event);
+    if (decidesState && isBeforeSettling) {
+      certain.set(String(value), { belongs: f === "join", event });
+    } else if (decidesState || begun.has(event)) {
+      // A list may or may not show a change that is in progress, or that comes this late.
+      certain.delete(String(value));
     }
 
     const invocation = catchUps.get(event);
-    if (invocation === undefined || settling === undefined || event.index < settling.index) continue;
+    if (invocation === undefined || isBeforeSettling) continue;
     guarantee.checked();
     const listed = new Set((value as readonly Json[]).map(String));
-    for (const [member, { belongs, event: since }] of before) {
-      if (changedLater.has(member) || belongs === listed.has(member)) continue;
+    for (const [member, { belongs, event: since }] of certain) {
+      if (belongs === listed.has(member)) continue;
       guarantee.broken({
         kind: belongs ? "missing-final-member" : "surviving-member",
         details: { member },
         at: event,
         with: [since, invocation],
-        doubt: doubtFromHindrance(hindrance),
+        doubt,
       });
     }
   }
-  return guarantee.verdict("the final lists contain exactly the members", "lists");
+  return guarantee.verdict(summary, "lists");
+}
+
+interface GroupEvents {
+  /** The invocation of each successful catch-up, by its completion. */
+  readonly catchUps: Map<Event, Event>;
+  /** The invocations of joins and leaves. */
+  readonly begun: Set<Event>;
+  /** Their successful completions. */
+  readonly ended: Set<Event>;
+}
+
+function classifyEvents(events: readonly Event[]): GroupEvents {
+  const group: GroupEvents = { catchUps: new Map(), begun: new Set(), ended: new Set() };
+  for (const { f, invocation, completion } of pairOperations(events)) {
+    if (f === "catch-up" && completion?.type === "ok") group.catchUps.set(completion, invocation);
+    if (f !== "join" && f !== "leave") continue;
+    group.begun.add(invocation);
+    if (completion?.type === "ok") group.ended.add(completion);
+  }
+  return group;
 }

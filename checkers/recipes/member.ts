@@ -23,7 +23,7 @@ interface SortedOperations {
   /** The joins with a known zxid, in the order of these zxids. */
   readonly joins: readonly Operation[];
   readonly joinZxids: readonly Zxid[];
-  /** By join: the time by which it and all earlier joins had certainly happened. */
+  /** By join, in call order: the time by which it and all earlier joins had certainly happened. */
   readonly doneBy: readonly number[];
 }
 
@@ -36,11 +36,13 @@ interface SortedOperations {
 export class Member {
   /** By join: the time of its invocation. */
   readonly #joinBegun: number[] = [];
+  /** By join: the time by which it had certainly happened; Infinity if nothing shows that. */
   readonly #joinDone: number[] = [];
   /** The invocation of the first join whose zxid is unknown. */
   #firstJoinWithoutZxid = Infinity;
+  /** In call order, like the two arrays above. */
   readonly #joins: Operation[] = [];
-  readonly #joinsByZxid: Operation[] = [];
+  readonly #joinsWithZxid: Operation[] = [];
   readonly #leaves: Operation[] = [];
   #sorted: SortedOperations | undefined;
   /** The first response to a join; Infinity if there is none. */
@@ -61,7 +63,7 @@ export class Member {
     this.#joinBegun.push(invocation.index);
     this.#joinDone.push(done);
     this.joinedAt = Math.min(this.joinedAt, done);
-    if (isAnswered && (completion.zxid ?? 0) > 0) this.#joinsByZxid.push(operation);
+    if (isAnswered && (completion.zxid ?? 0) > 0) this.#joinsWithZxid.push(operation);
     else this.#firstJoinWithoutZxid = Math.min(this.#firstJoinWithoutZxid, invocation.index);
   }
 
@@ -96,16 +98,22 @@ export class Member {
   }
 
   /** The time by which all joins that had begun before an event had certainly happened. */
-  #doneBy(before: number): number {
+  #allJoinsDoneAt(before: number): number {
     const begun = this.countJoinsBefore(before);
     return begun === 0 ? -1 : this.#inOrder.doneBy[begun - 1]!;
   }
 
   /**
    * Why none of the states shows the member, given the session's own last leave of it; undefined if one may.
+   *
+   *     |-- join --|   |-- leave --|   since ......... until
+   *
+   * The member is surely absent if a leave began after all its joins were done, and the list must reflect
+   * that leave. It must if the leave was answered before `since`, or is the session's own. If a join overlaps
+   * the leave, either may have come last, and only their zxids can decide.
    */
   findAbsence(shown: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
-    const done = this.#doneBy(shown.until);
+    const done = this.#allJoinsDoneAt(shown.until);
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
       if (leave !== undefined && done < leave.invocation.index) return { operation: leave, why: "left" };
     }
@@ -126,7 +134,7 @@ export class Member {
 
   get #inOrder(): SortedOperations {
     if (this.#sorted !== undefined) return this.#sorted;
-    const joins = this.#joinsByZxid.toSorted((a, b) => zxidOf(a) - zxidOf(b));
+    const joins = this.#joinsWithZxid.toSorted((a, b) => zxidOf(a) - zxidOf(b));
     const doneBy: number[] = [];
     for (const done of this.#joinDone) doneBy.push(Math.max(done, doneBy.at(-1) ?? done));
     this.#sorted = { leaves: new Leaves(this.#leaves), joins, joinZxids: joins.map(zxidOf), doneBy };

@@ -96,6 +96,11 @@ class MembershipCheck {
     return this.#guarantee;
   }
 
+  /**
+   * A list shows one state of the group, from between the times `since` and `until`. Say that a joins and
+   * leaves, and then b joins. The list [a] is merely stale. But [a, b] is wrong: b moves `since` past a's
+   * leave.
+   */
   #checkList(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
     const until = completionOf(operation).index;
     // If requests of a session overlap, the order of their responses is unknown.
@@ -120,8 +125,14 @@ class MembershipCheck {
         const { invocation, completion } = absence.operation;
         const details = { member: name, why: absence.why, shownBy: placeOfEvent(completion ?? invocation) };
         this.#broken({ kind: "absent-member-listed", details }, operation, [invocation, completion]);
-      } else if (isSequential && reappearsIllegally(session, name, member, until))
-        this.#broken({ kind: "member-returns", details: { member: name } }, operation);
+      } else if (isSequential) {
+        const appearances = recordAppearance(session, name);
+        if (appearances === undefined) continue;
+        // Each new appearance needs a join of its own, and that must come after the previous list.
+        const hasEnoughJoins = appearances <= member.countJoinsBefore(until);
+        if (!hasEnoughJoins || !mayJoinAfterPreviousList(session, name, member, until))
+          this.#broken({ kind: "member-returns", details: { member: name } }, operation);
+      }
     }
 
     session.since = Math.max(session.since, since);
@@ -170,27 +181,32 @@ function parseMembers({ value, index }: Event): ReadonlySet<string> {
 }
 
 /**
- * Notes that another list shows the member. Returns true if earlier lists omitted it and it cannot have
- * rejoined since.
+ * Records that the session's newest list shows a member. Returns how often it has newly appeared by now:
+ * twice in the lists [a], [a], [], [a]. Undefined if the previous list showed it, too.
  */
-function reappearsIllegally(
-  { seen, lists, listedSince, listedAt, joins }: Session,
+function recordAppearance({ seen, lists }: Session, name: string): number | undefined {
+  const before = seen.get(name);
+  if (before !== undefined && before.lastList === lists - 1) {
+    before.lastList = lists;
+    return undefined;
+  }
+  const appearances = (before?.appearances ?? 0) + 1;
+  seen.set(name, { appearances, lastList: lists });
+  return appearances;
+}
+
+/**
+ * Whether a member can have joined after the state that the session's previous list showed, if it has one.
+ */
+function mayJoinAfterPreviousList(
+  { lists, listedSince, listedAt, joins }: Session,
   name: string,
   member: Member,
   until: number,
 ): boolean {
-  const known = seen.get(name) ?? { appearances: 0, lastList: 0 };
-  seen.set(name, known);
-  const isFirstList = lists === 1;
-  const wasInPreviousList = !isFirstList && known.lastList === lists - 1;
-  known.lastList = lists;
-  if (wasInPreviousList) return false;
-
-  // Each new appearance needs a join of its own, and that must come after the previous list.
-  known.appearances++;
-  if (known.appearances > member.countJoinsBefore(until)) return true;
-  if (isFirstList) return false;
+  if (lists === 1) return true;
+  // A session sees its own writes, so the previous list already reflected a join that it had made before.
   const ownJoin = joins.get(name);
   const precedesPreviousList = ownJoin !== undefined && completionOf(ownJoin).index < listedAt;
-  return !member.mayRejoin(listedSince, until, precedesPreviousList ? ownJoin : undefined);
+  return member.mayRejoin(listedSince, until, precedesPreviousList ? ownJoin : undefined);
 }

@@ -24,11 +24,16 @@ import { doubtFromHindrance, type OwedResponse, type OwnedZnode } from "../sente
 import type { Verdict } from "../verdict.ts";
 
 /**
- * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults
- * were undone must end before the clients stop waiting (model/recipes/client-operations.ts: SETTLING). An
- * unanswered operation counts as ended, because its client gave up. The result is unknown for an operation
- * begun in the second half of that time, which may have been cut off, or if the machine was too busy. An
- * invocation can say in `waitsFor` what it waits for. O(n).
+ * Checks that nobody waits forever, as far as a run can show. O(n).
+ *
+ *     ---- faults ----| settling ------------------| settled ---- final reads
+ *
+ * At the event `settling` all faults are undone, and at `settled` the clients stop waiting. An operation that
+ * is still open then counts as endless. One that ended with `info` does not, because its client gave up.
+ *
+ * The result is unknown if the operation began in the second half of that span, because it may only have been
+ * cut off, or if the machine was too busy (a *hindrance*). An invocation can say in `waitsFor` what it waits
+ * for.
  */
 export function checkProgress(events: readonly Event[]): Verdict {
   return checkWaits(
@@ -86,7 +91,7 @@ function checkWaits(
     if (!isBreach(invocation, end)) continue;
 
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
-    const late = 2 * waitedNs < settlingNs ? "still-busy" : undefined;
+    const beganLate = waitedNs < settlingNs / 2;
     const { waitsFor } = fieldsOf(invocation.value);
     const awaited =
       typeof waitsFor === "string" ? waitsFor : pendingProgramRequest(events, String(process), f);
@@ -96,7 +101,7 @@ function checkWaits(
       at: end,
       with: [invocation],
       blame: unknownBlame,
-      doubt: doubtFromHindrance(hindrance) ?? late,
+      doubt: doubtFromHindrance(hindrance) ?? (beganLate ? "still-busy" : undefined),
     });
   }
   return guarantee.verdict(summary, "operations");
@@ -119,9 +124,10 @@ function operationsOfClients(events: readonly Event[], settling: Event): readonl
     operations.filter(({ f }) => isWaiting(f)),
     ({ process }) => process,
   );
+  const endsWithoutFaults = ({ completion }: Operation): boolean =>
+    completion !== undefined && completion.index > settling.index;
   const keepFailing = (attempts: readonly Operation[]): boolean =>
-    attempts.filter(({ completion }) => completion !== undefined && completion.index > settling.index)
-      .length > failuresMax;
+    attempts.filter(endsWithoutFaults).length > failuresMax;
   const futile = [...waits.values()].map(sinceLastSuccess).filter(keepFailing);
   const merged = new Set(futile.flat());
   const endless = futile.map(([first]) => ({ ...first!, completion: undefined }));

@@ -10,14 +10,19 @@ import { type Exchange, referTo, writesByHeader, pathOf } from "./exchanges.ts";
 
 /** A write that the log has behind a later one of its session, or behind itself. */
 interface LateWrite {
+  /** The late write's request and response. */
   readonly exchange: Exchange;
   readonly zxid: Zxid;
+  /** The write that has overtaken it; the same as `exchange` if it is logged twice. */
   readonly after: Exchange;
 }
 
 /**
  * Checks that the writes of each session take effect in the order in which it sent them, and at most once.
  * That includes unanswered writes. O(n).
+ *
+ * For example, a client sends A, loses its connection, and sends B through another server. A may be lost. But
+ * if the log has B and then A, A is *late*. A transaction names its request by session and xid.
  */
 export function checkRequestOrder(
   { records }: CommittedLog,
@@ -39,11 +44,16 @@ export function checkRequestOrder(
       endOfSession.set(header.session, header.zxid);
     const exchange = requestOf(header);
     if (exchange === undefined || refusalIn(body) !== undefined || body.type === "closeSession") continue;
-    const before = newest.get(header.session);
-    if (before !== undefined) guarantee.checked();
-    if (before !== undefined && before.invocation.index >= exchange.invocation.index)
-      late.push({ exchange, zxid: header.zxid, after: before });
-    else newest.set(header.session, exchange);
+    const previous = newest.get(header.session);
+    if (previous === undefined) {
+      newest.set(header.session, exchange);
+      continue;
+    }
+
+    guarantee.checked();
+    const isInOrder = previous.invocation.index < exchange.invocation.index;
+    if (isInOrder) newest.set(header.session, exchange);
+    else late.push({ exchange, zxid: header.zxid, after: previous });
   }
 
   for (const write of late) {
@@ -71,19 +81,22 @@ export function checkRequestOrder(
  */
 export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchange[] {
   const writes = exchanges.filter(({ request }) => isWrite(request));
-  return [...groupBy(writes, ({ connectionState }) => connectionState.session).values()].flatMap(
-    (sessionWrites) => {
-      const xids = sessionWrites
-        .toSorted((one, other) => one.invocation.index - other.invocation.index)
-        .map(({ completion }) => completion.xid ?? 0);
-      return xids.every((xid, at) => xid > (xids[at - 1] ?? 0)) ? sessionWrites : [];
-    },
-  );
+  const bySession = groupBy(writes, ({ connectionState }) => connectionState.session);
+  return [...bySession.values()].filter(hasGrowingXids).flat();
+}
+
+function hasGrowingXids(writes: readonly Exchange[]): boolean {
+  const xids = writes
+    .toSorted((a, b) => a.invocation.index - b.invocation.index)
+    .map(({ completion }) => completion.xid ?? 0);
+  return xids.every((xid, at) => xid > (xids[at - 1] ?? 0));
 }
 
 /**
- * `passesForLocal`: its session had ended, and the leader takes a session that it does not know for a local
- * one.
+ * A leader should refuse a write that comes through a server which the session has left. The kind says how
+ * the write may have got past that:
+ * - after its end (`passesForLocal`), the leader no longer knows the session, and takes it for a local one;
+ * - after its return, the session belongs to the old server again.
  */
 function classifyLateWrite(
   { exchange, zxid, after }: LateWrite,

@@ -22,12 +22,13 @@ export interface UnwrappedLine {
   readonly lines: readonly string[];
 }
 
-/** `docker compose logs`, and `kubectl logs --prefix`. */
+/** "zoo1  | " of `docker compose logs`, and "[pod/zk-0/zookeeper] " of `kubectl logs --prefix`. */
 const sourcePrefix = /^(?:([\w.-]+) *\| ?|\[pod\/([^/\]]+)\/[^\]]*\] )/;
 const collectorPrefixes: readonly RegExp[] = [
-  // journalctl and syslog, with either kind of time.
+  // journalctl and syslog: "May  1 12:00:00 host java[42]: " or "2024-05-01T12:00:00+0200 host java[42]: ".
   /^(?:[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?|\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:?\d\d) \S+ [\w.@-]+(?:\[\d+\])?: /,
   // `--timestamps` of Docker and kubectl, and the files of a container runtime.
+  // "2024-05-01T12:00:00.123456789Z ", perhaps followed by "stdout F ".
   /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6,9}(?:Z|[+-]\d\d:\d\d) (?:std(?:out|err) [FP] )?/,
 ];
 
@@ -46,7 +47,10 @@ export function unwrap(raw: string): UnwrappedLine {
   return { source, lines: line.startsWith("{") ? parseJsonEntry(line) : [line] };
 }
 
-/** What follows the time in a server's own line: "WARN", "[main] WARN" or "[myid:1] - WARN". */
+/**
+ * What follows the time in a server's own line: "WARN", "[main] WARN" or "[myid:1] - WARN". The lookahead
+ * excludes a second time in brackets, "[2024-05-01 ...] WARN", because then the first was a collector's.
+ */
 const serverLayoutAfterTime = new RegExp(
   String.raw`^(\[(?!\d+[-:]\d)[^\]]*\] +(- )?)?(${levels.join("|")})\b`,
 );
@@ -105,14 +109,17 @@ const timeAtStart = /^\[?(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d:\d\d:\d\d)(?:[,.](\d{3}
 function parseTime(line: string): { readonly timeMs: number | undefined; readonly rest: string } | undefined {
   const [whole, date, time, ms = "000", zone = "Z"] = timeAtStart.exec(line) ?? [];
   if (whole === undefined) return undefined;
-  const timeMs =
-    date === undefined ? NaN : Date.parse(`${date}T${time}.${ms}${zone.replace(/(\d\d)(\d\d)$/, "$1:$2")}`);
+  const zoneWithColon = zone.replace(/(\d\d)(\d\d)$/, "$1:$2");
+  const timeMs = date === undefined ? NaN : Date.parse(`${date}T${time}.${ms}${zoneWithColon}`);
   return { timeMs: Number.isNaN(timeMs) ? undefined : timeMs, rest: line.slice(whole.length) };
 }
 
 const level = `(${levels.join("|")})`;
 
-/** What follows the time. The groups are the level and the message. */
+/**
+ * What follows the time. The groups are the level and the message. The first match wins, so the loose ones
+ * come last.
+ */
 const layouts: readonly RegExp[] = [
   // Apache's: `[myid:1] - WARN  [thread:class@line] - message`.
   /^\s*\[myid:[^\]]*\] - ([A-Z]+) +\[.*?:[\w.$]+@(?:\d+|\?)\] - (.*)$/,

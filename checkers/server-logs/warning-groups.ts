@@ -7,6 +7,7 @@ import { type WarningKind, quoteWarning, rootCause, classifyWarning } from "./wa
 
 /** The warnings and errors of one log that have the same template and root exception. */
 export interface WarningGroup {
+  /** The group's key: its kind, message and root exception, without numbers, addresses and paths. */
   readonly template: string;
   /** The first of them. */
   readonly quote: string;
@@ -30,7 +31,7 @@ export interface WarningGroup {
 }
 
 const groupsMax = 200;
-/** The usual syncLimit. */
+/** A warning counts for an outage that follows within this time, which is the usual syncLimit. */
 const justBeforeMs = 10_000;
 
 /**
@@ -52,30 +53,40 @@ export class WarningGroups {
 
   /** `state` is that of the server after the entry. */
   take(entry: LogEntry, state: LastState["state"]): void {
-    const { exceptions, timeMs } = entry;
-    // Each exception counts for its own group, and a warning without one counts once.
-    const isPlainWarning = exceptions.length === 0 && isWarning(entry);
-    for (const exception of isPlainWarning ? [undefined] : exceptions) {
-      const group = this.#findOrAddGroup(entry, exception);
+    const hasJustFailed = state === "has failed" && this.#state !== "has failed";
+    const countIn = (group: WarningGroup): void => {
       group.count++;
-      group.lastMs = timeMs;
+      group.lastMs = entry.timeMs;
       group.isUnresolved = state !== "serves";
       group.isSinceStart = true;
-      group.isFatal ||= state === "has failed" && this.#state !== state;
-    }
-    if (state !== this.#state) this.#enterState(state, timeMs);
+      group.isFatal ||= hasJustFailed;
+    };
+
+    // Each exception counts for its own group, and a warning without one counts once.
+    for (const exception of entry.exceptions) countIn(this.#findOrAddGroup(entry, exception));
+    if (entry.exceptions.length === 0 && isWarning(entry)) countIn(this.#findOrAddGroup(entry, undefined));
+    if (state !== this.#state) this.#enterState(state, entry.timeMs);
   }
 
-  #enterState(state: LastState["state"], timeMs = Infinity): void {
-    for (const group of this.#groups.values()) {
-      if (state === "starts") group.isSinceStart = false;
-      else if (state === "serves") group.isUnresolved = false;
-      else if (this.#state === "serves" && timeMs - (group.lastMs ?? 0) <= justBeforeMs) {
-        group.outages = Math.min(group.outages + 1, group.count);
-        group.isUnresolved = true;
-      }
+  #enterState(state: LastState["state"], timeMs: number | undefined): void {
+    if (state === "starts") {
+      for (const group of this.#groups.values()) group.isSinceStart = false;
+    } else if (state === "serves") {
+      for (const group of this.#groups.values()) group.isUnresolved = false;
+    } else if (this.#state === "serves" && timeMs !== undefined) {
+      this.#recordOutage(timeMs);
     }
     this.#state = state;
+  }
+
+  /** The server has stopped serving. Whatever it logged just before may be the reason. */
+  #recordOutage(timeMs: number): void {
+    for (const group of this.#groups.values()) {
+      if (timeMs - (group.lastMs ?? 0) > justBeforeMs) continue;
+      // One warning may precede several quick outages, but a group never has more outages than warnings.
+      group.outages = Math.min(group.outages + 1, group.count);
+      group.isUnresolved = true;
+    }
   }
 
   #findOrAddGroup(entry: LogEntry, exception: LoggedException | undefined): WarningGroup {
@@ -111,6 +122,7 @@ export class WarningGroups {
   }
 
   /**
+   * Drops the rarest group, and an alarming one only if there is no other.
    * A flood of templates must not keep out the error at the end, or push out the last reason for an alarm.
    */
   #evictGroup(): void {

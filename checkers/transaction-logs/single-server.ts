@@ -45,6 +45,10 @@ function checkLogEnd(server: ServerLog, file: LogFile, next: LogFile | undefined
   return [{ kind: "damaged-log", severity, ...place, details: { ...details, isNeeded } }];
 }
 
+/**
+ * A server stops reading a log at its end or at damage, so it never sees intact records behind that point.
+ * That is a violation if it has one of these transactions nowhere else.
+ */
 function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const { behind, offset } = file.end;
   if (behind === undefined) return [];
@@ -98,6 +102,7 @@ export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[]
   // The current run of exact copies. It becomes one finding when it ends.
   let repeated: LoggedRecord[] = [];
   for (const entry of server.entries) {
+    // The first record with this zxid. Usually that is the entry itself.
     const first = server.byZxid.get(entry.zxid) as LoggedRecord;
     if (first !== entry && first.record.content === entry.record.content) {
       repeated.push(entry);
@@ -109,25 +114,34 @@ export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[]
       highest = entry;
       continue;
     }
-
-    // The zxid does not increase: it is either new and late, or known with another content.
-    const record = referToRecord(entry);
-    if (first === entry) {
-      const details = { server: name, record, behind: referToRecord(highest) };
-      findings.push({
-        kind: "logged-out-of-order",
-        severity: "violation",
-        ...recordLocation(name, entry),
-        details,
-      });
-    } else {
-      const isReplaced = entry.zxid <= replaced;
-      const severity = isReplaced ? "warning" : "violation";
-      const details = { server: name, first: referToRecord(first), record, isReplaced };
-      findings.push({ kind: "zxid-logged-differently", severity, ...recordLocation(name, entry), details });
-    }
+    findings.push(
+      first === entry ? reportOutOfOrder(name, entry, highest) : reportConflict(name, entry, first, replaced),
+    );
   }
   return [...findings, ...reportRepeated(server, repeated)];
+}
+
+/** A zxid that is logged for the first time, but behind a higher one. */
+function reportOutOfOrder(
+  server: ServerLog["name"],
+  entry: LoggedRecord,
+  highest: LoggedRecord,
+): DiskFinding {
+  const details = { server, record: referToRecord(entry), behind: referToRecord(highest) };
+  return { kind: "logged-out-of-order", severity: "violation", ...recordLocation(server, entry), details };
+}
+
+/** A zxid that is logged again, with another content. */
+function reportConflict(
+  server: ServerLog["name"],
+  entry: LoggedRecord,
+  first: LoggedRecord,
+  replaced: Zxid,
+): DiskFinding {
+  const isReplaced = entry.zxid <= replaced;
+  const severity = isReplaced ? "warning" : "violation";
+  const details = { server, first: referToRecord(first), record: referToRecord(entry), isReplaced };
+  return { kind: "zxid-logged-differently", severity, ...recordLocation(server, entry), details };
 }
 
 /** Consecutive records that repeat the content of earlier ones. */
@@ -153,7 +167,7 @@ function reportRepeated(server: ServerLog, repeated: readonly LoggedRecord[]): D
 /**
  * The transactions of a leader that a log skips, as the counters show: a leader numbers its proposals 1, 2,
  * 3, ... and each is logged. Returns the first zxid that neither the log nor a snapshot has, with the record
- * after the gap.
+ * after the gap. The log 1:1 1:4 2:3 has gaps from 1:2 and from 2:1. A snapshot at 1:3 would close the first.
  */
 export function counterGaps(server: ServerLog): { readonly from: Zxid; readonly next: Zxid }[] {
   const gaps: { from: Zxid; next: Zxid }[] = [];

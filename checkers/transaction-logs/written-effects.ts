@@ -43,6 +43,7 @@ function effectsOf(body: TransactionBody): Effect[] {
   }
 }
 
+/** The effect according to the request alone. That does not give the full path of a sequential znode. */
 function requestedEffects({ f, invocation }: Operation): Effect[] {
   const value = invocation.value as { readonly [name: string]: Json } | null;
   const path = value?.["path"];
@@ -51,6 +52,10 @@ function requestedEffects({ f, invocation }: Operation): Effect[] {
   return f === "create" || f === "setData" || f === "delete" ? [{ kind: f, path }] : [];
 }
 
+/**
+ * Later writes may hide an effect, but they only raise zxids. So the zxid that the write has set must still
+ * be at least `zxid`: czxid for a creation, mzxid for new data, and an ancestor's pzxid if the znode is gone.
+ */
 function findMissingEffect(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): MissingEffect | undefined {
   const node = tree.node(path);
   if (node !== undefined) {
@@ -62,10 +67,13 @@ function findMissingEffect(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid):
     return { path, written: node.mzxid };
   }
   // The deletion of the node left its zxid on the parent, or on the nearest ancestor that still exists.
-  let parent = path;
-  do parent = parent.slice(0, parent.lastIndexOf("/"));
-  while (parent !== "" && tree.node(parent) === undefined);
-  const changed = tree.node(parent === "" ? "/" : parent)?.pzxid ?? Infinity;
-  if (changed >= zxid) return undefined;
-  return { path, ancestor: parent === "" ? "/" : parent, changed };
+  const ancestor = nearestAncestor(tree, path);
+  const changed = tree.node(ancestor)?.pzxid ?? Infinity;
+  return changed >= zxid ? undefined : { path, ancestor, changed };
+}
+
+function nearestAncestor(tree: ZnodeTree, path: string): string {
+  const parent = path.slice(0, path.lastIndexOf("/"));
+  if (parent === "") return "/";
+  return tree.node(parent) === undefined ? nearestAncestor(tree, parent) : parent;
 }

@@ -125,6 +125,8 @@ export class ConnectedCluster implements Cluster {
       await keeper.close();
       throw error;
     }
+
+    // One multi creates both, so that no other run sees the folder without its marker.
     const marker = `${this.folder}/${livenessMarker}`;
     const operations = [
       { op: "create", path: this.folder, data: "", mode: "persistent" },

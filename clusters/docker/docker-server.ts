@@ -50,6 +50,9 @@ const logTailLines = 20;
  * One server. It has a side container, which owns the network namespace, and the server's container inside
  * it. So the address, the packet filter and the volumes survive when the server is killed, and the server's
  * image needs no tools.
+ *
+ * The order of calls is `create`, `openSide`, `startServer`, then any faults, and at last `collect` and
+ * `remove`. A *tracer* is an strace that a fault attaches to a thread of the server (tracers.ts).
  */
 export class DockerServer {
   readonly plan: MemberPlan;
@@ -349,8 +352,7 @@ export class DockerServer {
     if (!(membersFile in this.#files)) return true;
     const files = await this.readFiles("/conf", isConfiguration);
     const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
-    const { [path]: members } =
-      path in files ? files : await this.readFiles(`/${path}`, (name) => name === path);
+    const members = files[path] ?? (await this.readFiles(`/${path}`, (name) => name === path))[path];
     return new RegExp(`^server\\.${this.plan.id}=`, "m").test(String(members));
   }
 
@@ -362,6 +364,7 @@ export class DockerServer {
   /** Writes files into the server's container and its volumes. */
   async writeFiles(files: Readonly<Record<string, string | Buffer>>): Promise<void> {
     try {
+      // Two archives, because the files on volumes may have to go through another container (`#withPath`).
       for (const onVolume of [true, false]) {
         const part = Object.entries(files).filter(([path]) => isOnVolume(`/${path}`) === onVolume);
         const [anyPath] = part[0] ?? [];

@@ -35,7 +35,12 @@ export function refusal(kind: FaultKind, voters: number): string | undefined {
   }
 }
 
-/** The faults of an embedded ensemble. */
+/**
+ * The faults of an embedded ensemble. Faults can overlap, so undoing one must not simply reverse it: a server
+ * that two faults have killed stays dead until both are undone. So `#enforce` derives the state of all links
+ * and servers anew from the faults in force, after every change. Only damage to a log and a rolling restart
+ * have steps of their own.
+ */
 export class EmbeddedFaults {
   readonly #ensemble: EmbeddedEnsemble;
   readonly #inForce: Set<Fault> = new Set();
@@ -61,7 +66,7 @@ export class EmbeddedFaults {
     return {
       fault,
       undo: async () => {
-        if (this.#inForce.delete(fault)) this.#undone(fault);
+        if (this.#inForce.delete(fault)) this.#cleanUpAfter(fault);
       },
     };
   }
@@ -69,7 +74,7 @@ export class EmbeddedFaults {
   heal(): void {
     const faults = [...this.#inForce];
     this.#inForce.clear();
-    for (const fault of faults.toReversed()) this.#undone(fault);
+    for (const fault of faults.toReversed()) this.#cleanUpAfter(fault);
   }
 
   stop(): void {
@@ -77,7 +82,7 @@ export class EmbeddedFaults {
     this.#inForce.clear();
   }
 
-  #undone(fault: Fault): void {
+  #cleanUpAfter(fault: Fault): void {
     if (fault.kind === "corrupt-log") for (const name of fault.servers) this.#server(name).repairLog();
     this.#enforce();
   }

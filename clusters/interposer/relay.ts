@@ -47,6 +47,7 @@ interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
   read: PartReader | undefined;
   /** The number of messages that have passed or were dropped. */
   count: number;
+  /** True while a rule holds the first message in the buffer. All later ones wait behind it. */
   isHeld: boolean;
   /** How many messages may pass although a rule holds them. */
   steps: number;
@@ -60,6 +61,12 @@ const nothing: Buffer = Buffer.alloc(0);
 /**
  * Stands between one server and the peers that connect to it, and shows and controls every message. A
  * connection carries both directions, so each message is seen once: where its connection was accepted.
+ *
+ *     peer --- inbound flow ---> relay ---> own server
+ *     peer <--- outbound flow -- relay <--- own server
+ *
+ * Bytes gather in the buffer of their flow. `#forward` takes whole messages from its front, and the rules say
+ * whether each passes, is dropped, is held, or cuts the connection. Messages never overtake each other.
  */
 export class Relay {
   readonly #options: RelayOptions;
@@ -138,20 +145,29 @@ export class Relay {
     };
     this.#readClock();
     this.#report(inbound, "open");
-    for (const flow of [inbound, outbound]) {
-      const received = (bytes: Buffer | undefined): void => {
-        // After the message arrives and before it is forwarded, so that times follow causal order across all
-        // servers.
-        this.#readClock();
-        if (bytes === undefined) flow.hasEnded = true;
-        else flow.buffer = flow.buffer.length === 0 ? bytes : Buffer.concat([flow.buffer, bytes]);
-        this.#forward(flow);
-      };
-      this.#flows.add(flow);
-      flow.source.on("data", received).resume();
-      for (const ending of ["end", "close"]) flow.source.on(ending, () => received(undefined));
-      flow.target.on("drain", () => received(nothing));
-    }
+    this.#startFlow(inbound);
+    this.#startFlow(outbound);
+  }
+
+  #startFlow(flow: Flow): void {
+    const advance = (): void => {
+      // The clock is read between arrival and forwarding, so that times follow causal order across all
+      // servers.
+      this.#readClock();
+      this.#forward(flow);
+    };
+    const onData = (bytes: Buffer): void => {
+      flow.buffer = flow.buffer.length === 0 ? bytes : Buffer.concat([flow.buffer, bytes]);
+      advance();
+    };
+    const onEnd = (): void => {
+      flow.hasEnded = true;
+      advance();
+    };
+
+    this.#flows.add(flow);
+    flow.source.on("data", onData).on("end", onEnd).on("close", onEnd).resume();
+    flow.target.on("drain", advance);
   }
 
   /** Forwards every message that may pass. */
@@ -190,6 +206,7 @@ export class Relay {
     return false;
   }
 
+  /** The front of the buffer; undefined if it is incomplete. Bytes that cannot be decoded make one part. */
   #nextPart(
     flow: Flow,
   ): { readonly length: number; readonly message?: QuorumMessage; readonly next?: PartReader } | undefined {

@@ -141,21 +141,21 @@ export function evidenceInRun(
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
   const history = evidenceInHistory(events, workload);
-  const disks = hasDisks && compareDisks({ folder, events, voters: cluster.voters });
+  const disks = hasDisks ? compareDisks({ folder, events, voters: cluster.voters }) : undefined;
   const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
   return {
     ...history,
     wire,
     allFaults: isControlled,
-    steadyWrites: workload?.isScripted ? undefined : isControlled && steadyWrites(run),
+    steadyWrites: isControlled && !workload?.isScripted ? steadyWrites(run) : undefined,
     recovery: manifest.recovery ?? neverEnded(manifest),
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
     commonLog: commonLogOf(manifest, history, disks),
-    watchLists: isControlled && { folder, servers: cluster.servers },
+    watchLists: isControlled ? { folder, servers: cluster.servers } : undefined,
     messages: recordedMessages(run, logs),
-    serverLogs: isControlled && { logs, zeroMs, unread },
+    serverLogs: isControlled ? { logs, zeroMs, unread } : undefined,
   };
 }
 

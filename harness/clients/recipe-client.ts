@@ -183,6 +183,10 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#recorded = { session, hasClaim };
   }
 
+  /**
+   * Sends a request, and tells the recipe one outcome: the session's expiry, else the response, else the lost
+   * connection.
+   */
   async #send(request: RecipeRequest): Promise<void> {
     this.#isInFlight = true;
     this.#expiredInFlight = false;
@@ -216,7 +220,10 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#deliverWatchEvents();
   }
 
-  /** Delivers events one by one while no request is in flight. */
+  /**
+   * Delivers the next watch event, unless a request is open. `#dispatch` calls back here for the one after
+   * it.
+   */
   #deliverWatchEvents(): void {
     if (this.#request !== null || this.#isInFlight) return;
     const event = this.#pendingEvents.shift();

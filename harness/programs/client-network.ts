@@ -57,7 +57,7 @@ export class ClientNetwork {
   ): Promise<ClientNetwork> {
     const network = new ClientNetwork();
     for (const [server, endpoint] of endpoints) {
-      const listener = createServer((client) => network.#forward(client, endpoint, record?.(server)));
+      const listener = createServer((client) => network.#accept(client, endpoint, record?.(server)));
       network.#listeners.push(listener);
       network.#ports.push(await listen(listener));
     }
@@ -123,6 +123,7 @@ export class ClientNetwork {
     for (const link of this.#links)
       for (const from of sides) {
         const [delayed, ...later] = link.held[from].splice(0);
+        // The interceptors have seen the delayed packet, but not those that queued behind it.
         if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
         for (const piece of later) this.#route(link, from, piece);
       }
@@ -133,7 +134,7 @@ export class ClientNetwork {
     await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
   }
 
-  #forward(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
+  #accept(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
     if (this.#isRefusing) return void client.destroy();
     const server = connect({ host, port });
     const splitter = decoder && new PacketSplitter();
@@ -160,6 +161,9 @@ export class ClientNetwork {
     }
   }
 
+  /**
+   * Asks every interceptor about a packet; a loss wins over a delay. As in TCP, none overtakes a delayed one.
+   */
   #route(link: Link, from: Side, piece: Piece): void {
     if (!this.#links.has(link)) return;
     if (link.held[from].length > 0) return void link.held[from].push(piece);

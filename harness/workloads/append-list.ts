@@ -68,6 +68,7 @@ export const appendList: Workload<AppendListOptions> = {
   hasManyKeys: true,
 };
 
+/** When the list of a key is full, its next *generation* takes over: list-3-0, then list-3-1. */
 function pathOf(key: number, generation: number): string {
   return `${listPrefix}${key}-${generation}`;
 }
@@ -95,7 +96,7 @@ class Appender {
   }
 
   async read(key: number): Promise<void> {
-    const path = this.#pathOf(key);
+    const path = this.#currentPath(key);
     this.#operations.invoke("read", { list: path });
     const list = await this.#load(path);
     if (list === undefined) this.#operations.fail("not read");
@@ -103,7 +104,7 @@ class Appender {
   }
 
   async append(key: number): Promise<void> {
-    const path = this.#pathOf(key);
+    const path = this.#currentPath(key);
     const element = `${this.#worker.number}.${this.#appends++}`;
     this.#operations.invoke("append", { list: path, element });
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
@@ -111,7 +112,7 @@ class Appender {
       if (list === undefined) break;
       if (list.elements.length >= this.#options.length) {
         this.#operations.fail("the list is full");
-        await this.#begin(key);
+        await this.#beginNextList(key);
         return;
       }
       const data = [...list.elements, element].join(" ");
@@ -133,7 +134,7 @@ class Appender {
   }
 
   /** Creates the next list of the key, unless somebody already has. */
-  async #begin(key: number): Promise<void> {
+  async #beginNextList(key: number): Promise<void> {
     const generation = (this.#generations.get(key) ?? 0) + 1;
     const path = pathOf(key, generation);
     const made = await this.session.perform({ op: "create", path, data: "", mode: "persistent" });
@@ -141,7 +142,7 @@ class Appender {
       this.#generations.set(key, generation);
   }
 
-  #pathOf(key: number): string {
+  #currentPath(key: number): string {
     return pathOf(key, this.#generations.get(key) ?? 0);
   }
 }

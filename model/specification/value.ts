@@ -133,7 +133,9 @@ function lowHalf(value: Value): number {
     if (!Object.is(value, -0)) return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
     equalValuesHashAlike = false;
   }
-  return mix(lowHalf(canonical(value)), last.hi ^ hashSeeds.literal);
+  // All other atoms are hashed by their text, with a seed that sets 1.5 apart from "1.5".
+  const lo = lowHalf(canonical(value));
+  return mix(lo, last.hi ^ hashSeeds.literal);
 }
 
 function hashCollection(collection: Value & object): number {
@@ -182,8 +184,11 @@ function hashRecord(record: Fields): number {
   let hi: number = hashSeeds.record;
   for (const name in record) {
     const place = placeOfField(name);
-    lo = (lo + mix(place.lo ^ lowHalf(record[name]), place.hi ^ last.hi)) | 0;
-    hi = (hi + last.hi) | 0;
+    const valueLo = lowHalf(record[name]);
+    const fieldLo = mix(place.lo ^ valueLo, place.hi ^ last.hi);
+    const fieldHi = last.hi;
+    lo = (lo + fieldLo) | 0;
+    hi = (hi + fieldHi) | 0;
   }
   return mix(lo, hi);
 }
@@ -408,6 +413,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     for (let i = 0; i < hashes.length; i++) {
       if (hashes[i] === hash && equal(elements[i] as T, element)) return true;
     }
+    // A miss is final unless equal values can differ in their hashes, as [0] and [-0] do.
     return !equalValuesHashAlike && search(elements, element) >= 0;
   }
 

@@ -106,7 +106,11 @@ function diskChanges(before: Zab, after: Zab, server: Server): readonly string[]
   return changes;
 }
 
-/** What a leader has proposed or committed, or the phase that it has reached; undefined if nothing. */
+/**
+ * What a leader has proposed or committed, or the phase that it has reached; undefined if nothing. A phase is
+ * named by what the leader awaits: CEPOCH (the followers' epochs), ACK-E (their logs), ACK-LD (their consent
+ * to its history), and at last ACK, in the broadcast.
+ */
 function describeTermChange(before: Zab, after: Zab, leader: Server): string | undefined {
   const old = before.term[leader];
   const term = after.term[leader];

@@ -253,7 +253,10 @@ export class EventScanner {
     return at;
   }
 
-  /** True if a Stat ends here that is not part of the value. It hides the fields in front of it. */
+  /**
+   * True if a Stat ends here that is not part of the value. It hides the fields in front of it. Such a Stat
+   * ends with `"numChildren":0}`, while one inside the value is followed by the value's own brace.
+   */
   #isStat(end: number): boolean {
     const bytes = this.#bytes;
     let at = end - 2;

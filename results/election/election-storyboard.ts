@@ -26,6 +26,9 @@ import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
  * The events that the finding names are the anchors. For the client of each anchor, the storyboard begins
  * where that client last joined. For example: c1 creates n-1 and leads, c2 creates n-2, c3 creates n-3, c2
  * leaves, c3 receives NodeDeleted and leads, too. The omitted events still update the znodes in each frame.
+ *
+ * A *scene* tracks the znodes and clients while events are played on it. An event is *narrated* if
+ * sentences.ts has words for it. A *lane* is the column of one client, or of the service.
  */
 
 /** The kinds of findings whose `path` is the znode of the election. */
@@ -226,7 +229,8 @@ function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonl
     const { text } = narrationOf(event, "")!;
     const [last = "", before = ""] = lastTwoTexts.get(client) ?? [];
     lastTwoTexts.set(client, [text, last]);
-    return text !== last || text !== before || at === events.length - 1;
+    const isThirdInRow = text === last && text === before;
+    return !isThirdInRow || at === events.length - 1;
   });
 }
 
@@ -295,11 +299,15 @@ function remarkOn(event: Event, before: ElectionScene): string {
 /** Appends a frame, or merges it into the same client's previous frame if it is an immediate consequence. */
 function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Event, afterNs: number): void {
   const last = frames.at(-1)!;
-  if (afterNs >= pauseNs)
+  const isConsequence =
+    last.lane === frame.lane && ["believes", "disconnect", "leave", "release"].includes(f);
+  if (afterNs >= pauseNs) {
     frames.push({ ...frame, text: `${(afterNs / 1e9).toFixed(1)} s later, ${frame.text}` });
-  else if (last.lane === frame.lane && ["believes", "disconnect", "leave", "release"].includes(f))
+  } else if (isConsequence) {
     frames[frames.length - 1] = { ...last, text: `${last.text} ${frame.text}`, picture: frame.picture };
-  else frames.push(frame);
+  } else {
+    frames.push(frame);
+  }
 }
 
 /** The messages of the event in step `step`. */

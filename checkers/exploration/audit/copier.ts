@@ -10,6 +10,13 @@ import {
 } from "../../../model/specification/index.ts";
 import { nthPermutation, unchanged, type Fields, type Rename } from "./plain-values.ts";
 
+/*
+ * The engine stores states by value. A model's JavaScript can see more than that: whether two equal lists are
+ * one object, the order of a record's fields, or the name of a symmetric identity. If it depends on these,
+ * or changes a value in place, the exploration is wrong. The audit finds that out by running the model on
+ * copies that differ only in such ways, for example `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }`.
+ */
+
 /** One way to copy a state. The engine treats all such copies as the same state, so the model must, too. */
 export interface Variation {
   /** True if equal lists, records and sets become one object. Otherwise no two parts are one object. */
@@ -98,9 +105,12 @@ export class Copier {
       this.#isOriginalChanged ||= isChangedSinceFreeze(value);
       return this.#deduplicate(this.#register(mapCollection(value, part)));
     }
+    return this.#deduplicate(this.#register(this.#copyRecord(value as Fields, rename)));
+  }
 
+  #copyRecord(value: Fields, rename: Rename): Fields {
     const keys = Object.keys(value);
-    const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
+    const fields = new Map<string, Value>(keys.map((key) => [rename(key), this.copy(value[key]!, rename)]));
     // A renamed table still lists its identities in their usual order.
     const usualOrder = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
     // A parameter may come from a copy. Reordering it again could restore its order.
@@ -108,9 +118,10 @@ export class Copier {
     const order = isCopy ? usualOrder : this.#reordered(usualOrder);
     const copy: Fields = {};
     for (const key of order) copy[key] = fields.get(key) as Value;
-    return this.#deduplicate(this.#register(copy));
+    return copy;
   }
 
+  /** Counts a record in `kinds`, and returns the order of keys for its copy. */
   #reordered(keys: readonly string[]): readonly string[] {
     const { order, reorders } = this.#variation;
     if (order === undefined || keys.length < 2) return keys;
@@ -120,8 +131,9 @@ export class Copier {
     if (reorders?.(kind) !== true) return keys;
     if (order === "reversed") return keys.toReversed();
     if (order === "alternating") return earlierCopies % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
-    // Records of one kind do not all get the same order.
-    return nthPermutation(keys, order + earlierCopies * (order >> 1));
+    // Records of one kind must not all get the same order: order 4 gives them the permutations 4, 6, 8, ...
+    const stride = order >> 1;
+    return nthPermutation(keys, order + earlierCopies * stride);
   }
 
   /** Remembers the parts of a new copy, for `isIntact`. */
@@ -139,11 +151,12 @@ export class Copier {
   #deduplicate(copy: Value & object): Value {
     if (!this.#variation.isShared) return copy;
     let key = copy instanceof FiniteSet ? "set" : Object.prototype.toString.call(copy);
-    for (const part of this.#originalParts.get(copy) ?? (copy as FiniteSet<Value>))
-      key +=
-        typeof part === "object" && part !== null
-          ? `#${this.#numbers.get(part)}`
-          : `,${literalOf(part as Atom)}`;
+    // Only a FiniteSet is not registered. Its parts are its elements.
+    const parts = this.#originalParts.get(copy) ?? (copy as FiniteSet<Value>);
+    for (const part of parts) {
+      const isObject = typeof part === "object" && part !== null;
+      key += isObject ? `#${this.#numbers.get(part)}` : `,${literalOf(part as Atom)}`;
+    }
     const known = this.#shared.get(key);
     if (known !== undefined) return known;
     this.#shared.set(key, copy);
@@ -165,10 +178,13 @@ function watchForChanges<T extends object>(target: T, onChange: () => void): T {
     return target;
   }
   return new Proxy(target, {
-    defineProperty: (object, key, descriptor) => (
-      onChange(),
-      Reflect.defineProperty(object, key, descriptor)
-    ),
-    deleteProperty: (object, key) => (onChange(), Reflect.deleteProperty(object, key)),
+    defineProperty(object, key, descriptor) {
+      onChange();
+      return Reflect.defineProperty(object, key, descriptor);
+    },
+    deleteProperty(object, key) {
+      onChange();
+      return Reflect.deleteProperty(object, key);
+    },
   });
 }

@@ -6,6 +6,10 @@ import { outside } from "./state-graph.ts";
  * too long to read. So the search begins with the empty loop, finds a fairness condition that it breaks, and
  * adds a detour to the nearest step or state that satisfies the condition. It repeats that until the loop is
  * fair. The result is short, but not always the shortest.
+ *
+ * A *condition* is a set of steps that must not be put off forever. A loop that takes none of them breaks a
+ * weak condition if all its states enable such a step, and a strong condition if any state does. A *fair
+ * component* is a set of states that all reach each other, and through which a fair loop exists.
  */
 
 /** A loop, as the numbers of its steps. Without steps, its state lasts forever. */
@@ -34,14 +38,14 @@ export function shortestFairLoop(
   const builder = new LoopBuilder(graph, conditions, needed);
   const byDistance = (a: number, b: number): number => distance[a]! - distance[b]!;
   const nearestOf = (states: Int32Array): number => states.reduce((a, b) => (byDistance(b, a) < 0 ? b : a));
-  const starts = components
-    .map((component) => ({ start: nearestOf(component), component }))
-    .toSorted((a, b) => byDistance(a.start, b.start))
+  const nearestComponents = components
+    .map((component) => ({ entry: nearestOf(component), component }))
+    .toSorted((a, b) => byDistance(a.entry, b.entry))
     .slice(0, startsMax);
 
   let best: GraphLoop | undefined;
   const lengthOf = ({ start, steps }: GraphLoop): number => distance[start]! + steps.length;
-  for (const { component } of starts) {
+  for (const { component } of nearestComponents) {
     const startCount = Math.max(1, Math.min(startsMax, Math.floor(statesToSearch / component.length)));
     const nearest = component.toSorted(byDistance).slice(0, startCount);
     // A behaviour that stops is the easiest to read, so a state in which fairness allows that comes first.
@@ -56,8 +60,8 @@ export function shortestFairLoop(
   return best;
 }
 
-/** The number that stands for `needed` among the conditions. */
-const visitsNeededState = -1;
+/** What a loop must satisfy: the fairness condition with this number, or a visit to a state of `needed`. */
+type Requirement = number | "needed-state";
 
 class LoopBuilder {
   readonly #graph: StepGraph;
@@ -66,10 +70,9 @@ class LoopBuilder {
   /** The states of the component at hand are marked with its number. */
   readonly #componentOf: Int32Array;
   #currentComponent = 0;
-  /**
-   * For each state that the present search has met: the number of the search, and the step that led there.
-   */
+  /** By state: the number of the last search that reached it. So no array is cleared between searches. */
   readonly #reachedIn: Int32Array;
+  /** By state: the step by which that search reached it, and the state before. */
   readonly #reachedBy: Int32Array;
   readonly #reachedFrom: Int32Array;
   #searches = 0;
@@ -88,7 +91,8 @@ class LoopBuilder {
   from(start: number, component: Int32Array): GraphLoop {
     this.#currentComponent++;
     for (const state of component) this.#componentOf[state] = this.#currentComponent;
-    const wanted: number[] = [];
+    // A tour satisfies all that is wanted. So each round adds a new requirement, and the rounds end.
+    const wanted: Requirement[] = [];
     for (;;) {
       const steps = this.#tour(start, wanted);
       const unmetCondition = this.unmetCondition(start, steps);
@@ -98,10 +102,10 @@ class LoopBuilder {
   }
 
   /** The first condition that a loop breaks. */
-  unmetCondition(start: number, steps: readonly number[]): number | undefined {
+  unmetCondition(start: number, steps: readonly number[]): Requirement | undefined {
     const states = [start, ...steps.map((step) => this.#graph.targets[step]!)];
-    if (this.#needed !== undefined && !states.some((state) => this.#needed![state] === 1))
-      return visitsNeededState;
+    const needed = this.#needed;
+    if (needed !== undefined && !states.some((state) => needed[state] === 1)) return "needed-state";
     return [...this.#conditions.strong.keys()].find((condition) => {
       if (steps.some((step) => this.#takes(step, condition))) return false;
       const isEnabled = (state: number): boolean => enables(this.#graph, this.#conditions, state, condition);
@@ -116,7 +120,7 @@ class LoopBuilder {
   /**
    * Goes from a state to the nearest place that satisfies a condition, on to that of the next one, and back.
    */
-  #tour(start: number, wanted: readonly number[]): readonly number[] {
+  #tour(start: number, wanted: readonly Requirement[]): readonly number[] {
     const steps: number[] = [];
     let at = start;
     const extendTo = (
@@ -129,7 +133,7 @@ class LoopBuilder {
     };
 
     for (const condition of wanted) {
-      if (condition === visitsNeededState) extendTo((state) => this.#needed![state] === 1);
+      if (condition === "needed-state") extendTo((state) => this.#needed![state] === 1);
       else {
         // Taking its step satisfies any condition. A weak one is also satisfied where it is disabled.
         const isWeak = this.#conditions.strong[condition] !== true;

@@ -23,6 +23,9 @@ const statesPerStopCheck = 2 ** 10;
 /** The target of a step to a state that violates the model's constraint. */
 export const outside = -1;
 
+/** Gives the number of a state that a step has reached (see `#numberState`). */
+type NumberState = (reached: Row, parent: number, instance: number) => number;
+
 const notNumbered = -1;
 
 /**
@@ -32,6 +35,12 @@ const notNumbered = -1;
  *
  * The exploration has kept only fingerprints. So this pass expands all states again, and recognises each by
  * the slot of its fingerprint in the table of visited states.
+ *
+ * The steps lie in flat arrays, sorted by their source. The graph 0 → 1, 0 → 2, 2 → 0 has
+ * `targets = [1, 2, 0]` and `first = [0, 2, 2, 3]`.
+ *
+ * An *instance* is an action with its parameters. A *row* holds a state: the id of each component's value,
+ * in bit fields whose widths the *packing* gives.
  */
 export class StateGraph {
   readonly program: Program;
@@ -92,14 +101,10 @@ export class StateGraph {
       throw new Uncheckable("the graph of states does not fit into memory; raise --memory");
   }
 
-  /**
-   * Walks through all states. Under symmetry, other states can represent their orbits than in the
-   * exploration, and they can contain new values. If the packing gets too narrow, the present state is
-   * expanded again.
-   */
+  /** A breadth-first search. New states get the next number, so the numbers serve as its queue. */
   #walkAll(visited: Visited, stateBySlot: Int32Array): void {
     const { model } = this.program;
-    const numberState = (reached: Row, parent: number, instance: number): number =>
+    const numberState: NumberState = (reached, parent, instance) =>
       this.#numberState(visited, stateBySlot, reached, parent, instance);
     for (const [index, state] of model.initial.entries()) {
       const row = this.program.rowOf(state);
@@ -107,20 +112,28 @@ export class StateGraph {
       numberState(row, -1, index);
     }
     for (let state = 0; state < this.states; state++) {
-      const steps = this.#steps;
       if (state % statesPerStopCheck === 0) this.throwIfStopped();
-      for (;;) {
-        try {
-          this.#expand(state, numberState);
-          break;
-        } catch (error) {
-          if (!(error instanceof PackingOutgrown)) throw error;
-          this.#steps = steps;
-          this.program.repack();
-          this.#adoptPacking();
-        }
-      }
+      this.#expandWithRepacking(state, numberState);
       this.first[state + 1] = this.#steps;
+    }
+  }
+
+  /**
+   * Under symmetry, this pass may meet a renamed twin of the state that the exploration met. Its values can
+   * be new, and too many for their bit fields. Then the rows are widened, and the state is expanded again.
+   */
+  #expandWithRepacking(state: number, numberState: NumberState): void {
+    const stepsBefore = this.#steps;
+    for (;;) {
+      try {
+        this.#expand(state, numberState);
+        return;
+      } catch (error) {
+        if (!(error instanceof PackingOutgrown)) throw error;
+        this.#steps = stepsBefore;
+        this.program.repack();
+        this.#adoptPacking();
+      }
     }
   }
 
@@ -146,7 +159,7 @@ export class StateGraph {
     return state;
   }
 
-  #expand(state: number, numberState: (reached: Row, parent: number, instance: number) => number): void {
+  #expand(state: number, numberState: NumberState): void {
     const { transitions, stride, fingerprints } = this.program;
     const { effects } = transitions;
     const { words } = this.#packing;
@@ -200,7 +213,11 @@ export class StateGraph {
     this.instances[this.#steps++] = instance;
   }
 
-  /** A function that evaluates a condition of a property on a state, and remembers the results. */
+  /**
+   * Returns a function that evaluates a condition of the property `name` on a state. `author` is the
+   * condition as the model wrote it. Its results are kept in a trie, by the values that it has read. So it
+   * runs, and is offered to the audit, only for a state that differs from all earlier ones in those values.
+   */
   predicate(
     name: string,
     author: (now: Now<unknown>, ...parameters: readonly Value[]) => boolean,

@@ -79,8 +79,9 @@ export class Expansion {
   /** The number of ints in a state's fingerprints. */
   readonly #width: number;
   readonly #finder: StepFinder;
-  /** The fingerprints of all successors of the current chunk, and the smallest one of each orbit. */
+  /** For each successor of the current chunk: its fingerprints, one for each renaming under symmetry. */
   #prints: Int32Array = new Int32Array(0);
+  /** The two halves of the smallest of them. It identifies the successor in the table. */
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
   /** The steps of the current batch that lead to new states. */
@@ -254,15 +255,19 @@ export class Expansion {
     const lo = this.#lo;
     const hi = this.#hi;
     const fresh = this.#fresh;
+    // Fetch all slots into the cache first, so that the insertions do not wait for memory one by one.
     this.touched ^= touchHomes(slots, slotInts, scale, lo, begin, end);
-    const within = predicates.hasConstraint ? this.#withinConstraint(source, steps, begin, end) : end - begin;
-    const found = insertFingerprints(slots, scale, lo, hi, begin, begin + within, fresh, this.#isShared);
-    this.added += found;
+    const keptEnd = predicates.hasConstraint
+      ? begin + this.#withinConstraint(source, steps, begin, end)
+      : end;
+    const freshCount = insertFingerprints(slots, scale, lo, hi, begin, keptEnd, fresh, this.#isShared);
+    this.added += freshCount;
     if (predicates.hasConstraint) {
-      // The fingerprints were moved together, so their positions must be turned back into steps.
-      for (let f = 0; f < found; f++) fresh[f] = this.#within[fresh[f]! - begin]!;
+      // The fingerprints were moved together, so their positions must be turned back into steps. If the steps
+      // 1 and 3 were kept, `#within` is [1, 3], and a new fingerprint at position 1 belongs to step 3.
+      for (let f = 0; f < freshCount; f++) fresh[f] = this.#within[fresh[f]! - begin]!;
     }
-    return this.#appendAll(source, steps, found);
+    return this.#appendAll(source, steps, freshCount);
   }
 
   #checkStepProperties(source: Source, steps: Steps): void {
@@ -281,6 +286,7 @@ export class Expansion {
     const { transitions, stepProperties } = this.#program;
     const { records } = transitions.effects;
     const { emptyList } = stepProperties.effectLists;
+    // Each effect lists the step properties that it may break. Steps with an empty list need no check.
     const count = selectWithLists(records, field.steps, emptyList, effects, begin, end, this.#selected);
     for (let s = 0; s < count; s++) {
       const i = this.#selected[s]!;

@@ -36,8 +36,18 @@ export interface PathNode {
   readonly instance: number;
 }
 
-/** Takes and checks the steps of one path at a time. `Simulation` chooses them. */
+/**
+ * Takes and checks the steps of one path at a time. The subclass `Simulation` chooses them.
+ *
+ * A path begins with `initial`. `enabled` lists the possible steps of a node, and `step` takes one. These
+ * three check the properties: the first violation is stored in `finding`, and stops the search. `add` and
+ * `count` keep the statistics, and `audit` compares the engine's steps with a plain execution of the model.
+ *
+ * An *instance* is an action with its parameters. Its *effect* is what it writes in a certain state, and
+ * `record` is the position of that effect in `transitions.effects`. A *row* is a packed state.
+ */
 export abstract class Sequential {
+  /** The search's counters and its reason to stop, at the positions that `word` names. */
   readonly control: Int32Array;
   readonly visited: Visited;
   readonly heaps: Heaps;
@@ -68,6 +78,7 @@ export abstract class Sequential {
     return this.visited.bytes + this.heaps.bytes + this.program.bytes;
   }
 
+  /** Takes a `stopReason`. The first one wins. */
   stop(reason: number): void {
     Atomics.compareExchange(this.control, word.stop, stopReason.none, reason);
   }
@@ -126,22 +137,33 @@ export abstract class Sequential {
     return isWithinBounds ? next : undefined;
   }
 
-  /** Adds a state. Returns true if it is new. */
+  /** Grows the table until one more state fits. Stops the search if memory has run out. */
+  #makeRoom(): void {
+    const { visited, heaps } = this;
+    const { memoryBytesMax } = this.options;
+    const hasNewSample = heaps.sample();
+    if (hasNewSample && (heaps.isFull || this.bytes > memoryBytesMax)) this.stop(stopReason.memory);
+    while (!visited.hasRoom(1) && !this.stopped) {
+      const bytesAfterGrowth = this.bytes + visited.bytesGrown - visited.bytes;
+      const hasGrown = bytesAfterGrowth <= memoryBytesMax && visited.grow();
+      if (!hasGrown) this.stop(stopReason.memory);
+    }
+  }
+
+  /** Adds a state to the visited ones. Returns false if it is known, or the search has stopped. */
   protected add(node: PathNode): boolean {
     const { program, visited } = this;
-    if (this.heaps.sample() && (this.heaps.isFull || this.bytes > this.options.memoryBytesMax))
-      this.stop(stopReason.memory);
-    while (!visited.hasRoom(1) && !this.stopped) {
-      const more = visited.bytesGrown - visited.bytes;
-      if (this.bytes + more > this.options.memoryBytesMax || !visited.grow()) this.stop(stopReason.memory);
-    }
+    this.#makeRoom();
     if (this.stopped) return false;
 
     const { lo, hi } = leastFingerprint(node.row, program.packing.words, program.fingerprints.width);
     if (!visited.add(lo, hi)) return false;
     this.control[word.distinct]! += 1;
     this.control[word.inTable]! += 1;
-    if (node.depth > this.depth) this.control[word.level] = this.depth = node.depth;
+    if (node.depth > this.depth) {
+      this.depth = node.depth;
+      this.control[word.level] = node.depth;
+    }
     return true;
   }
 
@@ -169,6 +191,7 @@ export abstract class Sequential {
     return { initial: node.initial, instances: instances.reverse() };
   }
 
+  /** Runs code of the model. If that throws, the error gets the path to the node. */
   protected locateError<T>(node: PathNode, run: () => T): T {
     try {
       return run();

@@ -3,6 +3,12 @@ import { SourceMap } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
+/*
+ * Finds the line of a model that an error message should point to. A model is loaded from its file, or as a
+ * bundle in a `data:` URL. A bundle ends with a source map, itself a `data:` URL, that leads back to the
+ * files.
+ */
+
 /** A place in a file, as editors and terminals understand it: "models/lock.js:14:5". */
 export interface Place {
   readonly file: string;
@@ -19,13 +25,17 @@ const engineFolders: readonly string[] = [
   "node_modules/",
 ].map((folder) => packageRoot + folder);
 
+function isModelUrl(url: string): boolean {
+  return /^(?:file|data):/.test(url) && !engineFolders.some((folder) => url.startsWith(folder));
+}
+
 /** Where in a model an error was thrown; undefined if its stack does not say. */
 export function placeOfError(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   for (const frame of stack.split("\n")) {
     // "    at release (file:///models/lock.js:14:5)"
     const [, url = "", line, column] = /((?:file|data):[^\s]+?):(\d+):(\d+)\)?$/.exec(frame) ?? [];
-    if (url === "" || engineFolders.some((folder) => url.startsWith(folder))) continue;
+    if (!isModelUrl(url)) continue;
     const { file, line: row } = originalPlace(url, Number(line), Number(column));
     // The bundler's own code has no place in a file.
     if (!file.startsWith("data:")) return `${shownPath(file)}:${row}`;
@@ -37,8 +47,7 @@ export function placeOfError(error: unknown): string | undefined {
 export function placeOfFunction(author: unknown): string | undefined {
   if (typeof author !== "function") return undefined;
   const { url, line, column } = locationOf(author);
-  if (!/^(?:file|data):/.test(url) || engineFolders.some((folder) => url.startsWith(folder)))
-    return undefined;
+  if (!isModelUrl(url)) return undefined;
   const place = originalPlace(url, line, column);
   return `${shownPath(place.file)}:${place.line}`;
 }

@@ -33,6 +33,9 @@ const lookupsMax = 50_000_000;
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
  * - the node is gone, or exists again, and no other write can have done that, answered or not.
+ *
+ * For example, a setData of /a is acknowledged at 1:5. A read at 1:7 that shows /a with mzxid 1:3 lacks it. A
+ * read at 1:4 with the same Stat is only stale.
  */
 export function findLostWrites(
   history: ZookeeperHistory,
@@ -42,6 +45,16 @@ export function findLostWrites(
   return new LostWritesSearch(history, replay, writes).run();
 }
 
+/**
+ * True if the Stat comes from a later write of the same znode, but its version is not above the one that this
+ * write made. Every setData raises the version, so the leader did not have this one.
+ */
+function isReplacedIn({ czxid, mzxid, version }: Stat, write: KnownWrite): boolean {
+  if (write.kind !== "setData" || write.version === undefined) return false;
+  return write.czxid === czxid && write.zxid < mzxid && countFrom(version, write.version) >= 0;
+}
+
+/** A `LostWrite` while the search still adds to it. */
 interface LossEvidence {
   readonly first: Step;
   readonly missing: Map<string, Step>;
@@ -102,8 +115,9 @@ class LostWritesSearch {
       else this.#visitAbsent(childPath(path, name), step);
   }
 
-  readonly #visitStat = (path: string, { czxid, mzxid, version }: Stat, step: Step): void => {
+  readonly #visitStat = (path: string, stat: Stat, step: Step): void => {
     if (!this.#paths.has(path)) return;
+    const { czxid, mzxid } = stat;
     // The znode did not exist before its creation.
     this.#visitAbsent(path, step, beforeInferred(czxid));
     const writes = this.#writes.forPath(path);
@@ -112,22 +126,24 @@ class LostWritesSearch {
       const write = writes[at]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
       if (!write.exact) continue;
-      // The Stat comes from a later write, but its version is not above the one that this write made.
-      const isReplaced =
-        write.zxid < mzxid &&
-        write.czxid === czxid &&
-        write.version !== undefined &&
-        write.kind === "setData" &&
-        countFrom(version, write.version) >= 0;
-      const isMissing = write.kind === "delete" ? write.zxid > czxid : write.zxid > mzxid || isReplaced;
-      if (isMissing) this.#markMissing(write, step, isReplaced);
-      else if (write.zxid === mzxid) this.#markVisible(write, step);
-      // If this version was not replaced, then neither were the lower ones before it.
-      else if (write.kind === "setData") at = this.#versionRunStarts(path)[at]!;
+      const isReplaced = isReplacedIn(stat, write);
+      // After a deletion, the znode must be a newer one. After another write, its data must be as new.
+      const shownZxid = write.kind === "delete" ? czxid : mzxid;
+      if (shownZxid < write.zxid || isReplaced) {
+        this.#markMissing(write, step, isReplaced);
+      } else if (write.zxid === mzxid) {
+        this.#markVisible(write, step);
+      } else if (write.kind === "setData") {
+        // If this version was not replaced, then neither were the lower ones before it. Skip them.
+        at = this.#versionRunStarts(path)[at]!;
+      }
     }
   };
 
-  /** For each write of a path: where its series of setData with consecutive versions begins. */
+  /**
+   * For each write of a path: where its series of setData with consecutive versions begins. The versions
+   * 1 2 3 2 3 give the positions 0 0 0 3 3.
+   */
   #versionRunStarts(path: string): readonly number[] {
     const known = this.#runStartsByPath.get(path);
     if (known !== undefined) return known;
@@ -150,7 +166,10 @@ class LostWritesSearch {
     else if (!this.#mayHaveUnseenWrite("create", path, step, last.zxid)) this.#markMissing(last, step);
   }
 
-  /** The node does not exist. */
+  /**
+   * The node does not exist at `upTo`. Unless something can have deleted it, all writes since its creation
+   * are missing.
+   */
   #visitAbsent(path: string, step: Step, upTo: Zxid = step.zxid): void {
     const writes = this.#writes.forPath(path);
     const last = this.#writes.countUpTo(path, upTo) - 1;

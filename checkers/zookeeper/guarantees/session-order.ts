@@ -21,6 +21,7 @@ export class SessionOrderCheck {
     "single-system-image",
     "A session never sees older data than before, even after it moves to another server.",
   );
+  /** By session: the reply with the highest zxid so far. */
   readonly #newest = new Map<string, Step>();
 
   /** Receives all steps in the order of their invocations. */
@@ -28,29 +29,38 @@ export class SessionOrderCheck {
     if (!step.isAnswered || step.op === "addAuth") return;
     // Recordings erase this zxid if the session may be local.
     if (step.op === "closeSession" && step.zxid === 0) return;
-    const isKnown = step.zxid > 0 && !isUnknownSession(step.session);
-    if (!isKnown) this.sameServer.notChecked("the history does not record their sessions and zxids");
-    if (!isKnown || (step.isWrite && !step.hasPosition)) return;
-    const last = this.#newest.get(step.session);
-    if (last !== undefined) {
-      const moved = last.server !== step.server && last.server !== "" && step.server !== "";
-      const guarantee = moved ? this.acrossServers : this.sameServer;
-      guarantee.checked();
-      const goesBack = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
-      if (goesBack) {
-        guarantee.broken({
-          kind: moved ? "stale-after-move" : "session-goes-back",
-          details: { session: step.session, earlier: referTo(last), later: referTo(step) },
-          at: step.reply,
-          with: [last.invocation, last.completion, step.invocation],
-          blame: blameFor(step),
-        });
-        // The older state is the session's current one. The next reply is still compared with the newest.
-        return;
-      }
+    if (step.zxid <= 0 || isUnknownSession(step.session)) {
+      this.sameServer.notChecked("the history does not record their sessions and zxids");
+      return;
     }
-    this.#newest.set(step.session, step);
+    // A write has a position if its zxid is that of its own transaction.
+    if (step.isWrite && !step.hasPosition) return;
+
+    const newest = this.#newest.get(step.session);
+    if (newest !== undefined) this.#checkPair(newest, step);
+    // A stale reply does not lower the bar for the next one.
+    if (newest === undefined || !goesBack(newest, step)) this.#newest.set(step.session, step);
   };
+
+  #checkPair(earlier: Step, later: Step): void {
+    const areServersKnown = earlier.server !== "" && later.server !== "";
+    const hasMoved = areServersKnown && earlier.server !== later.server;
+    const guarantee = hasMoved ? this.acrossServers : this.sameServer;
+    guarantee.checked();
+    if (!goesBack(earlier, later)) return;
+    guarantee.broken({
+      kind: hasMoved ? "stale-after-move" : "session-goes-back",
+      details: { session: later.session, earlier: referTo(earlier), later: referTo(later) },
+      at: later.reply,
+      with: [earlier.invocation, earlier.completion, later.invocation],
+      blame: blameFor(later),
+    });
+  }
+}
+
+/** A read may repeat the last zxid. A write is a new transaction, so it needs a higher one. */
+function goesBack(earlier: Step, later: Step): boolean {
+  return later.hasPosition ? later.zxid <= earlier.zxid : later.zxid < earlier.zxid;
 }
 
 /**
@@ -82,6 +92,7 @@ export class VersionOrderCheck {
     if (last !== undefined) {
       this.guarantee.checked();
       const version = last.stat?.version ?? 0;
+      // Versions wrap around at 32 bits, so `<` would not do.
       if (countFrom(version, stat.version) < 0) {
         this.guarantee.broken({
           kind: "version-goes-back",

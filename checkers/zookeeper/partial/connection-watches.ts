@@ -21,6 +21,12 @@ export interface PersistentWatch {
 /**
  * What is known of the watches of one connection. A one-shot watch has a key such as "data /a" or
  * "children /a", and an event has one such as "NodeDeleted /a".
+ *
+ * A server sends a watch's event before any response that shows the change. So if /a is watched and changes
+ * at 1:5, the event is due by the first response with a zxid of 1:5 or more. The caller passes each event to
+ * `receive`, and the zxid of each response to `settleUpTo`, which reports what is overdue.
+ *
+ * The history may be partial. So the watches that surely exist are kept apart from those that may exist.
  */
 export class ConnectionWatches {
   /** True if the history includes the handshake, and therefore all watches of the connection. */
@@ -85,13 +91,17 @@ export class ConnectionWatches {
   /** Drops all expectations up to this zxid, and calls `report` for those whose event has not arrived. */
   settleUpTo(zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
     if (this.#firstExpected <= zxid) this.#settleOneShots(zxid, report);
-    for (const watch of this.persistentWatches.values()) {
-      // One event serves all watches of a connection, so each watch consumes its own copies.
-      const unmatched = new Map<string, Zxid[]>();
-      while ((watch.expected[watch.next]?.change.zxid ?? Infinity) <= zxid) {
-        const expected = watch.expected[watch.next++]!;
-        if (!this.#consumeEvent(expected, unmatched)) report(expected);
-      }
+    for (const watch of this.persistentWatches.values()) this.#settlePersistent(watch, zxid, report);
+  }
+
+  #settlePersistent(watch: PersistentWatch, zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
+    // One event serves all watches of a connection, so each watch consumes its own copy of `received`.
+    const unmatched = new Map<string, Zxid[]>();
+    for (; watch.next < watch.expected.length; watch.next++) {
+      const expected = watch.expected[watch.next]!;
+      if (expected.change.zxid > zxid) return;
+      const hasArrived = this.#consumeEvent(expected, unmatched);
+      if (!hasArrived) report(expected);
     }
   }
 
@@ -112,6 +122,7 @@ export class ConnectionWatches {
     if (change.after !== undefined) return (this.#lastZxids.get(key) ?? 0) > change.after;
     if (!unmatched.has(key)) unmatched.set(key, [...(this.received.get(key) ?? [])]);
     const zxids = unmatched.get(key)!;
+    // An event without a zxid matches any change.
     const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
     if (at === -1) return false;
     zxids.splice(at, 1);

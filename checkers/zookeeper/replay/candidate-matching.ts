@@ -4,7 +4,11 @@ import { isUnknownSession } from "../history/steps.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
 import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unanswered-writes.ts";
 
-/* Which observations an unanswered write can explain, and how likely it is the explanation. */
+/*
+ * A response can imply a change that no acknowledged write has made: a read shows /a with the data "x" and
+ * mzxid 1:5, but nobody got a reply for 1:5. The unanswered writes are then the *candidates* for that change.
+ * This file says which of them fit, and in which order the replay tries them.
+ */
 
 /** True if the request can have created the node, with that data if it is known. */
 export function mayCreate(request: SubRequest, path: string, data: string | null | undefined): boolean {
@@ -18,20 +22,25 @@ export function explains(candidate: UnansweredWrite, change: ImpliedChange): boo
   const { type, path } = change;
   return candidate.requests.some((request) => {
     if (type === "created") {
-      if (!createsPath(request, path) || request.op !== "create") return false;
-      if (!showsData(request, change)) return false;
-      if (change.owner === undefined) return true;
-      const { session } = candidate.step;
-      if (!request.mode.startsWith("ephemeral")) return change.owner === noOwner;
-      return change.owner === session || (isUnknownSession(session) && change.owner !== noOwner);
+      if (request.op !== "create" || !createsPath(request, path)) return false;
+      return showsData(request, change) && showsOwner(request.mode, candidate.step.session, change);
     }
     if (type === "data")
       return request.op === "setData" && request.path === path && showsData(request, change);
     if (type === "deleted") return request.op === "delete" && request.path === path;
+    // All that is known is that the children of `path` have changed.
     return (request.op === "create" || request.op === "delete") && parentPath(request.path) === path;
   });
 }
 
+/** True if the znode's owner, as far as it was seen, fits a creation in this mode by this session. */
+function showsOwner(mode: string, session: string, { owner }: ImpliedChange): boolean {
+  if (owner === undefined) return true;
+  if (!mode.startsWith("ephemeral")) return owner === noOwner;
+  return owner === session || (isUnknownSession(session) && owner !== noOwner);
+}
+
+/** True if the data fit the request, as far as they were seen. A Stat alone gives only their length. */
 function showsData(request: { readonly data: string | null }, { data, dataLength }: ImpliedChange): boolean {
   if (data !== undefined) return request.data === data;
   return dataLength === undefined || byteLength(request.data) === dataLength;
@@ -50,6 +59,7 @@ export const ranks = {
 
 /** Ranks a write as the explanation of a change of `path` at or after the zxid `since`. */
 export function rankCandidate(candidate: UnansweredWrite, since: Zxid, path: string): number {
+  // To keep the order of its session, the write needs a zxid less than `below`.
   if (candidate.below <= since) return ranks.outOfOrder;
   const isConditional = candidate.requests.some(
     (part) => part.path === path && "version" in part && part.version !== -1,
@@ -57,7 +67,10 @@ export function rankCandidate(candidate: UnansweredWrite, since: Zxid, path: str
   return isConditional ? ranks.conditional : ranks.ordinary;
 }
 
-/** Unanswered writes whose data was read, with the zxid at which it was written. */
+/**
+ * The unanswered writes that alone can have written some data that was read, each with the zxid of that
+ * change. A write happens at most once, so the replay must not spend these on other changes.
+ */
 export function reservedCandidates(
   groups: readonly ImpliedTransaction[],
   unanswered: UnansweredWrites,

@@ -24,6 +24,9 @@ interface ReplayedNode {
  * What later responses show, as seen from the current position of the replay: the versions that a node's data
  * will have, and how long the node will exist. An unseen transaction that contradicts this cannot have
  * happened here, because no continuation would explain those responses.
+ *
+ * For example, /a has version 3 in the replay, and a later read shows version 4 with mzxid 1:9. Then no
+ * unanswered setData can have happened at 1:7, because the read would show at least version 5.
  */
 export class LaterEvidence {
   /** By path: the Stats that responses show, in the order of their mzxids. */
@@ -98,8 +101,10 @@ export class LaterEvidence {
     while (hasChild(lists[at], name)) at++;
     const seenAt = lists[at - 1]?.zxid ?? 0;
     const goneAt = lists[at]?.zxid ?? Infinity;
-    if (this.#sessions.endedBefore(session) <= seenAt) return false;
-    return this.#sessions.lastAlive(session) < goneAt || this.#deletedByClients.has(path);
+    const outlivesSession = this.#sessions.endedBefore(session) <= seenAt;
+    const vanishesBeforeSession = goneAt <= this.#sessions.lastAlive(session);
+    if (outlivesSession) return false;
+    return !vanishesBeforeSession || this.#deletedByClients.has(path);
   }
 
   /** True if the first list of the siblings from `zxid` on contains the node. */

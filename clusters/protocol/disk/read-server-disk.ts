@@ -48,6 +48,7 @@ export interface ServerDiskOptions extends LogReaderOptions {
 }
 
 const unpackedBytesMaxDefault = 1024 * 1024 * 1024;
+
 /**
  * Reads the disk of each server in these directories, however their folders are arranged (`serverFolders`).
  *
@@ -139,7 +140,10 @@ function readConfigurations(
   return dynamicConfiguration === undefined ? { configurations } : { configurations, dynamicConfiguration };
 }
 
-/** Splits logs into the newest ones, which fit `recordsMax`, and the others. */
+/**
+ * Splits logs into the newest ones, which fit `recordsMax`, and the others. To *skim* a log is to keep only
+ * its runs of consecutive zxids. All logs are skimmed first, because that counts their records.
+ */
 function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxid }>(
   logs: readonly Named[],
   options: ServerDiskOptions,
@@ -211,6 +215,10 @@ function openLog(path: string, options: ServerDiskOptions): ByteSource {
   return bufferSource(unpack(path, readFileSync(path), options));
 }
 
+/**
+ * A snapshot is `invalid` if its content is wrong, and `unread` if the failure is ours, such as a size limit.
+ * An invalid one `isSkipped` if a server would not even try to load it.
+ */
 function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions): SnapshotFile {
   const nothing = { path, zxid, invalid: undefined, sessions: 0, nodes: 0, newestZxid: 0 };
   let isSkipped = false;

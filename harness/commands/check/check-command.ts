@@ -33,6 +33,26 @@ export async function checkFiles(
     return;
   }
 
+  const { checked, failureCode } = await checkEach(files, flags);
+  if (flags.json === true) printOutcomesAsJson(checked);
+  else printSummary(checkTerminalSummary(checked, flags, words), flags);
+
+  const deciding = worst(
+    checked.map(({ verdict, checks }) =>
+      exitOutcome({ outcome: verdict, verdicts: checks }, flags.knownDefects),
+    ),
+  );
+  process.exitCode = deciding === "violated" ? exitCodes.violated : (failureCode ?? exitCodeOf(deciding));
+}
+
+interface CheckedFiles {
+  readonly checked: FileOutcome[];
+  /** The exit code for the first file that could not be checked. */
+  readonly failureCode: number | undefined;
+}
+
+/** A file that cannot be checked gets the verdict `unknown`. If it is the only one, its error is thrown. */
+async function checkEach(files: readonly string[], flags: CheckFlags): Promise<CheckedFiles> {
   const checked: FileOutcome[] = [];
   let failureCode: number | undefined;
   const captures = await capturesAmong(files, flags);
@@ -53,15 +73,7 @@ export async function checkFiles(
       checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
     }
   }
-
-  if (flags.json === true) printOutcomesAsJson(checked);
-  else printSummary(checkTerminalSummary(checked, flags, words), flags);
-  const deciding = worst(
-    checked.map((outcome) =>
-      exitOutcome({ outcome: outcome.verdict, verdicts: outcome.checks }, flags.knownDefects),
-    ),
-  );
-  process.exitCode = deciding === "violated" ? exitCodes.violated : (failureCode ?? exitCodeOf(deciding));
+  return { checked, failureCode };
 }
 
 function printOutcomesAsJson(files: readonly FileOutcome[]): void {

@@ -39,18 +39,7 @@ const limits = { recordsMax: 150_000, nodesMax: 300_000 };
  */
 export async function gather(paths: readonly string[], options: GatheringOptions): Promise<GivenFiles> {
   const { scratch, progress } = options;
-  const namedFiles = paths
-    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
-    .map((path) => resolve(path));
-  const roots = paths.filter((path) => !namedFiles.includes(resolve(path)));
-  const found = [...new Set([...namedFiles, ...roots.flatMap((root) => filesBelow(root))])];
-  const { folders, skipped } = await unpack(found.filter(isArchive), scratch);
-  roots.push(...folders);
-  const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
-  const loose = namedFiles.find(isOfDisk);
-  if (loose !== undefined)
-    throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
-
+  const { namedFiles, roots, all, skipped } = await listFiles(paths, scratch);
   const servers = readDisks(roots, all, progress);
   const displayPath = (path: string): string =>
     path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
@@ -84,6 +73,33 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
     ],
   };
+}
+
+interface FileList {
+  /** The files that the user has named. Unlike those in a folder, each must be of use. */
+  readonly namedFiles: readonly string[];
+  /** The folders that the user has named, and those of unpacked archives. */
+  readonly roots: readonly string[];
+  /** Every file, with the contents of archives in their place. */
+  readonly all: readonly string[];
+  /** The entries of archives that are not regular files. */
+  readonly skipped: readonly string[];
+}
+
+/** Unpacks archives into `scratch`. Throws InputError if a file of a disk is named without its folder. */
+async function listFiles(paths: readonly string[], scratch: string): Promise<FileList> {
+  const namedFiles = paths
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
+    .map((path) => resolve(path));
+  const namedFolders = paths.filter((path) => !namedFiles.includes(resolve(path)));
+  const found = [...new Set([...namedFiles, ...namedFolders.flatMap((folder) => filesBelow(folder))])];
+  const { folders, skipped } = await unpack(found.filter(isArchive), scratch);
+  const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
+
+  const loose = namedFiles.find(isOfDisk);
+  if (loose !== undefined)
+    throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
+  return { namedFiles, roots: [...namedFolders, ...folders], all, skipped };
 }
 
 function isOfDisk(path: string): boolean {

@@ -72,24 +72,44 @@ export function chooseDefect(
     .filter((defect) => isFixRemoved(defect) || (hasDefect(release, defect) && !isFixAdded(defect)))
     .toSorted((one, other) => compareDefects(one, other, release));
 
-  const hasOwnBounds = Object.keys(given).some((name) => !codeParameters.includes(name));
-  const hasOwnQuestion = [flags.property, flags.show, flags.continue, flags.simulate, flags.tests].some(
-    (flag) => flag !== undefined,
-  );
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
   let chosen = asked;
-  if (!hasOwnBounds && !hasOwnQuestion) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
+  if (!hasOwnGoal(given, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
   if (chosen === undefined) return { parameters: given, present };
 
   // Repair all defects except the chosen one, those beside it, and those that the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
+  const fixes = fixesExcept(kept, definition, release, given);
+  return { parameters: { ...bounds, ...given, release, with: fixes }, present, chosen };
+}
+
+/** True if the user has given bounds, or a question to answer. */
+function hasOwnGoal(
+  given: Parameters,
+  flags: Pick<Flags, "property" | "show" | "continue" | "simulate" | "tests">,
+): boolean {
+  const hasBounds = Object.keys(given).some((name) => !codeParameters.includes(name));
+  const questions = [flags.property, flags.show, flags.continue, flags.simulate, flags.tests];
+  return hasBounds || questions.some((flag) => flag !== undefined);
+}
+
+/**
+ * The value of `with`, such as "4712,4925", that leaves only the defects in `kept` and in the user's
+ * `without`.
+ */
+function fixesExcept(
+  kept: readonly string[],
+  definition: ModelDefinition,
+  release: string,
+  given: Parameters,
+): string {
   const code = { release, upgradeTo: "none", with: given["with"] ?? "", without: given["without"] ?? "" };
   const repaired = definition.defects!(code)
     .map(({ issue }) => issue)
     .filter((id) => !kept.includes(id) && !isListed({ id }, given["without"]));
   const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
-  return { parameters: { ...bounds, ...given, release, with: fixes.join(",") }, present, chosen };
+  return fixes.join(",");
 }
 
 /** `list` is "4712,4925", or "all" for the defects that have explorations. */

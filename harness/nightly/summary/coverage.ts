@@ -14,7 +14,14 @@ import { pairsOf } from "../plan/pairwise.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 
-/** A run of the nightly run with its outcome. */
+/*
+ * A pass means little if nothing happened, so the summary says what the runs went through. A *cell* counts
+ * one family of faults on one workload. *Figures* count events, such as elections, for one workload on one
+ * kind of server (`where`). The gaps are in two lists: `never` has what was planned but has not happened in
+ * any nightly run, and `unplanned` has what the plan leaves out.
+ */
+
+/** A job that has run a workload to its end. */
 interface DoneRun {
   readonly job: Job;
   readonly result: JobResult;
@@ -213,15 +220,15 @@ function neverSeen(planned: readonly Planned[], seen: readonly RecordedCoverage[
     cells.some((cell) => cell.workload === workload && cell.fault === fault && cell.effective > 0);
   const uncovered = pairs.filter(({ workload, fault }) => !isCovered(workload, fault));
   const places = [...new Set(planned.map(({ where }) => where))];
-  return [
-    ...byFault(uncovered),
-    ...places.flatMap((where) =>
-      coverageGoals
-        .filter(({ seen: has }) => !figures.some((each) => each.where === where && has(each)))
-        .map(({ words }) => `${where}: ${words}`),
-    ),
-    ...neverExercised(figures),
-  ];
+  const missedGoals = places.flatMap((where) => goalsMissedOn(where, figures));
+  return [...byFault(uncovered), ...missedGoals, ...neverExercised(figures)];
+}
+
+function goalsMissedOn(where: string, figures: readonly CoverageFigures[]): readonly string[] {
+  const figuresThere = figures.filter((each) => each.where === where);
+  return coverageGoals
+    .filter(({ seen }) => !figuresThere.some(seen))
+    .map(({ words }) => `${where}: ${words}`);
 }
 
 /** "kill with an effect: in register, lock". */

@@ -104,15 +104,14 @@ function spansOf(
   downtimes: readonly Downtime[],
   spanNs: number,
 ): readonly Span[] {
-  const changes = [
-    ...events.flatMap(({ kind, at, epoch }) => {
-      const state = stateAfter[kind];
-      return state === undefined ? [] : [{ state, at, epoch }];
-    }),
-    ...downtimes.flatMap(({ state, from }) =>
-      state === "down" ? [{ state, at: from, epoch: undefined }] : [],
-    ),
-  ].toSorted((one, other) => one.at - other.at);
+  const logged = events.flatMap(({ kind, at, epoch }) => {
+    const state = stateAfter[kind];
+    return state === undefined ? [] : [{ state, at, epoch }];
+  });
+  const deaths = downtimes
+    .filter(({ state }) => state === "down")
+    .map(({ state, from }) => ({ state, at: from, epoch: undefined }));
+  const changes = [...logged, ...deaths].toSorted((a, b) => a.at - b.at);
   const spans = changes.flatMap(({ state, at, epoch }, i) => {
     const from = Math.max(0, at);
     const to = Math.min(spanNs, changes[i + 1]?.at ?? spanNs);

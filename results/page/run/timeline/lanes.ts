@@ -23,6 +23,10 @@ export function outcomeOf(kind: Kind): OperationEnding {
 /**
  * Operations in rows, so that none covers another one in its row. The lists hold the operations row by row,
  * and within a row in the order of time: both their starts and their ends ascend there.
+ *
+ * A *lane* is such a row, numbered across all groups. A *position* is an index into the lists. If lane 0 has
+ * the operations 0 and 2, and lane 1 has operation 1, then `operations` is [0, 2, 1] and `begins` is [0, 2,
+ * 3].
  */
 export interface Lanes {
   readonly labels: readonly string[];
