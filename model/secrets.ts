@@ -22,8 +22,11 @@ const likelyName = `(?:token|credential|${credentialsName}|${shortName})`;
 
 // Their values. Lengths are bounded, because some texts are untrusted.
 
+/** Looks ahead for six characters of a word, perhaps after a quote. An object or a list does not count. */
 const hasSixCharacters = String.raw`(?=["']?[^\s"'{[]{6})`;
+/** Refuses a word of only digits, such as a fencing token. */
 const isNotNumber = String.raw`(?!\d+(?![^\s,;)"]))`;
+/** Holds before `a1b2c3`, but not before `true` or `4294967297`. It consumes nothing. */
 const likelyValue = hasSixCharacters + isNotNumber;
 /** A quote before a comma, a colon or a bracket ends a text in JSON, which must stay valid. */
 const openingQuote = String.raw`"(?![,:}\]])`;
@@ -82,6 +85,7 @@ const patterns: readonly RegExp[] = [
     String.raw`[^\s"]{1,512}(?=@(?!sha256:)(?:[a-z[]|\d+\.))`,
   ),
   // A digest id: admin:X, with 20 or 32 bytes in Base64. It has no salt, so it gives a weak password away.
+  // Those are 27 or 27 + 16 characters, and one "=".
   secretAfter([":"], "[a-z0-9+/]{27}(?:[a-z0-9+/]{16})?=(?![\\w=])"),
 ];
 

@@ -28,11 +28,17 @@ const lengthMin = 8;
 /** NaN beyond the end, so that it equals no expected value. */
 const intAt = (bytes: Buffer, at: number): number => (at + 4 > bytes.length ? NaN : bytes.readInt32BE(at));
 
+/** The bytes of each kind of message, without its length and without its path or password. */
+const fixedBytes = { handshake: 28, requestWithPath: 12, reply: 16, watchEvent: 28 };
+
 /** True if the bytes begin like a ConnectRequest with its length. */
 export function beginsHandshake(head: Buffer): boolean {
+  const length = intAt(head, 0);
+  const protocolVersion = intAt(head, 4);
+  const passwordBytes = Math.max(0, intAt(head, 28));
   // Newer clients append one byte, the flag readOnly.
-  const afterPassword = intAt(head, 0) - 28 - Math.max(0, intAt(head, 28));
-  return intAt(head, 4) === 0 && (afterPassword === 0 || afterPassword === 1);
+  const afterPassword = length - fixedBytes.handshake - passwordBytes;
+  return protocolVersion === 0 && (afterPassword === 0 || afterPassword === 1);
 }
 
 /** True if the bytes begin like a request. Those with little to recognise them by are left out. */
@@ -40,13 +46,17 @@ export function beginsRequest(head: Buffer): boolean {
   const length = intAt(head, 0);
   const xid = intAt(head, 4);
   const type = intAt(head, 8);
-  const first = intAt(head, 12);
-  if (type === opCode.ping) return length === 8 && xid === specialXid.ping;
-  if (type === opCode.closeSession) return length === 8;
+  if (type === opCode.ping) return length === lengthMin && xid === specialXid.ping;
+  if (type === opCode.closeSession) return length === lengthMin;
   if (type === opCode.auth) return xid === specialXid.auth;
   if (type === opCode.setWatches || type === opCode.setWatches2) return xid === specialXid.setWatches;
-  if (type === opCode.multi || type === opCode.multiRead) return opCodes.has(first) && head[25] === slash;
-  return opCodes.has(type) && first > 0 && first <= length - 12 && head[16] === slash;
+  if (type === opCode.multi || type === opCode.multiRead) {
+    const firstOperation = intAt(head, 12);
+    return opCodes.has(firstOperation) && head[25] === slash;
+  }
+  const pathBytes = intAt(head, 12);
+  const pathFits = pathBytes > 0 && fixedBytes.requestWithPath + pathBytes <= length;
+  return opCodes.has(type) && pathFits && head[16] === slash;
 }
 
 /** True if the bytes begin like a watch event, or like the reply to a ping or to an open request. */
@@ -54,10 +64,17 @@ export function beginsReply(head: Buffer, isOpen: (xid: number) => boolean): boo
   const length = intAt(head, 0);
   const xid = intAt(head, 4);
   const error = intAt(head, 16);
-  if (xid === specialXid.event) return error === 0 && intAt(head, 28) === length - 28 && head[32] === slash;
-  if (xid === specialXid.ping) return error === 0 && length === 16;
+  if (xid === specialXid.event) {
+    const pathBytes = intAt(head, 28);
+    return error === 0 && length === fixedBytes.watchEvent + pathBytes && head[32] === slash;
+  }
+  if (xid === specialXid.ping) return error === 0 && length === fixedBytes.reply;
+
+  const isErrorPlausible = error <= 0 && error > -200;
   const hasZxid = intAt(head, 8) !== 0 || intAt(head, 12) !== 0;
-  return length >= 16 && error <= 0 && error > -200 && (hasZxid || xid < 0) && isOpen(xid);
+  // The reply to a request with a special xid, such as auth, may have the zxid 0.
+  const isZxidPlausible = hasZxid || xid < 0;
+  return length >= fixedBytes.reply && isErrorPlausible && isZxidPlausible && isOpen(xid);
 }
 
 /**
@@ -70,6 +87,7 @@ export class MessageStream {
   #frames: FrameReader | undefined;
   /** The last bytes searched. A header may begin in them, and end in the next chunk. */
   #tail: Buffer = Buffer.alloc(0);
+  /** True once bytes were dropped, so that `#tail` no longer begins at the stream's first byte. */
   #hasSkipped = false;
   /** The frames since it last had to look for one. */
   framesInARow = 0;

@@ -10,7 +10,10 @@ import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
 /**
- * Adds the settings of the user's image and the drawn ones, and prints those that the user may not expect.
+ * Completes the options with settings from all sources, and prints those that the user may not expect.
+ *
+ * `configuration` is a whole zoo.cfg: the user's, or else that of the user's image. `settings` are single
+ * values on top of it. Drawn settings were chosen at random for this run, and the user's own win over them.
  */
 export async function withAllSettings(
   engine: Engine,
@@ -66,7 +69,7 @@ function keyStorePaths(settings: Settings): readonly (readonly [name: string, pa
   );
 }
 
-const isHere = (path: string): boolean => isAbsolute(path) && existsSync(path);
+const existsLocally = (path: string): boolean => isAbsolute(path) && existsSync(path);
 
 /**
  * Key stores and trust stores that this machine has go to the same place in the container. An image may have
@@ -74,7 +77,7 @@ const isHere = (path: string): boolean => isAbsolute(path) && existsSync(path);
  */
 export function keyStoresOf(settings: Settings): Record<string, Buffer> {
   const paths = keyStorePaths(settings).map(([, path]) => path);
-  return Object.fromEntries(paths.filter(isHere).map((path) => [path.slice(1), readFileSync(path)]));
+  return Object.fromEntries(paths.filter(existsLocally).map((path) => [path.slice(1), readFileSync(path)]));
 }
 
 /** A server without its key store starts, and fails only when somebody connects. */
@@ -83,7 +86,8 @@ function refuseMissingKeyStores(settings: Settings): void {
     name.startsWith("ssl.quorum.")
       ? String(settings["sslQuorum"]) === "true"
       : "secureClientPort" in settings;
-  const [name, path] = keyStorePaths(settings).find(([each, file]) => isUsed(each) && !isHere(file)) ?? [];
+  const [name, path] =
+    keyStorePaths(settings).find(([each, file]) => isUsed(each) && !existsLocally(file)) ?? [];
   if (name !== undefined)
     throw new InputError(
       `the setting ${name}: there is no file ${path}`,

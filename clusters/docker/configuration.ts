@@ -30,9 +30,7 @@ const forTests: Settings = {
   "fastleader.maxNotificationInterval": 1000,
 };
 
-/**
- * Without these, zabcheck cannot reach, ask or collect the servers. Servers know each other only by address.
- */
+/** Without these, zabcheck cannot reach, ask or collect the servers. */
 const required: Settings = {
   dataDir: "/data",
   dataLogDir: "/datalog",
@@ -40,8 +38,10 @@ const required: Settings = {
   maxClientCnxns: 0,
   "4lw.commands.whitelist": "*",
 };
+/** Our clients have no certificates. */
 const forClientTls: Settings = { "ssl.clientAuth": "none" };
-const forTls: Settings = { "ssl.quorum.hostnameVerification": false };
+/** Servers know each other only by address. */
+const forQuorumTls: Settings = { "ssl.quorum.hostnameVerification": false };
 
 /** They describe the hosts of another ensemble. */
 const ofOtherHosts =
@@ -68,7 +68,7 @@ export function ensembleSettings(
   const forced = {
     ...required,
     ...("secureClientPort" in requested ? forClientTls : {}),
-    ...(String(requested["sslQuorum"]) === "true" ? forTls : {}),
+    ...(String(requested["sslQuorum"]) === "true" ? forQuorumTls : {}),
   };
   const testDefaults = holdsMessages ? { ...forTests, ...forHeldMessages } : forTests;
   const defaults = zooCfg === undefined ? testDefaults : {};

@@ -40,21 +40,29 @@ export function findEngine(environment: NodeJS.ProcessEnv = process.env): Engine
       tls: DOCKER_TLS_VERIFY || DOCKER_TLS ? tls : undefined,
     };
   }
-  const config = join(folder, "config.json");
-  const context =
-    DOCKER_CONTEXT || (existsSync(config) && readJson(config, configSchema, config).currentContext);
+  const context = DOCKER_CONTEXT || currentContext(folder);
   if (context && context !== "default") return readContext(context, join(folder, "contexts"));
-  if (process.platform === "win32") return { url: "npipe:////./pipe/docker_engine", source: "the default" };
+  return { url: defaultUrl(folder, environment), source: "the default" };
+}
+
+function currentContext(configFolder: string): string | undefined {
+  const path = join(configFolder, "config.json");
+  return existsSync(path) ? readJson(path, configSchema, path).currentContext : undefined;
+}
+
+function defaultUrl(configFolder: string, environment: NodeJS.ProcessEnv): string {
+  if (process.platform === "win32") return "npipe:////./pipe/docker_engine";
   const runtime = environment["XDG_RUNTIME_DIR"] ?? "/run";
   const sockets = [
     "/var/run/docker.sock",
-    `${folder}/run/docker.sock`,
+    `${configFolder}/run/docker.sock`,
     `${runtime}/docker.sock`,
     `${runtime}/podman/podman.sock`,
   ];
-  return { url: `unix://${sockets.find(existsSync) ?? sockets[0]}`, source: "the default" };
+  return `unix://${sockets.find(existsSync) ?? sockets[0]}`;
 }
 
+/** Docker keeps a context's files in folders that are named by the hash of its name. */
 function readContext(name: string, contexts: string): EngineAddress {
   const id = createHash("sha256").update(name).digest("hex");
   const source = `the Docker context '${name}'`;
@@ -106,6 +114,8 @@ export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & {
  * key.
  */
 function sshAgent(url: string): Agent {
+  // `dial-stdio` relays its standard input and output to the remote Engine. The shell connects both to
+  // descriptor 3. The URL is passed as $0, so that the shell does not interpret it.
   // A child's fourth stream is one socket for both directions, which is what an HTTP client needs.
   const words = ["-c", 'exec ssh -T -- "$0" docker system dial-stdio <&3 >&3 3>&-', url];
   const createConnection = (): unknown =>

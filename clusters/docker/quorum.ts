@@ -51,7 +51,7 @@ export async function statusOf(where: {
 /**
  * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses.
  * Throws OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no
- * fault killed it.
+ * fault killed it. `starting` is true at the ensemble's first start, and only changes what the errors say.
  */
 export async function awaitQuorum(view: QuorumView, timeoutMs: number, starting: boolean): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;

@@ -22,9 +22,24 @@ const resendMaxMs = 1600;
 /** An observer starts with a vote that loses to any other. */
 const noVote: Vote = { leader: -1, epoch: -1, zxid: -1 };
 
+/** totalOrderPredicate: the newest epoch wins, then the longest log, then the highest id. */
+function isBetter(vote: Vote, other: Vote): boolean {
+  if (vote.epoch !== other.epoch) return vote.epoch > other.epoch;
+  if (vote.zxid !== other.zxid) return vote.zxid > other.zxid;
+  return vote.leader > other.leader;
+}
+
 /**
  * One server's part in an election: ZooKeeper's FastLeaderElection (lookForLeader), driven by events.
  * The model of ZAB allows any result.
+ *
+ * 1. A voter begins a new round, votes for itself, and tells the other voters.
+ * 2. When it hears of a better vote (`isBetter`), it adopts that and tells them again. Only votes of the same
+ *    round count together, so it joins any later round that it hears of.
+ * 3. When a quorum shares its vote, it waits briefly for a better one, and then leads or follows.
+ *
+ * A server that comes late gets no votes. The others tell it the outcome instead, and it follows their
+ * leader.
  *
  * Differs: notifications are datagrams, which are repeated until the election ends. ZooKeeper keeps the last
  * one for each peer in a queue of length one, and sends it when there is a connection.
@@ -82,35 +97,47 @@ export class FastLeaderElection {
     else this.#receiveOutcome(notification);
   }
 
+  /** Handles the notification of a server that is LOOKING too. */
   #receiveVote({ from, round, vote }: Notification): void {
+    // An observer's vote does not count. It only wants to hear ours.
     if (!this.#server.isVoter(from)) return this.#send(from);
     if (round < this.#round) {
+      // Our reply brings the sender into this round.
       if (this.#server.isVoter(this.#server.id)) this.#send(from);
       return;
     }
-    if (round > this.#round) {
-      this.#round = round;
-      this.#received.clear();
-      this.#finalizing = false;
-      this.#vote = this.#best(vote, this.#initialVote());
-      this.#broadcast();
-    } else if (this.#best(vote, this.#vote) !== this.#vote) {
-      this.#vote = vote;
-      this.#finalizing = false;
-      this.#broadcast();
-    }
+    if (round > this.#round) this.#joinRound(round, vote);
+    else if (isBetter(vote, this.#vote)) this.#changeVote(vote);
     this.#record(from, vote);
     this.#decideSoon();
   }
 
+  /** Drops all votes of the old round, including the one that this server had adopted. */
+  #joinRound(round: number, receivedVote: Vote): void {
+    this.#round = round;
+    this.#received.clear();
+    const initialVote = this.#initialVote();
+    this.#changeVote(isBetter(receivedVote, initialVote) ? receivedVote : initialVote);
+  }
+
+  #changeVote(vote: Vote): void {
+    this.#vote = vote;
+    this.#finalizing = false;
+    this.#broadcast();
+  }
+
+  /**
+   * Handles the notification of a server that leads or follows. A quorum of these is not enough, because
+   * followers may not have noticed that their leader has crashed. The leader itself must say that it leads.
+   */
   #receiveOutcome(notification: Notification): void {
     const { from, round, vote } = notification;
     if (!this.#server.isVoter(from)) return;
     if (round === this.#round) this.#record(from, vote);
     this.#outOfElection.set(from, notification);
     const supporters = [...this.#outOfElection.values()].filter((other) => other.vote.leader === vote.leader);
-    const leads = this.#outOfElection.get(vote.leader)?.role === "LEADING";
-    if (!leads || !this.#server.isQuorum(supporters.length)) return;
+    const hasLeaderConfirmed = this.#outOfElection.get(vote.leader)?.role === "LEADING";
+    if (!hasLeaderConfirmed || !this.#server.isQuorum(supporters.length)) return;
     this.#round = round;
     this.#decide(vote);
   }
@@ -131,13 +158,13 @@ export class FastLeaderElection {
     const attempt = this.#attempt;
     const vote = this.#vote;
     this.#server.after(this.#server.timing.finalizeWaitMs, () => {
-      if (attempt === this.#attempt && this.#finalizing && vote === this.#vote) this.#decide(vote);
+      const isUnchallenged = attempt === this.#attempt && this.#finalizing && vote === this.#vote;
+      if (isUnchallenged) this.#decide(vote);
     });
   }
 
   #decide(vote: Vote): void {
-    this.#attempt++;
-    this.#finalizing = false;
+    this.stop();
     this.#vote = vote;
     if (vote.leader === this.#server.id) this.#server.lead();
     else this.#server.follow(vote.leader);
@@ -150,13 +177,6 @@ export class FastLeaderElection {
       this.#broadcast();
       this.#resendLater(attempt);
     });
-  }
-
-  /** totalOrderPredicate: the newest epoch, then the longest log, then the highest id. */
-  #best(one: Vote, other: Vote): Vote {
-    if (one.epoch !== other.epoch) return one.epoch > other.epoch ? one : other;
-    if (one.zxid !== other.zxid) return one.zxid > other.zxid ? one : other;
-    return one.leader > other.leader ? one : other;
   }
 
   #initialVote(): Vote {

@@ -12,6 +12,16 @@ type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
  * The follower's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV). Each method
  * named after an action in the model does exactly that step.
  *
+ *   the leader sends   the follower                             and replies
+ *                      connects                                 CEPOCH
+ *   NEWEPOCH           promises to refuse older epochs          ACKEPOCH
+ *   NEWLEADER          writes the leader's epoch and history    ACKLD
+ *   COMMITLD           applies that history, and serves
+ *   PROPOSE            writes transactions to its log           ACK
+ *   COMMIT             applies them
+ *
+ * `server.variant` names a bug that was seeded on purpose. It is undefined in a correct server.
+ *
  * Messages are processed strictly in order. While one is being written to disk, those after it wait. So the
  * action AcceptProposal is the moment at which the transaction is on disk, and the acknowledgement is sent
  * then.
@@ -75,8 +85,7 @@ export class Follower extends Learner {
 
   /** Processes the messages that have arrived in the meantime. */
   #drain(): void {
-    for (;;) {
-      if (this.#currentWrite !== undefined || this.isOver) return;
+    while (this.#currentWrite === undefined && !this.isOver) {
       const message = this.link?.inbox.shift();
       if (message === undefined) return;
       this.#step(message);
@@ -138,8 +147,9 @@ export class Follower extends Learner {
       link.inbox.shift();
     }
     this.#logging = batch;
-    if (this.server.skipsSync) return this.endWrite((pending) => pending);
-    this.#write({ type: "PROPOSE", transactions: batch }, () => this.endWrite((pending) => pending));
+    const acceptAll = (): void => this.endWrite((pending) => pending);
+    if (this.server.skipsSync) acceptAll();
+    else this.#write({ type: "PROPOSE", transactions: batch }, acceptAll);
   }
 
   #acceptProposal(transaction: Logged): void {
@@ -152,6 +162,7 @@ export class Follower extends Learner {
     const { zab, id } = this.server;
     for (const { zxid } of transactions) {
       if (zab.history[zab.lastCommitted]?.zxid !== zxid) {
+        // Without a seeded bug, this can only be a mistake in the simulation.
         if (this.server.variant === undefined) throw new Error(`${this.server.name}: commit out of order`);
         return this.shutdown("a commit out of order");
       }
@@ -161,6 +172,7 @@ export class Follower extends Learner {
     this.server.applyCommitted();
   }
 
+  /** Holds back later messages for the time of an fsync. Then calls `done`, unless `endWrite` came first. */
   #write(message: ZabMessage, done: () => void): void {
     const token = {};
     this.#currentWrite = token;

@@ -46,8 +46,11 @@ class Handshake {
   readonly #timer: NodeJS.Timeout;
   readonly #resolve: (result: ConnectResult) => void;
   readonly #sasl: SaslExchange | undefined;
+  /** The server's first reply. It is kept while the SASL exchange lasts. */
   #response: ConnectResponse | undefined;
+  /** True once the socket has connected. An error before that counts as a refusal. */
   #dialled = false;
+  /** True once there is a result. A failing socket reports both "error" and "close". */
   #settled = false;
 
   constructor(options: ConnectionOptions, request: Buffer, resolve: (result: ConnectResult) => void) {
@@ -59,6 +62,7 @@ class Handshake {
     this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
     const { host, port, tls, dial } = options;
     const socket = dial?.(port) ?? createConnection({ host, port, noDelay: true });
+    // TLS does not allow an IP address as a server's name. The empty name sends none.
     const servername = isIP(host) === 0 ? host : "";
     this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
@@ -76,7 +80,7 @@ class Handshake {
     try {
       this.#frames.push(chunk);
       const frame = this.#frames.next();
-      if (frame !== undefined) this.#answered(new JuteReader(frame));
+      if (frame !== undefined) this.#handleReply(new JuteReader(frame));
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       const { host, port } = this.#options;
@@ -87,7 +91,7 @@ class Handshake {
   }
 
   /** The first reply is the ConnectResponse. With SASL, those of its exchange follow. */
-  #answered(reply: JuteReader): void {
+  #handleReply(reply: JuteReader): void {
     const response = (this.#response ??= readConnectResponse(reply));
     if (response.timeoutMs < 0) {
       throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
@@ -96,8 +100,12 @@ class Handshake {
       this.#fail("expired", "the session is unknown or has expired");
       return;
     }
-    const request = this.#sasl?.next(reply);
-    if (request?.done === false) return void this.#socket.write(request.value);
+    const saslStep = this.#sasl?.next(reply);
+    if (saslStep === undefined || saslStep.done === true) this.#succeed(response);
+    else this.#socket.write(saslStep.value);
+  }
+
+  #succeed(response: ConnectResponse): void {
     this.#settled = true;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();

@@ -4,6 +4,16 @@ import { readTransactionHeader } from "./disk/transactions.ts";
 import { ProtocolError } from "./errors.ts";
 import { JuteReader } from "./jute-reader.ts";
 
+/*
+ * Splits the streams between servers into messages. What comes next depends on what came before, so each
+ * reader returns the reader for the next part:
+ *
+ *   leader and learner   readPacket, repeated; after a SNAP, readSnapshotBytes until the snapshot ends
+ *   election             readGreeting (only from the caller), then readNotification, repeated
+ *
+ * Readers keep no state. If a part is incomplete, call the same reader again when more bytes have arrived.
+ */
+
 /** The next part of a stream between two servers: a message, or bytes of a snapshot. */
 export interface StreamPart {
   /** In bytes. */
@@ -130,6 +140,7 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
 function readField(reader: JuteReader, field: string, bytesMax: number): JuteReader | undefined {
   if (reader.remaining < 4) return undefined;
   const length = reader.i32(field);
+  // The length -1 stands for null, which is read as an empty field.
   if (length < -1 || length > bytesMax)
     throw new ProtocolError(`${field}: expected at most ${bytesMax} bytes, found ${length}`);
   if (length > reader.remaining) return undefined;

@@ -33,6 +33,9 @@ const unreadBytesMax = 64 * 1024 * 1024;
 /**
  * A client in another program, connected to a simulated server. Its input is untrusted until decoded. A
  * protocol violation ends the connection and affects nothing else.
+ *
+ * It translates between the socket's bytes and the simulation's messages. The first frame is the handshake. A
+ * client may send requests right behind it, and those wait until the server has granted the session.
  */
 export class ClientSocket {
   readonly #socket: Socket;
@@ -130,7 +133,11 @@ export class ClientSocket {
     if (this.#state === "new") return this.#connect(frame);
     if (this.#early.length === 0 && this.#state === "connected") this.#request(frame);
     else if (this.#state !== "ended") this.#early.push(frame);
-    if (this.#open.size + this.#early.length >= openMax) this.#socket.pause();
+    if (this.#outstanding >= openMax) this.#socket.pause();
+  }
+
+  get #outstanding(): number {
+    return this.#open.size + this.#early.length;
   }
 
   #connect(frame: Buffer): void {
@@ -149,17 +156,15 @@ export class ClientSocket {
     const received = readRequest(new JuteReader(frame));
     if (received.request === undefined) return this.#toServer.send({ type: "ping" });
     // The log shows the client's xid, as a real server's does.
-    const xid = received.xid >= 0 && !this.#open.has(received.xid) ? received.xid : --this.#lastSubstituteXid;
+    const isXidUnique = received.xid >= 0 && !this.#open.has(received.xid);
+    const xid = isXidUnique ? received.xid : --this.#lastSubstituteXid;
     this.#open.set(xid, received);
     this.#toServer.send({ type: "request", xid, request: received.request });
   }
 
   #send(message: ToClient): void {
     if (this.#state === "ended") return;
-    if (this.#losesReply && message.type === "reply" && message.response.error === null) {
-      const { request } = this.#open.get(message.xid) ?? {};
-      if (request !== undefined && isWrite(request) && request.op !== "closeSession") return this.end();
-    }
+    if (this.#losesReply && this.#confirmsWrite(message)) return this.end();
     this.sent++;
     switch (message.type) {
       case "connected":
@@ -172,18 +177,10 @@ export class ClientSocket {
         if (message.failure === "expired")
           this.#writeHandshake({ session: "0x0", password: "00".repeat(16), timeoutMs: 0 });
         break;
-      case "reply": {
-        const received = this.#open.get(message.xid);
-        this.#open.delete(message.xid);
-        if (received === undefined)
-          throw new Error(`${this.#server.name} answers request ${message.xid} twice`);
-        this.#writer.frame((writer) =>
-          writeResponse(writer, received.xid, received.type, message.response, received.partTypes),
-        );
-        if (this.#socket.isPaused() && this.#open.size + this.#early.length < openMax / 2)
-          this.#socket.resume();
+      case "reply":
+        this.#writeReply(message);
+        if (this.#socket.isPaused() && this.#outstanding < openMax / 2) this.#socket.resume();
         break;
-      }
       case "event":
         this.#writer.frame((writer) => {
           writeReplyHeader(writer, { xid: specialXid.event, zxid: message.event.zxid, error: 0 });
@@ -200,6 +197,22 @@ export class ClientSocket {
         return this.end();
     }
     this.#flush();
+  }
+
+  #confirmsWrite(message: ToClient): boolean {
+    if (message.type !== "reply" || message.response.error !== null) return false;
+    const request = this.#open.get(message.xid)?.request;
+    return request !== undefined && isWrite(request) && request.op !== "closeSession";
+  }
+
+  /** Closes an open request, and answers it under the xid that the client chose. */
+  #writeReply({ xid, response }: Extract<ToClient, { type: "reply" }>): void {
+    const received = this.#open.get(xid);
+    if (received === undefined) throw new Error(`${this.#server.name} answers request ${xid} twice`);
+    this.#open.delete(xid);
+    this.#writer.frame((writer) =>
+      writeResponse(writer, received.xid, received.type, response, received.partTypes),
+    );
   }
 
   #submitEarlyRequests(): void {

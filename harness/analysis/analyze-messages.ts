@@ -35,7 +35,11 @@ export interface MessageInput {
   readonly zeroMs: number;
 }
 
-/** Checks whether the servers followed Zab, up to the first event that the model of Zab does not cover. */
+/**
+ * Checks whether the servers followed Zab. The model of Zab assumes fixed members, and disks that keep their
+ * data. Once a run breaks either assumption, correct servers may send what the model forbids. Each such
+ * moment is a `RecordEnd`, and the check stops at the earliest.
+ */
 export function analyzeMessages(input: MessageInput): readonly Verdict[] {
   const { path, disks, events, emptied = [], releases, voters, firstId = 1, zeroMs } = input;
   try {
@@ -91,14 +95,22 @@ function endByWipedDisk(server: string, messages: readonly MessageEvent[]): read
   const position = positionOf(server);
   const sent = messages.filter(({ from }) => from === position);
   const firstEpochIndex = sent.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
-  const empty = sent.find(
-    ({ type, zxid, details }, at) =>
-      at > firstEpochIndex && zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING"),
-  );
+  const empty = sent.slice(firstEpochIndex + 1).find(reportsEmptyDisk);
   return empty === undefined ? [] : [{ timeMs: empty.timeMs, reason: `${server} was given an empty disk` }];
 }
 
-/** The times at which a fault or a repair took the ensemble outside the model of Zab. */
+/** True if a server introduces itself to a leader, or votes, with zxid 0. */
+function reportsEmptyDisk({ type, zxid, details }: MessageEvent): boolean {
+  return zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING");
+}
+
+/**
+ * The times at which a fault or a repair took the ensemble outside the model of Zab.
+ *
+ * A repair is recorded late, as a "finding" of whichever fault ends next, so it must be dated back. Suppose
+ * that fault 1 fills the disk of s2 and is undone at 5 s, and fault 2 is undone at 8 s and reports the repair
+ * of s2. That repair may have begun at 5 s, so the check ends there.
+ */
 function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
   /** By the id of a fault: when its servers began to come back. */
   const undoTimesMs = new Map<number, number>();
@@ -118,7 +130,6 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
       for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
 
     if (action === "finding") {
-      // A repair is recorded with whichever fault ends next, but it began when the disk fault was undone.
       const diskFaultId = (repair && lastDiskFaults.get(repair.server)) ?? id;
       const repairMs = Math.min(undoTimesMs.get(id) ?? timeMs, undoTimesMs.get(diskFaultId) ?? timeMs);
       ends.push({ timeMs: repairMs, reason: repairReason });

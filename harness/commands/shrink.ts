@@ -20,7 +20,7 @@ import {
 import { consentHelp } from "../terminal/consent.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
-import { type Progress, makeProgress } from "../terminal/progress.ts";
+import { makeProgress } from "../terminal/progress.ts";
 import { commandOf, fileLine, shortPath } from "../terminal/summary.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 import { addRunFlags } from "./run/flags.ts";
@@ -97,8 +97,11 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       const log = (line: string): void => progress.note(line);
       const trials = new Trials({ of: spec, original: directory, property, repeats, results, over, log });
       try {
-        const ending = await search(trials, original, manifest, progress, over);
-        return { found: trials.found, runs: trials.runs, ending: ending ?? endingOf(interruption, deadline) };
+        progress.stage(`shrinking ${sizeOf(original)}`);
+        const failsAgain = await trials.fails(original);
+        if (failsAgain) await search(trials, original, manifest, over);
+        const ending = endingOf(failsAgain, interruption, deadline.signal);
+        return { found: trials.found, runs: trials.runs, ending };
       } finally {
         trials.close();
       }
@@ -110,9 +113,10 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   }
 }
 
-function endingOf(interruption: AbortSignal, deadline: AbortController): Ending {
+function endingOf(failsAgain: boolean, interruption: AbortSignal, deadline: AbortSignal): Ending {
   if (interruption.aborted) return "ended early";
-  return deadline.signal.aborted ? "the time is up" : "nothing smaller fails";
+  if (deadline.aborted) return "the time is up";
+  return failsAgain ? "nothing smaller fails" : "it did not fail again";
 }
 
 /** The verdict that must fail again: the requested one, or the first. */
@@ -128,20 +132,19 @@ function propertyOf({ verdicts }: RunManifest, directory: string, wanted: string
   throw new InputError(`${directory}: '${wanted}' did not fail in it`, hintOfNames(wanted, names));
 }
 
-/** Leaves the smallest failing run in `trials`. Returns an ending only if the original run did not fail. */
+/**
+ * Leaves the smallest failing run in `trials.found`. It first tries to drop all that follows the violation,
+ * because that makes every later trial shorter.
+ */
 async function search(
   trials: Trials,
   original: Candidate,
   manifest: RunManifest,
-  progress: Progress,
   over: AbortSignal,
-): Promise<Ending | undefined> {
-  progress.stage(`shrinking ${sizeOf(original)}`);
-  if (!(await trials.fails(original))) return over.aborted ? undefined : "it did not fail again";
+): Promise<void> {
   const cut = cutAtViolation(original, manifest);
   const failing = cut !== undefined && (await trials.fails(cut)) ? cut : original;
   await shrinkByDeltaDebugging(failing, trials.fails, () => over.aborted);
-  return undefined;
 }
 
 /** The first guess ends this long after the earliest unexplained event. */
@@ -153,6 +156,7 @@ function cutAtViolation(original: Candidate, { verdicts }: RunManifest): Candida
     const event = violation?.earliest ?? violation?.events.at(-1);
     return event === undefined ? [] : [event.time / 1e6];
   });
+  if (times.length === 0) return undefined;
   const durationMs = Math.ceil(Math.min(...times) + marginMs);
   return durationMs < original.durationMs ? effective({ ...original, durationMs }) : undefined;
 }
@@ -172,7 +176,7 @@ async function report(
     readonly json: boolean;
   },
 ): Promise<void> {
-  const { directory: of, property, before, json } = context;
+  const { directory, property, before, json } = context;
   const verdicts = found?.directory.manifest.verdicts ?? [];
   const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
   const page = found === undefined ? undefined : await renderRun(found.directory.path);
@@ -181,7 +185,7 @@ async function report(
       verdict: outcome,
       checks: verdicts,
       shrink: {
-        of,
+        of: directory,
         property,
         runs,
         ending,

@@ -102,6 +102,7 @@ function symptomsOf({ mechanisms = [] }: ServerDefect): readonly FindingKind[] {
   return mechanisms.flatMap(({ symptoms }) => symptoms);
 }
 
+/** True if a sign of the defect is a line in a log, or a finding that can only come from such a line. */
 function showsOnlyInLogs({ defect, reproduction }: ServerReproduction): boolean {
   const isLogged = symptomsOf(defect).every((kind) => kind in logKinds);
   return [reproduction.shows].flat().some((sign) => "logs" in sign || ("causes" in sign && isLogged));

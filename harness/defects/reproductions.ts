@@ -26,6 +26,14 @@ import { javaApplication, libraryPrograms } from "./libraries.ts";
 import { modelPicture } from "./translation/model-picture.ts";
 import { translate } from "./translation/translation.ts";
 
+/*
+ * Turns the reproductions in the defects' records into runs.
+ *
+ * A reproduction has two sides that differ in one choice, such as a release with the defect and one with the
+ * fix. It may also mark steps or options as decisive. Its control run leaves those out, to show that the
+ * symptom depends on them.
+ */
+
 /** One way to show a defect. */
 export interface NamedReproduction {
   /** As in `zabcheck reproduce 4394-loss`. */

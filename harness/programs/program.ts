@@ -35,7 +35,13 @@ export interface ProgramProcessOptions extends LaunchOptions {
   readonly onFailure: (error: OperationError, hasEnded: boolean) => void;
 }
 
-/** One running copy of the program under test. It answers requests line by line. */
+/**
+ * One running copy of the program under test. It reads requests from standard input, and writes responses and
+ * notifications to standard output, each as a line of JSON.
+ *
+ * It ends by `close`, by `kill` or by a failure. Then all open requests resolve to undefined, and later
+ * failures are ignored. So an exit is reported only if nobody asked for it.
+ */
 export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
   readonly #process: ProcessHandle;
@@ -57,18 +63,10 @@ export class ProgramProcess {
   private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
     this.#process = child;
+    // A write to a program that has exited fails. The exit itself is reported below.
     child.stdin.on("error", () => {});
-    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    readWholeLines(child.stderr, (lines) => {
-      const text = redact(lines);
-      this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
-      this.#stderrCharacters += text.length;
-      if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
-      this.#fail(
-        `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
-        "let it log less",
-      );
-    });
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
+    readWholeLines(child.stderr, (lines) => this.#readStderr(lines));
     this.#ended = child.ended.then((how) =>
       this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", true),
     );
@@ -135,6 +133,17 @@ export class ProgramProcess {
     this.#process.kill();
   }
 
+  #readStderr(lines: string): void {
+    const text = redact(lines);
+    this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
+    this.#stderrCharacters += text.length;
+    if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
+    this.#fail(
+      `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
+      "let it log less",
+    );
+  }
+
   #describeLastError(): string {
     const line = this.#stderrTail.trim().split("\n").at(-1);
     return line === "" ? "" : `, and its last error was ${JSON.stringify(line)}`;
@@ -159,7 +168,7 @@ export class ProgramProcess {
     this.#waiting.clear();
   }
 
-  #read(text: string): void {
+  #readStdout(text: string): void {
     if (this.#isOver) return;
     const lines = (this.#partialLine + text).split("\n");
     this.#partialLine = lines.pop() ?? "";
@@ -167,17 +176,17 @@ export class ProgramProcess {
     if (this.#partialLine.length > lineMax)
       return this.#fail("it wrote a line of over a million characters", protocolHint);
     for (const line of lines) {
-      if (this.#isFlooded()) return;
+      this.#countLine();
+      if (this.#rateWindow.lines > linesPerSecondMax)
+        return this.#fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
       if (line.trim() !== "") this.#handleLine(line);
     }
   }
 
-  #isFlooded(): boolean {
+  #countLine(): void {
     const nowMs = performance.now();
     if (nowMs - this.#rateWindow.begunMs > 1000) this.#rateWindow = { begunMs: nowMs, lines: 0 };
-    if (++this.#rateWindow.lines <= linesPerSecondMax) return false;
-    this.#fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
-    return true;
+    this.#rateWindow.lines++;
   }
 
   #handleLine(line: string): void {

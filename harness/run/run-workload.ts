@@ -21,7 +21,14 @@ interface WorkloadEnvironment {
   readonly seen: SeenMessages | undefined;
 }
 
-/** Lets the clients work under the faults until the time is up. Returns what the recovery needs. */
+/**
+ * Lets the clients work under the faults until the time is up. Returns what the recovery needs: the faults,
+ * and each client's `Settle`, which finishes its work once the ensemble has healed.
+ *
+ * The run ends in two stages, so that clients can see what the last faults did. `isTimeUp` ends it for the
+ * faults, and `context.stop()` for everybody. Each wait before that races with `failure`, so that an error in
+ * any task ends the run at once.
+ */
 export async function runWorkload(
   request: PreparedRun,
   context: RunContext,
@@ -48,6 +55,7 @@ export async function runWorkload(
       clients.work(makeWorker(context, i, clients.variant)),
     );
     if (clients.begun !== undefined) {
+      // The time that clients need to start does not count.
       await Promise.race([clients.begun(context), firstFailure(workers)]);
       startNs = cluster.clock.now();
     }

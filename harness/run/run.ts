@@ -75,7 +75,7 @@ export async function performRun(
   request: PreparedRun,
   { results, progress, signal, origin, model, trace, search, report = true }: RunEnvironment,
 ): Promise<RunResult> {
-  const { cluster, workload } = request;
+  const { cluster } = request;
   try {
     const directory = RunDirectory.create(results, {
       ...initialManifest(request),
@@ -90,16 +90,7 @@ export async function performRun(
     await recordHistory(request, directory, progress, signal, context, seen);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
 
-    const { events } = await readHistory(directory.file("history"), "zabcheck");
-    // Embedded servers write a readable log themselves.
-    const onDisks: CheckingOptions["onDisks"] = (disks, verdicts) => {
-      if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
-      const servers = pictureOfLogs(disks, events, verdicts);
-      const logs: LogPictures =
-        model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
-      writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
-    };
-    saveAnalysis(directory, await analyzeRun(directory.path, { events, workload, progress, onDisks }));
+    await checkRun(request, directory, progress, model);
 
     if (report) {
       progress.stage("writing the report");
@@ -111,6 +102,25 @@ export async function performRun(
     await cluster.stop();
     progress.done();
   }
+}
+
+/** Checks the recorded run, and stores its verdicts and the pictures of its transaction logs. */
+async function checkRun(
+  { cluster, workload }: PreparedRun,
+  directory: RunDirectory,
+  progress: Progress,
+  model: ModelPicture | undefined,
+): Promise<void> {
+  const { events } = await readHistory(directory.file("history"), "zabcheck");
+  const onDisks: CheckingOptions["onDisks"] = (disks, verdicts) => {
+    // Embedded servers write a readable log themselves.
+    if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
+    const servers = pictureOfLogs(disks, events, verdicts);
+    const logs: LogPictures =
+      model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
+    writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
+  };
+  saveAnalysis(directory, await analyzeRun(directory.path, { events, workload, progress, onDisks }));
 }
 
 /** A longer command has a schedule or patterns in it, and nobody would read it. */
@@ -185,7 +195,7 @@ async function recordHistory(
   context: RunContext,
   seen: SeenMessages | undefined,
 ): Promise<void> {
-  const { cluster, clients: workload } = request;
+  const { cluster, clients } = request;
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
@@ -210,7 +220,7 @@ async function recordHistory(
     throw error;
   } finally {
     interruption.removeEventListener("abort", interrupted);
-    await workload.end?.();
+    await clients.end?.();
     context.close();
     // A fault may have changed the servers' release.
     const ran = { ...directory.manifest.cluster, version: cluster.version };

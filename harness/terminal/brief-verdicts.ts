@@ -27,7 +27,7 @@ export function briefVerdictLines(
   const isFailure = violated.length + defects.length > 0;
   const worst = gravest(violated);
   const failed = [worst ?? [], violated, defects, having("unknown")].flat();
-  const resembled = failed.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
+  const otherViolated = violated.filter((each) => each !== worst);
 
   // A failure gets the room, so milder outcomes show fewer reasons. A pass shows all that are partial.
   const partial = having("holds").filter(isPartial);
@@ -38,24 +38,26 @@ export function briefVerdictLines(
     ...byReason(having("unknown"), isFailure ? 1 : reasonsMax),
     ...byReason(defects, violated.length > 0 ? 1 : reasonsMax),
     ...(worst === undefined ? [] : [...violationLines(worst), ...evidence(worst)]),
-    ...namesLine(
-      verdictMarks.violated,
-      "also: ",
-      violated.filter((each) => each !== worst),
-    ),
+    ...namesLine(verdictMarks.violated, "also: ", otherViolated),
     ...issueLines(failed),
-    ...namesLine(
-      "",
-      "similar known defects (unconfirmed): ",
-      [...new Set(resembled)].map((name) => ({ name })),
-    ),
+    ...similarDefectLines(failed),
   ];
+}
+
+function similarDefectLines(failed: readonly Verdict[]): readonly string[] {
+  const issues = failed.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
+  const names = [...new Set(issues)].map((name) => ({ name }));
+  return namesLine("", "similar known defects (unconfirmed): ", names);
 }
 
 /** A property that holds for a part of the input says so in its detail, which a pass must not hide. */
 function isPartial({ name, counts = {} }: Verdict): boolean {
-  const { "not checked": left = 0, messages = 0, recorded = messages } = counts;
-  return name === "coverage" || left > 0 || recorded > messages;
+  const {
+    "not checked": unchecked = 0,
+    messages: checkedMessages = 0,
+    recorded: recordedMessages = 0,
+  } = counts;
+  return name === "coverage" || unchecked > 0 || recordedMessages > checkedMessages;
 }
 
 /** A text after a word in the first column: "skipped   not exercised: multi". */

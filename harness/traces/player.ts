@@ -27,6 +27,10 @@ export interface PlayerContext {
 
 /**
  * One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies.
+ *
+ * A script is a path of the recipe's model, as moves (model/recipes/script.ts). It sets only the timing. A
+ * request that the recipe decides on is held until the move `serve`, and its reply until the move `learn`. If
+ * the servers do something other than the model, the player throws OffScript.
  */
 export class TracePlayer {
   readonly #context: PlayerContext;
@@ -34,6 +38,7 @@ export class TracePlayer {
   readonly #decisions: Decisions<Value>;
   readonly #sessions: SteppedSession[] = [];
   #state: Value;
+  /** The request of the recipe's last decision. */
   #request: RecipeRequest | null = null;
 
   constructor(context: PlayerContext, number: number, decisions: Decisions<Value>) {
@@ -131,16 +136,16 @@ export class TracePlayer {
   #recordRoleChange(before: Value): void {
     const { role, stage } = this.#context;
     if (role === undefined) return;
-    const waited = role.waiting(before);
-    const waits = role.waiting(this.#state);
-    const claimed = role.claim(before);
+    const oldWait = role.waiting(before);
+    const newWait = role.waiting(this.#state);
+    const oldClaim = role.claim(before);
     const claim = role.claim(this.#state);
     const process = clientProcess(this.#number);
-    if (!isDeepStrictEqual(claimed, claim)) stage.record(claimDraft(this.#number, claim));
-    if (waits && !waited) stage.record({ process, type: "invoke", ...waits });
-    if (waited && !waits) {
-      const end = claim ? { session: this.session.id } : { error: "it stopped waiting" };
-      stage.record({ process, type: claim ? "ok" : "info", ...waited, ...end });
+    if (!isDeepStrictEqual(oldClaim, claim)) stage.record(claimDraft(this.#number, claim));
+    if (newWait && !oldWait) stage.record({ process, type: "invoke", ...newWait });
+    if (oldWait && !newWait) {
+      if (claim) stage.record({ process, type: "ok", ...oldWait, session: this.session.id });
+      else stage.record({ process, type: "info", ...oldWait, error: "it stopped waiting" });
     }
   }
 }

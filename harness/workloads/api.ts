@@ -55,23 +55,8 @@ export const api: Workload<ApiOptions> = {
 
   async setup(session, { nodes }) {
     for (const path of [root, apiRoot, ...Object.values(places)]) await createIfAbsent(session, path, "");
-    await createIfAbsent(session, `/zookeeper/quota${root}`, "");
-    await createIfAbsent(session, `/zookeeper/quota${apiRoot}`, "");
-    for (const [path, limits] of Object.entries(quotas)) {
-      await createIfAbsent(session, `/zookeeper/quota${path}`, "");
-      await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_limits`, limits);
-      await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_stats`, "count=0,bytes=0");
-    }
-    for (let made = 0; made < nodes; made += creationsPerMulti) {
-      const create = {
-        op: "create",
-        path: `${places.ballast}/`,
-        data: "",
-        mode: "persistent-sequential",
-      } as const;
-      const operations = Array.from({ length: Math.min(creationsPerMulti, nodes - made) }, () => create);
-      await session.perform({ op: "multi", operations });
-    }
+    await createQuotas(session);
+    await createBallast(session, nodes);
   },
 
   async work(worker, { pipeline, size, loneCheck, lateUpgrade }) {
@@ -81,6 +66,7 @@ export const api: Workload<ApiOptions> = {
     while (await worker.pace()) {
       // Some bursts are long enough to meet the servers' throttling.
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
+      // Each request of a burst counts towards the run's rate.
       for (let paced = 1; paced < length; paced++) await worker.pace();
       await sendBurst(worker, session, requests, length, lateUpgrade === 1);
       const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
@@ -106,7 +92,40 @@ export const api: Workload<ApiOptions> = {
   needsLogs: true,
 };
 
-/** Sends requests without waiting. Now and then, it closes or moves the session while they are in flight. */
+/** ZooKeeper keeps the quota of a path in two znodes below /zookeeper/quota/PATH. */
+async function createQuotas(session: Session): Promise<void> {
+  await createIfAbsent(session, `/zookeeper/quota${root}`, "");
+  await createIfAbsent(session, `/zookeeper/quota${apiRoot}`, "");
+  for (const [path, limits] of Object.entries(quotas)) {
+    await createIfAbsent(session, `/zookeeper/quota${path}`, "");
+    await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_limits`, limits);
+    await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_stats`, "count=0,bytes=0");
+  }
+}
+
+/** Creates the znodes that only make the tree large. */
+async function createBallast(session: Session, nodes: number): Promise<void> {
+  const create = {
+    op: "create",
+    path: `${places.ballast}/`,
+    data: "",
+    mode: "persistent-sequential",
+  } as const;
+  for (let left = nodes; left > 0; left -= creationsPerMulti) {
+    const operations = Array.from({ length: Math.min(creationsPerMulti, left) }, () => create);
+    await session.perform({ op: "multi", operations });
+  }
+}
+
+/**
+ * Sends requests without waiting between them, in one of these manners:
+ *
+ * - patient: waits for all responses;
+ * - impatient: moves to another server if they are slow;
+ * - closes: puts a closeSession among them, between creations of ephemeral znodes, which must not outlive it;
+ * - moves: moves to another server while they are in flight;
+ * - large: like patient, with large requests.
+ */
 async function sendBurst(
   worker: Worker,
   session: Session,

@@ -49,7 +49,7 @@ const written: ResponseShape = {
   read: (value) => ({ version: Number(value ?? unwritten), number: Number(value ?? unwritten) }),
 };
 
-/** The first client writes increasing numbers, and all others follow. */
+/** What somebody else's programs do: the first writes increasing numbers, and all others read them. */
 const task: ProgramTask = {
   async turn(client, { number, random, context }) {
     await context.sleep(random.between(0, turnRestMs));
@@ -148,6 +148,11 @@ function applyVariant(recipe: ReaderDecisions, name: string | undefined): Reader
   return name === "watch-lost-with-session" ? configurationMistakes.forgetsWatch(recipe) : recipe;
 }
 
+/**
+ * Follows the configuration, and records each of the recipe's reads as an operation. At the end, it waits for
+ * the writer, and records a single "catch-up" that lasts until the recipe has the last version. Nothing but
+ * its watch makes the recipe read again, so a reader that has lost its watch never completes that.
+ */
 async function runReader(worker: Worker, writing: Writing): Promise<Settle> {
   const { context } = worker;
   const operations = new ClientOperations(worker);

@@ -99,6 +99,7 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
 const undisturbed: LeaderElectionOptions = { leadMs: 1, restMs: 0, crash: 0, quit: 0 };
 
 const appendAttemptsMax = 20;
+const anyVersion = -1;
 
 /** How long a leader stalls, in session timeouts. Its successor has written by then. */
 const stallTimeouts = 2;
@@ -127,13 +128,21 @@ class Candidate {
     });
   }
 
-  /** One candidacy, from joining to leaving. */
+  /**
+   * One candidacy, from joining to leaving. It may lead several times, because a leader that loses its
+   * connection steps back and checks again. If its patience ends before its turn comes, it closes its session.
+   */
   async runCandidacy(options: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
     await context.sleep(random.between(0, options.restMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", random.hex(16));
     const patienceMs = random.chance(options.quit) ? random.between(1, options.leadMs) : Infinity;
-    while (await this.#client.run(({ phase }) => phase === "leading" || phase === "out", patienceMs)) {
+    for (;;) {
+      const isDecided = await this.#client.run(
+        ({ phase }) => phase === "leading" || phase === "out",
+        patienceMs,
+      );
+      if (!isDecided) break;
       const { state } = this.#client;
       if (state.phase !== "leading" || context.stopping) return;
       await this.#lead(state, options);
@@ -150,9 +159,11 @@ class Candidate {
   /** Leads until it resigns, stalls, is deposed, or no longer believes that it leads. */
   async #lead(leading: Leading, { leadMs, crash }: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
+    // The recipe keeps the same state object for as long as this leadership lasts.
     const isOver = (state: CandidateState): boolean => state !== leading;
     const written = await this.#append(leading);
-    if (await this.#client.run(isOver, random.between(1, leadMs))) return;
+    const hasEndedEarly = await this.#client.run(isOver, random.between(1, leadMs));
+    if (hasEndedEarly) return;
     if (!context.stopping && random.chance(crash)) await this.#stall(written);
     else if (this.#client.commands.includes("resign")) this.#client.command("resign", "");
     else await this.#client.run(isOver);
@@ -160,7 +171,8 @@ class Candidate {
 
   /**
    * Pauses a leader before its next write, until its session has expired. Only the guarded znode can refuse
-   * that write.
+   * that write. It expects the version that the leader's last `write` produced, so it fails if a successor has
+   * written since.
    */
   async #stall(write: GuardedWrite | undefined): Promise<void> {
     const { context } = this.#worker;
@@ -175,16 +187,17 @@ class Candidate {
       const read = await this.#client.session.perform({ op: "getData", path: guardPath });
       if (read.type !== "ok") continue;
       const { data, stat } = read.response.result;
-      const accepted = acceptToken(parseTokens(data ?? null) ?? [], leading.token);
-      if (typeof accepted === "string") return undefined;
-      const write = { data: formatTokens(accepted), version: stat?.version ?? -1 };
+      const tokens = acceptToken(parseTokens(data ?? null) ?? [], leading.token);
+      if (tokens === "accepted" || tokens === "deposed") return undefined;
+      const write = { data: formatTokens(tokens), version: stat?.version ?? anyVersion };
       if (await this.#write(write)) return write;
     }
     return undefined;
   }
 
   async #write({ data, version }: GuardedWrite): Promise<boolean> {
-    const expected = this.#guard === "resource" ? version : -1;
+    // In a variant whose resource does not guard itself, the write is unconditional.
+    const expected = this.#guard === "resource" ? version : anyVersion;
     const { type } = await this.#client.session.perform({
       op: "setData",
       path: guardPath,

@@ -26,6 +26,9 @@ import {
  * valid. Sanfilippo's algorithm with Kleppmann's objection ("How to do distributed locking", 2016); the
  * specification is from danwt/specl (showcase), state for state. A client whose clock does not advance is
  * paused.
+ *
+ * The counterexample: a client gets a majority, and pauses. Its leases expire in global time, and a second
+ * client gets a majority too. By its own clock, each has been fast enough, so both hold the lock.
  */
 interface Redlock {
   globalTime: number;

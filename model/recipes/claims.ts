@@ -70,7 +70,13 @@ export interface Tenure extends Claim {
   end?: Event;
 }
 
-/** All tenures, in the order in which they begin. O(n). */
+/**
+ * All tenures, in the order in which they begin. A tenure begins with `believes`, and ends when its client
+ * withdraws the claim or is killed. A repeated claim within it changes nothing.
+ *
+ * A claim does not name its session, and a client may have had several. So the tenure gets the one that was
+ * last granted to the client, or that last brought it a response other than a ping's.
+ */
 export function tenuresIn(events: readonly Event[]): readonly Tenure[] {
   const tenures: Tenure[] = [];
   const open = new Map<Event["process"], Tenure>();

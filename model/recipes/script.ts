@@ -145,6 +145,11 @@ function isCommit(move: TraceMove): boolean {
  * older data than before. So every client learns the same things in the same order, and ends in the same
  * state.
  *
+ * For example, if B's read does not see A's write:
+ *
+ *   model    serve A's write, B decides to read, serve B's read, B learns the reply
+ *   script   B decides to read, serve B's read, serve A's write, B learns the reply
+ *
  * A read may miss the end of the client's own former session. Then the client has given that session up
  * before the servers end it, as Curator does after a long disconnection.
  */

@@ -75,7 +75,11 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
   return [...items.values()];
 }
 
-/** A merged step leaves no trace of the messages within it. So it is taken once more, part by part. */
+/**
+ * The messages that a step sends, receives and loses. The model may merge several steps of the protocol into
+ * one. A message that is both sent and received within it is in neither the state before nor the one after.
+ * So the step is taken once more, and the queues are compared after each part.
+ */
 function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic[] {
   if (!(taken.action in setting.steps)) return [];
   const traffic: Traffic[] = [];

@@ -13,39 +13,48 @@ import { describeZxid, type Transactions } from "./zxid.ts";
  * Each server with its role and its epochs, the data in its memory, and the log and the snapshot on its disk.
  */
 export function picture(now: Read, earlier: readonly Read[]): Picture {
-  return serversOf(now).map((i): PicturePart => {
-    const disk = now.disk[i];
-    const peer = now.peer[i];
-    const { dataTree, committedLog } = now.database[i];
-    const queued = [
-      ...(peer.state === "FOLLOWING" ? peer.packetsNotLogged : []),
-      ...("queuedRequests" in peer ? peer.queuedRequests : []),
-      ...now.orphanedRequests[i],
-    ];
-    const dropped = earlier.flatMap((state) => state.disk[i].log).filter((zxid) => !queued.includes(zxid));
-    const rows: PictureRow[] = [
-      {
-        label: "data",
-        items: [...items(dataTree, "committed"), ...lostItems(dataTree, requiredWrites(now, i))],
-      },
-      {
-        label: "log",
-        items: [...items(disk.log, "on disk"), ...items(queued, "proposed"), ...lostItems(disk.log, dropped)],
-      },
-    ];
-    if (disk.snapshot.transactions.length > 0)
-      rows.push({ label: "snapshot", items: items(disk.snapshot.transactions, "on disk") });
-    const omitted = items(missingFromCommittedLog(now, i), "lost");
-    if (omitted.length > 0)
-      rows.push({ label: "DIFF cache", items: [...items(committedLog, "committed"), ...omitted] });
-    return {
-      name: nameOf(i),
-      ...roleOf(now, i),
-      epoch: disk.currentEpoch,
-      facts: factsAbout(now, i),
-      rows,
-    };
-  });
+  return serversOf(now).map((i): PicturePart => ({
+    name: nameOf(i),
+    ...roleOf(now, i),
+    epoch: now.disk[i].currentEpoch,
+    facts: factsAbout(now, i),
+    rows: [dataRow(now, i), logRow(now, earlier, i), ...snapshotRows(now, i), ...diffCacheRows(now, i)],
+  }));
+}
+
+/** What server i has applied, and what it should have but lacks. */
+function dataRow(now: Read, i: Server): PictureRow {
+  const { dataTree } = now.database[i];
+  return {
+    label: "data",
+    items: [...items(dataTree, "committed"), ...lostItems(dataTree, requiredWrites(now, i))],
+  };
+}
+
+/** What it has logged, what waits to be logged, and what has disappeared from its log. */
+function logRow(now: Read, earlier: readonly Read[], i: Server): PictureRow {
+  const { log } = now.disk[i];
+  const peer = now.peer[i];
+  const queued = [
+    ...(peer.state === "FOLLOWING" ? peer.packetsNotLogged : []),
+    ...("queuedRequests" in peer ? peer.queuedRequests : []),
+    ...now.orphanedRequests[i],
+  ];
+  const loggedEarlier = earlier.flatMap((state) => state.disk[i].log);
+  const lost = lostItems([...log, ...queued], loggedEarlier);
+  return { label: "log", items: [...items(log, "on disk"), ...items(queued, "proposed"), ...lost] };
+}
+
+function snapshotRows(now: Read, i: Server): readonly PictureRow[] {
+  const { transactions } = now.disk[i].snapshot;
+  return transactions.length === 0 ? [] : [{ label: "snapshot", items: items(transactions, "on disk") }];
+}
+
+/** A leader builds each DIFF from its `committedLog`. That is shown only if it has holes. */
+function diffCacheRows(now: Read, i: Server): readonly PictureRow[] {
+  const missing = items(missingFromCommittedLog(now, i), "lost");
+  if (missing.length === 0) return [];
+  return [{ label: "DIFF cache", items: [...items(now.database[i].committedLog, "committed"), ...missing] }];
 }
 
 function factsAbout(now: Read, i: Server): readonly string[] {

@@ -16,6 +16,11 @@ import {
  * One client whose session moves between the servers, and the way of its writes to the leader. The client
  * numbers its connections and its writes from 1. It may leave a server at any time, as after a timeout.
  *
+ * To keep the writes in order, the leader remembers the session's owner, which is the server that last asked
+ * for it. It refuses writes that come through another server. That fails if the session returns (the defect
+ * `session-returns`): write 1 waits in follower A, the client moves to B and makes write 2, and then moves
+ * back. A is the owner again, so write 1 is accepted after write 2. The fix also compares the connections.
+ *
  * Differs: a server accepts the client even if it has seen a newer zxid. A request of a closed connection
  * stays in its queue, as it does once it has passed the RequestThrottler. A refused request gets no zxid.
  */

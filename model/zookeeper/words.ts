@@ -17,7 +17,10 @@ interface Step extends Taken {
   readonly ending: string;
 }
 
-/** A step in plain words. */
+/**
+ * A step in plain words: "s1 logs 1:2, and acknowledges it". Each of the four functions below knows one group
+ * of actions, and returns undefined for the others. An optional clause brings its own punctuation, or is "".
+ */
 export function describeStep(before: Read, after: Read, taken: Taken): string | undefined {
   const [i, j] = taken.parameters as readonly [Server, Server];
   const data = list(after.database[i].dataTree);
@@ -174,6 +177,7 @@ function describeFault(step: Step): string | undefined {
 
 /** The clause about what a leader commits in a step; "" if it commits nothing. */
 function describeCommits(before: Read, after: Read, leader: Server): string {
+  // A commit either waits in `toBeApplied` for a later step, or is applied and acknowledged in this one.
   const unapplied = toBeApplied(after.peer[leader]).slice(toBeApplied(before.peer[leader]).length);
   if (unapplied.length > 0) return `, and commits ${list(unapplied)}`;
   const committed = after.acknowledged.filter((zxid) => !before.acknowledged.includes(zxid));

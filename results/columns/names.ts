@@ -14,9 +14,15 @@ function firstSlot(hash: number, mask: number): number {
   return (hash ^ (hash >>> 15)) & mask;
 }
 
-/** Numbers texts by their bytes, in order of first appearance. A history repeats a few texts very often. */
+/**
+ * Numbers texts by their bytes, in order of first appearance. A history repeats a few texts very often.
+ * Unlike a Map, this finds them without making a string each time.
+ *
+ * After "read", "ok" and "read", the bytes are "readok" and the ends are [4, 6]: "read" is 0, and "ok" is 1.
+ */
 export class Names {
   #bytes = new Uint8Array(1 << 12);
+  /** This and `#hashes` are indexed by the number of a text. */
   #ends = new Int32Array(1 << 8);
   #hashes = new Int32Array(1 << 8);
   /**
@@ -35,10 +41,11 @@ export class Names {
   find(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
+    // The size is a power of two, so the mask wraps around. The search ends, because some slot is free.
     const mask = this.#slots.length - 1;
     for (let slot = firstSlot(hash, mask); ; slot = (slot + 1) & mask) {
+      if (this.#slots[slot] === 0) return this.#add(bytes, from, to, hash, slot);
       const found = this.#slots[slot]! - 1;
-      if (found === -1) return this.#add(bytes, from, to, hash, slot);
       if (this.#hashes[found] === hash && this.#isSame(found, bytes, from, to)) return found;
     }
   }

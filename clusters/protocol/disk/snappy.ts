@@ -2,6 +2,12 @@ import { ProtocolError } from "../errors.ts";
 
 /** The first bytes of snappy-java's SnappyOutputStream. */
 const streamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
+/** The magic bytes and two version numbers. */
+const headerBytes = 16;
+
+function hasHeaderAt(bytes: Buffer, at: number): boolean {
+  return bytes.length - at >= headerBytes && bytes.subarray(at, at + streamMagic.length).equals(streamMagic);
+}
 
 /**
  * Decompresses the output of snappy-java's SnappyOutputStream: the magic bytes, two version numbers, then
@@ -9,15 +15,15 @@ const streamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]
  * ProtocolError.
  */
 export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffer {
-  if (bytes.length < 16 || !bytes.subarray(0, 8).equals(streamMagic)) {
+  if (!hasHeaderAt(bytes, 0)) {
     throw new ProtocolError(`expected a Snappy stream, found bytes ${bytes.toString("hex", 0, 8)}`);
   }
   const blocks: Buffer[] = [];
   let total = 0;
-  for (let at = 16; at < bytes.length;) {
-    // If a stream was appended to, the magic bytes occur again.
-    if (bytes.length - at >= 16 && bytes.subarray(at, at + 8).equals(streamMagic)) {
-      at += 16;
+  for (let at = headerBytes; at < bytes.length;) {
+    // If a stream was appended to, the header occurs again.
+    if (hasHeaderAt(bytes, at)) {
+      at += headerBytes;
       continue;
     }
     if (bytes.length - at < 4) throw new ProtocolError(`expected a Snappy block's length at byte ${at}`);
@@ -37,15 +43,33 @@ export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffe
 }
 
 /*
- * A block consists of literals and of copies of earlier output. The two lowest bits of an element's tag are
- * its kind.
+ * A block has its unpacked size, and then elements. A literal contains its bytes. A copy repeats the output
+ * from some distance back. So "ababab" is the literal "ab", and a copy with distance 2 and length 4.
+ *
+ * Each element begins with a tag byte, whose two lowest bits are its kind:
+ *
+ *   tag        kind        length   after the tag
+ *   LLLLLL00   literal     L + 1    its bytes; if L is 60 to 63, the real L comes first, in 1 to 4 bytes
+ *   DDDLLL01   short copy  L + 4    the distance's low byte; D has its high bits
+ *   LLLLLL10   copy        L + 1    the distance in 2 bytes
+ *   LLLLLL11   copy        L + 1    the distance in 4 bytes
  */
+const kindMask = 0b11;
 const literal = 0;
-/**
- * The tag of a short copy has three bits of the length minus 4, and the three highest bits of the distance.
- */
 const shortCopy = 1;
-const offsetBytesByKind = [0, 1, 2, 4];
+const distanceBytesByKind = [0, 1, 2, 4];
+/** The highest L that a literal's tag holds itself. */
+const inlineLengthMax = 59;
+
+/** A block that is being unpacked. */
+interface Cursor {
+  readonly input: Buffer;
+  readonly output: Buffer;
+  /** The position of the next tag in the input. */
+  at: number;
+  /** The number of bytes written to the output. */
+  filled: number;
+}
 
 /** Decompresses one raw Snappy block. Throws ProtocolError. */
 export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer {
@@ -54,44 +78,54 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
   if (size > outputBytesMax || size > bytes.length * 64) {
     throw new ProtocolError(`expected at most ${outputBytesMax} unpacked bytes, found ${size}`);
   }
-  const output = Buffer.alloc(size);
-  let filled = 0;
-  for (let at = next; at < bytes.length;) {
-    const tag = bytes[at]!;
-    const kind = tag & 3;
-    if (kind === literal) {
-      // The upper six bits are the length minus 1. The values 60 to 63 say that it follows in 1 to 4 bytes.
-      const extraBytes = Math.max(0, (tag >> 2) - 59);
-      requireInput(bytes, at, 1 + extraBytes);
-      const length = (extraBytes === 0 ? tag >> 2 : bytes.readUIntLE(at + 1, extraBytes)) + 1;
-      requireInput(bytes, at + 1 + extraBytes, length);
-      requireOutputSpace(size, filled, length);
-      bytes.copy(output, filled, at + 1 + extraBytes, at + 1 + extraBytes + length);
-      filled += length;
-      at += 1 + extraBytes + length;
-      continue;
-    }
-
-    const extraBytes = offsetBytesByKind[kind]!;
-    requireInput(bytes, at, 1 + extraBytes);
-    const length = kind === shortCopy ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
-    const low = bytes.readUIntLE(at + 1, extraBytes);
-    const distance = kind === shortCopy ? ((tag >> 5) << 8) | low : low;
-    if (distance === 0 || distance > filled) {
-      throw new ProtocolError(
-        `expected a copy from 1 to ${filled} bytes back at byte ${at}, found ${distance}`,
-      );
-    }
-    requireOutputSpace(size, filled, length);
-    for (let count = 0; count < length; count += 1)
-      output[filled + count] = output[filled - distance + count]!;
-    filled += length;
-    at += 1 + extraBytes;
+  const cursor: Cursor = { input: bytes, output: Buffer.alloc(size), at: next, filled: 0 };
+  while (cursor.at < bytes.length) {
+    const tag = bytes[cursor.at]!;
+    if ((tag & kindMask) === literal) unpackLiteral(cursor, tag);
+    else unpackCopy(cursor, tag);
   }
-  if (filled !== size) throw new ProtocolError(`expected ${size} unpacked bytes, found ${filled}`);
-  return output;
+  if (cursor.filled !== size)
+    throw new ProtocolError(`expected ${size} unpacked bytes, found ${cursor.filled}`);
+  return cursor.output;
 }
 
+function unpackLiteral(cursor: Cursor, tag: number): void {
+  const { input, output, at, filled } = cursor;
+  const inlineLength = tag >> 2;
+  const lengthBytes = Math.max(0, inlineLength - inlineLengthMax);
+  requireInput(input, at, 1 + lengthBytes);
+  const length = (lengthBytes === 0 ? inlineLength : input.readUIntLE(at + 1, lengthBytes)) + 1;
+
+  const start = at + 1 + lengthBytes;
+  requireInput(input, start, length);
+  requireOutputSpace(output.length, filled, length);
+  input.copy(output, filled, start, start + length);
+  cursor.filled += length;
+  cursor.at = start + length;
+}
+
+function unpackCopy(cursor: Cursor, tag: number): void {
+  const { input, output, at, filled } = cursor;
+  const kind = tag & kindMask;
+  const distanceBytes = distanceBytesByKind[kind]!;
+  requireInput(input, at, 1 + distanceBytes);
+  const length = kind === shortCopy ? ((tag >> 2) & 0b111) + 4 : (tag >> 2) + 1;
+  const highBits = kind === shortCopy ? (tag >> 5) << 8 : 0;
+  const distance = highBits + input.readUIntLE(at + 1, distanceBytes);
+  if (distance === 0 || distance > filled) {
+    throw new ProtocolError(
+      `expected a copy from 1 to ${filled} bytes back at byte ${at}, found ${distance}`,
+    );
+  }
+
+  requireOutputSpace(output.length, filled, length);
+  // A copy may read what it has just written, so it goes byte by byte.
+  for (let to = filled; to < filled + length; to += 1) output[to] = output[to - distance]!;
+  cursor.filled += length;
+  cursor.at += 1 + distanceBytes;
+}
+
+/** Each byte has seven bits of the number, the lowest first. Its high bit says that another byte follows. */
 function readVarint(bytes: Buffer): { value: number; next: number } {
   let value = 0;
   for (let index = 0; index < 5; index += 1) {

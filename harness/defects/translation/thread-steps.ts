@@ -12,6 +12,12 @@ import {
 import { Obstacle, endsUnlogged, isLooking, serversIn, serves } from "./transitions.ts";
 import { shortPause } from "./slow-threads.ts";
 
+/*
+ * In the model, a thread does nothing until the path takes its action. A real thread runs as soon as it has
+ * work. So where a path needs a thread to be late, one step of the schedule stops it, and the thread's action
+ * becomes the step that releases it. `out` collects the steps.
+ */
+
 const logThread = "SyncThread";
 
 /**
@@ -69,26 +75,46 @@ export function finishSnapshots(
   }
 }
 
-/** Stops a follower's log thread, if the model's follower never logs what it receives in this transition. */
-export function keepFromLogging(context: TranslationContext, transition: LocatedTransition): void {
-  const { out, transitions } = context;
+/**
+ * The transition that ends a follower's term before it logs what it receives in `transition`. Undefined if it
+ * receives nothing, if it logs in time, or if the path ends first.
+ */
+function findEndBeforeLogging(
+  { transitions }: TranslationContext,
+  transition: LocatedTransition,
+): TranslationContext["transitions"][number] | undefined {
   const { action, index, actor: follower, before, after } = transition;
   const crashesAtOnce = action === "CrashInNewLeader";
   const receivesTransaction = crashesAtOnce || queued(after, follower) > queued(before, follower);
-  if (!receivesTransaction) return;
+  if (!receivesTransaction) return undefined;
 
   // What comes first: does the follower log, or does its term end?
   const next = transitions.slice(crashesAtOnce ? index : index + 1).find((later) => {
     const logs = later.action === "SyncRequestProcessor" && later.servers[0] === follower;
     return logs || isLooking(later.after, follower);
   });
-  if (next === undefined || next.action === "SyncRequestProcessor") return;
+  if (next === undefined || next.action === "SyncRequestProcessor") return undefined;
+  if (next.action === "CrashInNewLeader") return next;
   // A server that ends its term in an orderly way logs what is left.
   const logsAtEnd = next.after.disk[follower].log.length > next.before.disk[follower].log.length;
-  if (logsAtEnd && next.action !== "CrashInNewLeader") return;
+  return logsAtEnd ? undefined : next;
+}
+
+/**
+ * Keeps a real follower from logging what it receives in this transition, if the model's never logs it:
+ *
+ * - If its disk is going to fail, the log thread waits at a breakpoint.
+ * - If it serves, the log thread is held.
+ * - If it still synchronizes, it has no log thread yet, so its disk is slowed down instead.
+ */
+export function keepFromLogging(context: TranslationContext, transition: LocatedTransition): void {
+  const { out } = context;
+  const { actor: follower, before } = transition;
+  const termEnd = findEndBeforeLogging(context, transition);
+  if (termEnd === undefined) return;
 
   const name = out.name(follower);
-  if (next.action === "DiskError" && next.servers[0] === follower) {
+  if (termEnd.action === "DiskError" && termEnd.servers[0] === follower) {
     // A thread that waits with an earlier transaction does not get to this one.
     if (queued(before, follower) > 0) return;
     awaitState(context, before);
@@ -96,8 +122,7 @@ export function keepFromLogging(context: TranslationContext, transition: Located
   } else if (serves(before, follower)) {
     awaitState(context, before);
     out.emit({ do: "hold thread", thread: logThread, server: name });
-  } else if (endsUnlogged(next, follower)) {
-    // Its log thread does not exist yet.
+  } else if (endsUnlogged(termEnd, follower)) {
     out.emit(step.fault("slow-disk", name, lateMs));
     out.slow.add(follower);
   }

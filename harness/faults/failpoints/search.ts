@@ -9,6 +9,17 @@ import { failpointFamily } from "../families/failpoints.ts";
 import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
+/*
+ * A site is a place in the server's code where a thread can be stopped. A point is a site with a call stack
+ * and the server's role. An arrival is a thread that waits at a point, and a strike applies an action, such
+ * as a kill, while it waits.
+ *
+ * Three kinds of loop compete for the arrivals. One delays foreground threads, one for each server delays its
+ * background threads, and one runs episodes:
+ *
+ *   calm -> first strike, at a routine point -> follow-ups, at points of the recovery -> repair -> calm
+ */
+
 /**
  * How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because
  * no JVM starts.
@@ -108,12 +119,16 @@ export class FailpointSearch {
   }
 
   #recordArrival(arrival: Arrival): void {
-    const { point, site } = arrival;
+    const { site } = arrival;
     this.#background.see(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
       this.#contested.add(site.className);
       if (this.#isBackgroundTurn(arrival)) arrival.recall();
     }
+    this.#rememberPoint(arrival);
+  }
+
+  #rememberPoint({ point, site }: Arrival): void {
     const { counts, striker, actions } = this.#input;
     const key = keyOf(point);
     const isRoutine = this.#isCalm && striker.isHealthy;
@@ -189,15 +204,23 @@ export class FailpointSearch {
     }
   }
 
-  /** Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. */
+  /**
+   * Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. That promise
+   * resolves when the strike is undone. The wait for the next thread begins at once, so strikes can overlap.
+   * Resolves when all of them are undone.
+   */
   async #followUp(last: Promise<void>, left: number): Promise<void> {
     const { striker } = this.#input;
     if (left === 0) return last;
     // A replay must wait for this recovery from its beginning, because it will not take the same time.
     const startMs = this.#nowMs();
-    let undoneMs = Infinity;
+    let undoneMs: number | undefined;
     const undone = last.finally(() => (undoneMs = this.#nowMs()));
-    const isOver = (): boolean => this.#nowMs() > undoneMs + (striker.isHealthy ? noticedMs : waitMsMax);
+    const isOver = (): boolean => {
+      if (undoneMs === undefined) return false;
+      const patienceMs = striker.isHealthy ? noticedMs : waitMsMax;
+      return this.#nowMs() > undoneMs + patienceMs;
+    };
     const action = this.#drawAction();
     const isWanted = this.#weightedSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
     const next = striker
@@ -210,6 +233,10 @@ export class FailpointSearch {
    * Weighted sampling from a stream, in which each arrival must be accepted or released at once. The sampler
    * draws a budget: a random part of the total weight of all known candidates. Each arrival's weight is
    * subtracted from the budget, and the arrival that exhausts it is accepted.
+   *
+   * With a budget of 1.2, arrivals of weight 1 and 0.1 pass, and a third of weight 0.25 is accepted. The
+   * heavier an arrival is, the likelier it crosses the limit. Each call of the sampler spends budget, so it
+   * serves for one strike, and must be the last condition that an arrival is tested for.
    */
   #weightedSampler(
     action: StrikeAction,
@@ -231,7 +258,9 @@ export class FailpointSearch {
     let budget = share * random.fraction() * totalWeight;
     return ({ point }) => {
       const seen = this.#seen.get(keyOf(point))!;
-      if (isCandidate(seen)) budget -= weightOf(seen) * 2 ** ((this.#nowMs() - beganMs) / halvesMs);
+      // To double every weight is the same as to halve the budget.
+      const impatience = 2 ** ((this.#nowMs() - beganMs) / halvesMs);
+      if (isCandidate(seen)) budget -= weightOf(seen) * impatience;
       return budget < 0;
     };
   }

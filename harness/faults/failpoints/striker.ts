@@ -24,7 +24,13 @@ export type Inject = (
 const pollMs = 100;
 const rolesEveryMs = 300;
 
-/** Waits for threads at failpoints, and strikes them. The search and the replay of a schedule both use it. */
+/**
+ * Waits for threads at failpoints, and strikes them: it applies a fault while the thread stands there. The
+ * search and the replay of a schedule both use it.
+ *
+ * While `watch` runs, each arriving thread is offered to the pending calls of `next`, the oldest first. If
+ * none takes it, it continues at once. Otherwise it stays stopped until `strike` releases it.
+ */
 export class Striker {
   /** Sees each arrival before anybody can take it. */
   onArrival: ((arrival: Arrival) => void) | undefined;
@@ -74,7 +80,11 @@ export class Striker {
     const role = this.#roles.get(hit.server) ?? "none";
     const arrival = { ...hit, point: { at: placeOf(breakpointAt(hit.site)), stack: hit.stack, role } };
     this.onArrival?.(arrival);
-    if (![...this.#takers].some((take) => take(arrival))) hit.release();
+    for (const take of this.#takers) {
+      const isTaken = take(arrival);
+      if (isTaken) return;
+    }
+    hit.release();
   }
 
   /**
@@ -126,6 +136,7 @@ export class Striker {
       await this.#context.sleep(Math.min(leftMs, pollMs));
   }
 
+  /** Applies a strike's fault, and returns its undo. A delay only keeps the thread waiting until then. */
   async #begin(id: number, arrival: Arrival, strike: Strike): ReturnType<Inject> {
     const { action } = strike;
     const { server, site } = arrival;
@@ -138,6 +149,17 @@ export class Striker {
       arrival.release(fails);
       return undo;
     }
+    return this.#disrupt(id, arrival, strike, action);
+  }
+
+  /** Cuts off or kills the server. If the strike `stalls`, the thread waits until the fault is undone. */
+  async #disrupt(
+    id: number,
+    arrival: Arrival,
+    strike: Strike,
+    action: "reset" | "kill" | "power-cut",
+  ): ReturnType<Inject> {
+    const { server } = arrival;
     const fault = faultOfStep({ do: "fault", kind: action, server }, [server], this.#context.cluster);
     this.#disrupted.add(server);
     const undo = await this.#inject(id, strike, fault);

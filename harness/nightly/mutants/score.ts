@@ -1,6 +1,15 @@
 import { mutantName } from "../../faults/mutant-files.ts";
 import type { Job } from "../plan/job.ts";
 
+/*
+ * A mutant is a defect that is seeded into the servers, and is known here by its file. It fires, or takes
+ * effect, when it changes what a server does. It survives until a run in which it fired has a violation.
+ *
+ * Mutants share runs to save time. Suppose that a job fails with A, B, C and D, of which A and B fired for
+ * the first time. Either may be the cause, so the run counts for none. The job runs again with A, with B, and
+ * with C and D together.
+ */
+
 /** How the ordinary nightly run fared against one mutant. */
 export interface MutantScore {
   readonly mutant: string;
@@ -106,13 +115,21 @@ function splitGroup(
 ): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
   if (!hasFailed || group.length === 1) return { settled: group, again: [] };
   const suspects = fired.length === 0 ? group : fired;
-  const without = (some: readonly string[]): readonly string[] =>
-    group.filter((file) => !some.includes(file));
-  if (suspects.length === 1) return { settled: suspects, again: [without(suspects)] };
+  const groupWithout = (files: readonly string[]): readonly string[] =>
+    group.filter((file) => !files.includes(file));
+  // The cause is clear. But its failure may have hidden the others, so they need the job again.
+  if (suspects.length === 1) return { settled: suspects, again: [groupWithout(suspects)] };
+
   // Most mutants are caught when they first take effect, so halving those would only add runs.
-  const singles = fired.filter((file) => !hasPassedBefore(file)).map((file) => [file]);
-  const parts = singles.length > 0 ? singles : [suspects.slice(0, suspects.length / 2)];
-  return { settled: [], again: [...parts, without(parts.flat())].filter((part) => part.length > 0) };
+  const newlyFired = fired.filter((file) => !hasPassedBefore(file));
+  if (newlyFired.length > 0) {
+    const parts = [...newlyFired.map((file) => [file]), groupWithout(newlyFired)];
+    return { settled: [], again: parts.filter((part) => part.length > 0) };
+  }
+
+  // No suspect is likelier than another, so they are bisected.
+  const half = suspects.slice(0, Math.floor(suspects.length / 2));
+  return { settled: [], again: [half, groupWithout(half)] };
 }
 
 function untried(file: string): MutantScore {

@@ -32,26 +32,32 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
       );
 
     const verdicts = run?.manifest.verdicts ?? [];
-    // A defect of recovery may take effect only where the snapshots are restored.
-    const logs =
-      run === undefined ? [] : filesBelow(run.directory).filter((path) => /\.log$|output\.txt$/.test(path));
-    const printed = new Set(logs.flatMap(markersIn));
     const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
-    const named = verdicts
+    const blamedIssues = verdicts
       .filter((each) => caughtBy.includes(each.name))
       .flatMap(({ issues = [] }) => issues);
-    const fired = mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
+    const fired = run === undefined ? [] : firedIn(run, mutants);
     return {
       fired,
       hasFailed: (caughtBy.length > 0 && fired.length > 0) || run === undefined,
       replay: run && replayOf(ordinary, run),
       caughtBy,
-      blamedOn: [...new Set(named.map(({ issue }) => issue))],
+      blamedOn: [...new Set(blamedIssues.map(({ issue }) => issue))],
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
       seconds: result.seconds,
       directory: result.directory,
     };
   };
+}
+
+/** The mutants that took effect in a run, according to what its servers printed. */
+function firedIn(run: KeptRun, mutants: readonly string[]): readonly string[] {
+  // A defect of recovery may take effect only where the snapshots are restored.
+  const logs = filesBelow(run.directory).filter(
+    (path) => path.endsWith(".log") || path.endsWith("output.txt"),
+  );
+  const printed = new Set(logs.flatMap(markersIn));
+  return mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
 }
 
 /**
@@ -66,7 +72,8 @@ function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
 }
 
 /**
- * Writes the rules of all into one file, and returns its path. Byteman refuses two rules with the same name.
+ * Writes the rules of all mutants into one file, and returns its path. Byteman refuses two rules with the
+ * same name, so each gets its mutant's position: "RULE skip" becomes "RULE 2 skip".
  */
 function writeGroup(mutants: readonly string[], directory: string): string {
   const text = mutants

@@ -12,6 +12,13 @@ import type { RecipeResponse } from "../service/index.ts";
  * expired sessions. A GUID in the znode's name lets a client find its znode after a lost reply (Curator's
  * protected create). The znode's czxid is the fencing token.
  *
+ *   out -> creating -> listing -> claiming -> leading -> leaving -> out
+ *                       ^   |
+ *                       |   v  (it has a predecessor)
+ *                 waiting <- watching
+ *
+ * An expired session leads to `out` from every phase.
+ *
  * Differs: when a leader loses its connection, it stops believing that it leads and checks again, since it
  * cannot tell a short disconnection from one that ends its session. A waiting candidate keeps waiting: its
  * watch is set again.
@@ -24,6 +31,7 @@ export type CandidateState =
   | { readonly phase: "creating"; readonly guid: string }
   /** It reads the candidates. `node` is its own, null while it cannot know whether it was created. */
   | { readonly phase: "listing"; readonly guid: string; readonly node: string | null }
+  /** It has asked for a watch on its predecessor. Once that is set, it is `waiting`. */
   | { readonly phase: "watching"; readonly guid: string; readonly node: string; readonly predecessor: string }
   | { readonly phase: "waiting"; readonly guid: string; readonly node: string; readonly predecessor: string }
   /** It is the lowest, and reads its own Stat for the token. */

@@ -31,6 +31,10 @@ const node = "held";
  * The lock found in many code bases: one ephemeral znode at a fixed path. A release deletes that path, no
  * matter who owns it by then. With `givesUp`, a waiting client may give up and release, like code that
  * releases in a `finally`.
+ *
+ * A client creates the znode with its own tag as the data. If that fails, it reads and watches the znode.
+ * With its own tag there, it holds the lock; with another, it waits; and if the znode is gone, it creates it
+ * again. The states are those of the real recipe, so this read has the phase "listing".
  */
 export function fixedPath(
   path: string,
@@ -43,7 +47,8 @@ export function fixedPath(
       { phase: "creating", tag, mode },
       { op: "create", path: lockPath, data: tag, ephemeral: true, sequential: false },
     );
-  const readOwner: RecipeRequest = { op: "getData", path: lockPath, watch: true, sync: true };
+  const readOwner = (tag: string): Decision<LockState> =>
+    send({ phase: "listing", tag, mode, node }, { op: "getData", path: lockPath, watch: true, sync: true });
   const remove: RecipeRequest = { op: "delete", path: lockPath, version: -1 };
   return {
     start: { phase: "free" },
@@ -65,13 +70,12 @@ export function fixedPath(
       }
       if (event.type === "expired") return rest({ phase: "free" });
       // After a watch event or a disconnection, the znode's data shows who holds the lock.
-      if (event.type !== "response") return send({ phase: "listing", tag, mode, node }, readOwner);
+      if (event.type !== "response") return readOwner(tag);
       const { request, response } = event;
       if (request.op === "create") {
-        return response.error === null
-          ? rest({ phase: "holding", tag, mode, node })
-          : send({ phase: "listing", tag, mode, node }, readOwner);
+        return response.error === null ? rest({ phase: "holding", tag, mode, node }) : readOwner(tag);
       }
+      // This is the response to `readOwner`.
       if (response.error !== null) return create(tag);
       return rest({ phase: response.data === tag ? "holding" : "waiting", tag, mode, node });
     },

@@ -32,6 +32,13 @@ type Opaque = string & { readonly opaque: never };
 /**
  * The service (service.ts) without its reductions. A server applies each transaction in a step of its own,
  * sessions are numbered, and a client learns of an expiry, or reconnects, only in a later step.
+ *
+ * `tree` has all that is committed. Each client has a server of its own, with a `replica` of the tree and a
+ * `backlog` of transactions that it has yet to apply. A write reaches a watching client in three steps:
+ *
+ *   Answer   changes `tree`, and appends the transaction to the backlogs
+ *   Apply    moves it from a backlog into the replica, where it turns `watches` into `events`
+ *   Notify   hands the first of those events to the client
  */
 interface PlainState extends ServiceState<Opaque> {
   /** The number of the client's current session. */

@@ -156,18 +156,8 @@ export function apply(tree: Tree, transaction: TreeChanges): Tree {
 
 function applyChange(tree: Tree, change: TreeChange): Tree {
   switch (change.op) {
-    case "create": {
-      if (tree.zxid === null)
-        return {
-          zxid: null,
-          nodes: [...tree.nodes, change.node].toSorted((a, b) => (a.path < b.path ? -1 : 1)),
-        };
-      const parent = parentPath(change.node.path);
-      const others = tree.nodes.map((node) =>
-        node.path === parent ? { ...node, created: node.created + 1 } : node,
-      );
-      return { zxid: change.node.czxid, nodes: [...others, change.node] };
-    }
+    case "create":
+      return withNode(tree, change.node);
     case "delete":
       return { ...tree, nodes: tree.nodes.filter((node) => node.path !== change.path) };
     case "setData":
@@ -178,6 +168,19 @@ function applyChange(tree: Tree, change: TreeChange): Tree {
         ),
       };
   }
+}
+
+function withNode(tree: Tree, newNode: RecipeZnode): Tree {
+  if (tree.zxid === null) {
+    // Sorting makes trees equal that differ only in the order of their creations.
+    const nodes = [...tree.nodes, newNode].toSorted((a, b) => (a.path < b.path ? -1 : 1));
+    return { zxid: null, nodes };
+  }
+  const parent = parentPath(newNode.path);
+  const others = tree.nodes.map((node) =>
+    node.path === parent ? { ...node, created: node.created + 1 } : node,
+  );
+  return { zxid: newNode.czxid, nodes: [...others, newNode] };
 }
 
 /** What the end of a session removes: all its ephemeral znodes, in one transaction. */

@@ -45,6 +45,7 @@ function casArguments({ argument }: Call): readonly [old: Json, replacement: Jso
   return argument as readonly [Json, Json];
 }
 
+/** The state after a call, or none if its result is impossible here. An unanswered call fits every state. */
 function stepRegister(state: Json, call: Call): readonly Json[] {
   if (call.f === "read") return call.result === undefined || same(state, call.result) ? [state] : [];
   if (call.f === "write") return [call.argument];
@@ -57,8 +58,14 @@ function stepRegister(state: Json, call: Call): readonly Json[] {
   return matches === hasSwapped ? [next] : [];
 }
 
-/** Values that no answered read and no cas asks for are merged into `unobserved`. */
+/**
+ * A register with fewer states, which gives the same verdict for these calls. A value is observed if a read
+ * returned it, or a cas expects it. No call can tell the other values apart: under each of them, every
+ * answered read is wrong and no cas matches. So they share one state. With writes of 1, 2 and 3 and a read of
+ * 2, the states are "2" and `unobserved`.
+ */
 function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecification<unknown> {
+  // A state is the JSON text of a value, which is never empty.
   const unobserved = "";
   const observed = new Set<string>();
   let hasFailedCas = false;

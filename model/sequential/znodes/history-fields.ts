@@ -15,6 +15,7 @@ export function isSynced(f: string): boolean {
   return f.startsWith(synced);
 }
 
+/** Each is worded so that it completes an error: "expected path to be text". */
 type FieldKind =
   | "text"
   | "text or null"
@@ -118,7 +119,8 @@ export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
   if (!isOk && op !== "multi") return;
   const fields = objectOf(completion);
   if (op === "multi") {
-    checkResults(completion, fields["results"], isOk);
+    // Only a multi that failed may lack its results.
+    if (isOk || fields["results"] !== undefined) checkResults(completion, fields["results"]);
     return;
   }
   if (op === "create") checkField(completion, fields, "path", "text");
@@ -127,8 +129,7 @@ export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
   if (fields["stat"] !== undefined && !isStat(fields["stat"])) throw unusable(completion, "stat to be whole");
 }
 
-function checkResults(event: Event, results: Json | undefined, needed: boolean): void {
-  if (results === undefined && !needed) return;
+function checkResults(event: Event, results: Json | undefined): void {
   if (!Array.isArray(results)) throw unusable(event, "results to be a list");
   for (const result of results as readonly Json[]) {
     const fields = isRecord(result) ? result : {};

@@ -24,6 +24,12 @@ import {
 } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 
+/*
+ * Lets the user of a page step through a model. `walk` describes a path and the steps that can follow,
+ * `wander` extends it at random, and `seek` extends it to a wanted state. None keeps any state: each builds
+ * the model, and follows the path from its beginning.
+ */
+
 /** A model as the command line names it. */
 export interface ChosenModel {
   readonly model: string;
@@ -136,7 +142,7 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
   return buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) });
 }
 
-/** An address contains only strings. */
+/** Parameters come from the page's URL as strings. This gives them the types that the model declares. */
 function typedParameters({ parameters: declared }: ModelDefinition, given: Parameters): Parameters {
   const typed = (name: string, value: Parameters[string]): Parameters[string] => {
     const kind = declared[name]?.kind;

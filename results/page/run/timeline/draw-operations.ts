@@ -97,7 +97,9 @@ function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatchi
   const { lanes, window, found, textOf } = scene;
   const { x } = axisOf(window, sheet.width);
   const pixels = Array.from<Style | undefined>({ length: Math.ceil(sheet.width) });
-  for (let at = firstEndingFrom(lanes, lane, window.from); at < lanes.begins[lane + 1]!; at++) {
+  // The columns of `lanes` hold one lane after another, each in the order of time. `at` is a position in them.
+  const laneEnd = lanes.begins[lane + 1]!;
+  for (let at = firstEndingFrom(lanes, lane, window.from); at < laneEnd; at++) {
     if (lanes.start[at]! > window.to) break;
     const operation = lanes.operations[at]!;
     const style = found?.[operation] === 0 ? styles.notFound : stylesByKind[lanes.kind[at]!]!;

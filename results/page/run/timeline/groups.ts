@@ -1,4 +1,10 @@
-/* Groups the operations of a timeline by client, znode or server. lanes.ts gives each group its rows. */
+/*
+ * Groups the operations of a timeline by client, znode or server. lanes.ts gives each group its rows.
+ *
+ * An operation is an index into the columns of `history.operations`. Those hold numbers that stand for texts:
+ * the process of operation 7 has the name `history.processes.at(history.operations.process[7])`. That name
+ * may itself be a number, such as "12", for a process that sends requests.
+ */
 import { nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { History } from "../history/history.ts";
@@ -70,10 +76,9 @@ function shortenSession(id: string): string {
 function groupByName({ operations, keys, servers }: History, grouping: "key" | "server"): Groups {
   const names = grouping === "key" ? keys : servers;
   const column = operations[grouping];
-  const sorted = Array.from({ length: names.length }, (_, number) => ({
-    number,
-    text: names.at(number),
-  })).sort((a, b) => Number(a.text === "") - Number(b.text === "") || compare(a.text, b.text));
+  const entries = Array.from({ length: names.length }, (_, number) => ({ number, text: names.at(number) }));
+  const named = entries.filter(({ text }) => text !== "").sort((a, b) => compare(a.text, b.text));
+  const sorted = [...named, ...entries.filter(({ text }) => text === "")];
   const groupOfName = new Int32Array(names.length);
   for (const [group, { number }] of sorted.entries()) groupOfName[number] = group;
   const none = grouping === "key" ? "no znode" : "no server";
@@ -113,6 +118,7 @@ function groupByWorker(history: History, clients: number | undefined): Groups {
   };
 }
 
+/** Assigns each process to a worker. A process with a name such as "client-1" is a worker of its own. */
 function findWorkers(history: History, clients: number | undefined): Worker[] {
   const workers: Worker[] = [];
   for (const [process, { from, to }] of lifetimesOf(history)) {

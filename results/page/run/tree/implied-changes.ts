@@ -18,6 +18,9 @@ export type TreeSighting =
 /**
  * The changes that observations imply, in the order of their zxids. The end of a session deletes its
  * ephemerals, a znode that is no longer listed is gone, and a parent counts its children.
+ *
+ * For example, a client creates /a/x at zxid 5, and a list of /a at zxid 9 lacks x. Nobody saw the deletion,
+ * so it gets zxid 9, by which it must have happened.
  */
 export function impliedChanges(observations: readonly TreeSighting[]): readonly Change[] {
   // A write and a read of it have the same zxid. The write comes first.
