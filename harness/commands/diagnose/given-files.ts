@@ -145,6 +145,12 @@ const archiveName = /\.(tar|tar\.gz|tgz)$/;
 const isArchive = (path: string): boolean =>
   archiveName.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
+function unpackedName(archive: string): string {
+  const name = basename(archive).replace(archiveName, "");
+  // Without its ending, "...tar" would name the folder above.
+  return /^\.*$/.test(name) ? "archive" : name;
+}
+
 /** Unpacks the regular files of each archive into a folder, and names the others. Throws InputError. */
 async function unpack(
   archives: readonly string[],
@@ -152,10 +158,11 @@ async function unpack(
 ): Promise<{ readonly folders: readonly string[]; readonly skipped: readonly string[] }> {
   const budget = unpackingBudget(scratch);
   const folders: string[] = [];
+  // s1/data.tgz and s2/data.tgz must not overwrite each other, so such archives keep their paths.
+  const doNamesRepeat = new Set(archives.map(unpackedName)).size < archives.length;
   for (const archive of archives) {
-    // Without its ending, "...tar" would name the folder above.
-    const name = basename(archive).replace(archiveName, "");
-    const folder = join(scratch, /^\.*$/.test(name) ? "archive" : name);
+    const parent = doNamesRepeat ? relative("/", dirname(archive)) : "";
+    const folder = join(scratch, parent, unpackedName(archive));
     mkdirSync(folder, { recursive: true });
     folders.push(folder);
     await extractTarball(archive, folder, budget).catch((error: unknown) => {

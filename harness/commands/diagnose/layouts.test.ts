@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -79,6 +79,16 @@ describe("broken ensembles", () => {
   ])("%s", async (name, code, text) => {
     expect(await main(["diagnose", "--verbose", join(cases, name)])).toBe(code);
     expect(stdout).toMatch(text);
+  });
+
+  test("keeps the servers apart if their archives have the same name", async () => {
+    for (const name of ["zk1", "zk2", "zk3"]) {
+      mkdirSync(join(root, name));
+      const source = join(cases, "04-clients-saw-more", name);
+      spawnSync("tar", ["-C", source, "-czf", join(root, name, "backup.tgz"), "."]);
+    }
+    await main(["diagnose", "--json", root]);
+    for (const name of ["zk1", "zk2", "zk3"]) expect(stdout).toContain(`"name":"${name}/backup"`);
   });
 
   test("reads tar archives, and writes a page", async () => {
