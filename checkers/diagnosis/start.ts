@@ -268,7 +268,7 @@ function checkLogEnd(
     if (deletesIfEmpty && end.isEmpty === true) return undefined;
     return { starts: "no", kind: end.behind === undefined ? "empty-log" : "bad-log", file, offset, reason };
   }
-  const length = end.length ?? 0;
+  const length = end.kind === "torn" ? (end.length ?? 0) : 0;
   const isBad = end.kind === "damaged" || length < 0 || length > bytesMax;
   return isBad ? { starts: "no", kind: "bad-log", file, offset, reason } : undefined;
 }

@@ -2,7 +2,7 @@ import { Configurations, noConfiguration } from "./configurations.ts";
 import { effects, type Problem } from "./problem.ts";
 import { getLevel, getState, isCommitted } from "./row.ts";
 import { impossible } from "./state-table.ts";
-import { callOf, isConsumed, isDischarged, isNextCompletionOptional, Successor } from "./successor.ts";
+import { callOf, isConsumed, isDischarged, isNextCompletionOptional, SuccessorBuilder } from "./successor.ts";
 import { Usefulness } from "./usefulness.ts";
 import { UsedSets } from "./used-sets.ts";
 import type { Agenda } from "./agenda.ts";
@@ -52,7 +52,7 @@ const nothingUsed = 0;
 
 /**
  * Explores configurations in the order of an agenda, until one has passed all completions. This class chooses
- * the moves that are worth trying, and `Successor` computes where they lead.
+ * the moves that are worth trying, and `SuccessorBuilder` computes where they lead.
  *
  * - A *configuration* (row.ts) has the object's state and a *level*, the number of completions passed.
  * - A *move* linearizes one operation: an index names an answered operation, and `~i`, which is negative, one
@@ -75,7 +75,7 @@ export class SearchStrategy<State> {
   readonly #used: UsedSets = new UsedSets();
   readonly #store: Configurations;
   /** The successor that is being built. */
-  readonly #successor: Successor<State>;
+  readonly #successor: SuccessorBuilder<State>;
   /** The configuration that is being expanded. */
   readonly #row: Int32Array;
   /** By class of calls: the last expansion that tried a required operation of the class. */
@@ -102,7 +102,7 @@ export class SearchStrategy<State> {
     this.#usefulness = new Usefulness(problem);
     this.#counted = counted;
     this.#store = new Configurations(problem.words, this.#used);
-    this.#successor = new Successor(problem, this.#store.width);
+    this.#successor = new SuccessorBuilder(problem, this.#store.width);
     this.#row = new Int32Array(this.#store.width);
     this.#triedRequired = new Int32Array(problem.transitions.classes.length);
     this.#triedOptional = new Int32Array(problem.transitions.classes.length);
@@ -143,7 +143,7 @@ export class SearchStrategy<State> {
     const end = openFrom[level + 1]!;
     for (let at = openFrom[level]!; at < end; at++) {
       const operation = open[at]!;
-      // Reads need no move: `Successor` linearizes them as soon as they fit.
+      // Reads need no move: `SuccessorBuilder` linearizes them as soon as they fit.
       if (isReadOnly[operation] === 1 || isConsumed(this.#problem, this.#row, operation)) continue;
       if (this.#hasTriedEquivalent(operation)) continue;
       this.#markTried(operation);

@@ -44,7 +44,7 @@ export interface PathReplay {
  * Builds a configuration in place: copy its parent into `row`, then call `apply` or `pass`. Both also
  * linearize all open reads that fit, and advance the level until there is something to decide.
  */
-export class Successor<State> {
+export class SuccessorBuilder<State> {
   readonly row: Int32Array;
   readonly #problem: Problem<State>;
 

@@ -130,7 +130,8 @@ class Candidate {
 
   /**
    * One candidacy, from joining to leaving. It may lead several times, because a leader that loses its
-   * connection steps back and checks again. If its patience ends before its turn comes, it closes its session.
+   * connection steps back and checks again. If its patience ends before its turn comes, it closes its
+   * session.
    */
   async runCandidacy(options: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
@@ -171,8 +172,8 @@ class Candidate {
 
   /**
    * Pauses a leader before its next write, until its session has expired. Only the guarded znode can refuse
-   * that write. It expects the version that the leader's last `write` produced, so it fails if a successor has
-   * written since.
+   * that write. It expects the version that the leader's last `write` produced, so it fails if a successor
+   * has written since.
    */
   async #stall(write: GuardedWrite | undefined): Promise<void> {
     const { context } = this.#worker;

@@ -205,9 +205,9 @@ export class FailpointSearch {
   }
 
   /**
-   * Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. That promise
-   * resolves when the strike is undone. The wait for the next thread begins at once, so strikes can overlap.
-   * Resolves when all of them are undone.
+   * Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. That
+   * promise resolves when the strike is undone. The wait for the next thread begins at once, so strikes can
+   * overlap. Resolves when all of them are undone.
    */
   async #followUp(last: Promise<void>, left: number): Promise<void> {
     const { striker } = this.#input;

@@ -97,7 +97,8 @@ function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatchi
   const { lanes, window, found, textOf } = scene;
   const { x } = axisOf(window, sheet.width);
   const pixels = Array.from<Style | undefined>({ length: Math.ceil(sheet.width) });
-  // The columns of `lanes` hold one lane after another, each in the order of time. `at` is a position in them.
+  // The columns of `lanes` hold one lane after another, each in the order of time. `at` is a position in
+  // them.
   const laneEnd = lanes.begins[lane + 1]!;
   for (let at = firstEndingFrom(lanes, lane, window.from); at < laneEnd; at++) {
     if (lanes.start[at]! > window.to) break;
