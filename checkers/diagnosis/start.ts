@@ -203,11 +203,11 @@ function checkAcls(
 
 /** Including the files that only have the name of a log. */
 function allLogs(disk: ServerDisk): readonly LogRuns[] {
-  const others = (disk.strange ?? []).flatMap(({ path, reason }): readonly LogRuns[] => {
+  const others = (disk.strange ?? []).flatMap(({ path, reason, isUnread }): readonly LogRuns[] => {
     // "log.100000001.bak" matches, too.
     const hex = /^log\.([0-9a-f]+)/.exec(fileName(path))?.[1];
     if (hex === undefined) return [];
-    const end = { kind: "damaged", offset: 0, reason } as const;
+    const end: LogRuns["end"] = { kind: isUnread === true ? "unread" : "damaged", offset: 0, reason };
     return [{ path, firstZxid: Number.parseInt(hex, 16), runs: [], end }];
   });
   return [...runsOf(disk), ...others].toSorted((a, b) => a.firstZxid - b.firstZxid);

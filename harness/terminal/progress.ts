@@ -91,7 +91,7 @@ async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
   return {
     stage(text) {
       stop();
-      stage = text;
+      stage = redact(text);
       stageAtMs = Date.now();
       bar.start(1000, 0, { stage, isKnown: false, rest: "", text: "" } satisfies Shown);
       running = true;
@@ -100,7 +100,8 @@ async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
       if (!running) return;
       const done = fraction ?? 0;
       const rest = remaining(done, Date.now() - stageAtMs);
-      bar.update(Math.round(1000 * done), { stage, isKnown: fraction !== null, rest, text } satisfies Shown);
+      const shown: Shown = { stage, isKnown: fraction !== null, rest, text: redact(text) };
+      bar.update(Math.round(1000 * done), shown);
     },
     note(text) {
       stop();

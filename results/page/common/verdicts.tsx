@@ -28,6 +28,7 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
   return (
     <section id="verdicts">
       <h2>Verdicts</h2>
+      {verdicts.length === 0 ? <p>Nothing has been checked yet.</p> : null}
       <Verdicts
         verdicts={roots.filter((verdict) => !(areAlike && inconclusive.includes(verdict)))}
         more={(root) => (
@@ -194,7 +195,7 @@ function Verdicts({
   readonly verdicts: readonly Verdict[];
   readonly more?: (verdict: Verdict) => ComponentChild;
 }): ComponentChild {
-  if (verdicts.length === 0) return <p>Nothing has been checked yet.</p>;
+  if (verdicts.length === 0) return null;
   return (
     <div class="verdicts">
       {fromTheWorst(verdicts).map((verdict) => (
