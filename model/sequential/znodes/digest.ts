@@ -56,5 +56,24 @@ function setLong(offset: number, value: number): void {
 
 /** The number of bytes of a znode's data (see `dataText`): for text, its length in UTF-8. 0 for null. */
 export function byteLength(text: string | null): number {
-  return text === null ? 0 : Buffer.byteLength(dataBytes(text));
+  if (text === null) return 0;
+  const data = dataBytes(text);
+  if (typeof data !== "string") return data.length;
+  // The pages run this too, and a browser has no `Buffer.byteLength`.
+  let bytes = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit < 0x80) continue;
+    // Each half of a surrogate pair counts as two of the four bytes; a lone half becomes U+FFFD, three bytes.
+    if (unit < 0x800) bytes += 1;
+    else if (unit >= 0xd800 && unit < 0xdc00 && isLowSurrogate(text.charCodeAt(i + 1))) {
+      bytes += 2;
+      i++;
+    } else bytes += 2;
+  }
+  return bytes;
+}
+
+function isLowSurrogate(unit: number): boolean {
+  return unit >= 0xdc00 && unit < 0xe000;
 }
