@@ -370,9 +370,21 @@ test("a request that outlives its server's term is routine, and another null in 
   expect(await outcomesOn(started("3.9.6") + other)).toEqual(["server-logs unknown"]);
 });
 
+/** From a leader of 3.4.14 that was closing its clients' connections. */
+const acceptWithoutClient = `2026-12-30 02:58:04,644 [myid:2] - WARN  [NIOServerCxn.Factory:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@243] - Ignoring unexpected runtime exception
+java.lang.NullPointerException: Cannot invoke "java.nio.channels.SocketChannel.socket()" because "sc" is null
+	at org.apache.zookeeper.server.NIOServerCnxnFactory.run(NIOServerCnxnFactory.java:215)
+	at java.base/java.lang.Thread.run(Thread.java:840)
+`;
+
+test("an accept that finds no client is routine, and another null in that loop is not", async () => {
+  expect(await outcomesOn(acceptWithoutClient)).toEqual(["server-logs holds"]);
+  expect(await outcomesOn(acceptWithoutClient.replace('"sc"', '"c"'))).toEqual(["server-logs unknown"]);
+});
+
 /** From a server of 3.9.6 with a secure client port. */
 const brokenHandshakes = `2026-12-27 00:24:08,423 [zkNetty-EpollEventLoopGroup-7-4] ERROR org.apache.zookeeper.server.NettyServerCnxnFactory - Unsuccessful handshake with session 0x0
-2026-12-27 00:24:24,532 [zkNetty-EpollEventLoopGroup-5-4] WARN io.netty.util.concurrent.DefaultGuarantee - An exception was thrown by org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete()
+2026-12-27 00:24:24,532 [zkNetty-EpollEventLoopGroup-5-4] WARN io.netty.util.concurrent.DefaultPromise - An exception was thrown by org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete()
 java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZooKeeperServer.serverStats()" because "this.this$0.zkServer" is null
 	at org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete(NettyServerCnxnFactory.java:468)
 `;

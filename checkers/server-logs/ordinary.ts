@@ -70,6 +70,12 @@ const table: readonly Ordinary[] = [
     pattern:
       /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
   },
+  {
+    // In 3.4, a connection that closes can abort the selector's round before it has cleared its keys. The
+    // next round then tries to accept a client again, finds none, and logs this. No client is affected.
+    cause: "connections",
+    pattern: /^java\.lang\.NullPointerException: .*"sc" is null at NIOServerCnxnFactory\.run\b/,
+  },
   { cause: "shutdown", pattern: /^java\.lang\.Exception: shutdown (Leader|Follower|Observer)\b/ },
   {
     cause: "shutdown",
