@@ -82,13 +82,19 @@ async function claim(
     await destroySession();
     return undefined;
   }
-  const token = (await readLatest(key))?.LockIndex;
+  // The session may have ended since it acquired the key. The index would then be the next holder's token.
+  const pair = await readLatest(key);
+  if (pair?.Session !== ID) {
+    await destroySession();
+    return undefined;
+  }
+  const isLock = behavior === "release";
   return {
-    ...(behavior === "delete" || token === undefined ? {} : { token }),
+    ...(isLock && { token: pair.LockIndex }),
     keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
     async giveBack() {
       // Without this, the next holder would have to wait for the lock-delay.
-      if (behavior === "release") await put(`kv/${key}?release=${ID}`);
+      if (isLock) await put(`kv/${key}?release=${ID}`);
       await destroySession();
     },
   };
