@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../model/index.ts";
 import { livenessOf, type Liveness, type Owner, ownerSchema, thisOwner } from "./owner.ts";
@@ -134,11 +134,10 @@ function takeLock(lock: string): boolean {
   }
   const holder = readOwner(lock);
   if (holder !== undefined && livenessOf(holder) === "dead") {
-    // If several processes see the same dead owner, only one can move the lock away.
-    const grave = `${lock}-${basename(own)}`;
+    // Several processes may see the same dead holder. They all move the lock to the same name, and the moved
+    // folder stays until the next sweep. So a slow one fails, instead of moving the next holder's lock.
     try {
-      renameSync(lock, grave);
-      rmSync(grave, { recursive: true, force: true });
+      renameSync(lock, `${lock}-of-${holder.pid}-${holder.start}`);
     } catch {
       // Another process did.
     }
