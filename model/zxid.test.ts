@@ -8,10 +8,11 @@ test("a zxid is written as epoch and counter, and in hex as ZooKeeper logs it", 
 
 test("both forms are read back, and nothing else is read", () => {
   fc.assert(
-    fc.property(fc.nat(999_999), fc.integer({ min: 0, max: 2 ** 32 - 1 }), (epoch, counter) => {
+    fc.property(fc.nat(2 ** 21 - 1), fc.integer({ min: 0, max: 2 ** 32 - 1 }), (epoch, counter) => {
       const zxid = makeZxid(epoch, counter);
       expect([parseZxid(formatZxid(zxid)), parseZxid(hexZxid(zxid))]).toEqual([zxid, zxid]);
     }),
   );
-  for (const text of ["", "12", "1:", "1:4294967296", "0x"]) expect(parseZxid(text), text).toBeNaN();
+  for (const text of ["", "12", "1:", "1:4294967296", "0x", "2097152:1", "0x20000000000001"])
+    expect(parseZxid(text), text).toBeNaN();
 });

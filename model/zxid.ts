@@ -35,8 +35,12 @@ export function formatLoggedZxid(zxid: Zxid): string {
 
 /** Reads what `formatZxid` or `hexZxid` wrote; NaN for anything else. */
 export function parseZxid(text: string): Zxid {
-  const [, epoch, counter] = /^(\d{1,6}):(\d{1,10})$/.exec(text) ?? [];
-  if (epoch !== undefined && Number(counter) < countersPerEpoch)
-    return makeZxid(Number(epoch), Number(counter));
-  return /^0x[0-9a-f]{1,14}$/i.test(text) ? Number(text) : Number.NaN;
+  const zxid = /^0x[0-9a-f]+$/i.test(text) ? Number(text) : parseEpochAndCounter(text);
+  return Number.isSafeInteger(zxid) ? zxid : Number.NaN;
+}
+
+function parseEpochAndCounter(text: string): number {
+  const [, epoch, counter] = /^(\d+):(\d+)$/.exec(text) ?? [];
+  if (epoch === undefined || Number(counter) >= countersPerEpoch) return Number.NaN;
+  return makeZxid(Number(epoch), Number(counter));
 }
