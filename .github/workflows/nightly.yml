@@ -10,7 +10,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include: [{ series: large, node: 20 }, { series: defects, node: 22 }, { series: seeds, node: 24 }]
+        include:
+          # In one job, the large tests may exceed the time limit.
+          - { series: large --shard=1/4, node: 20 }
+          - { series: large --shard=2/4, node: 20 }
+          - { series: large --shard=3/4, node: 20 }
+          - { series: large --shard=4/4, node: 20 }
+          - { series: defects, node: 22 }
+          - { series: seeds, node: 24 }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
     env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
     steps:

@@ -25,9 +25,12 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
     results,
     "--json",
   ]).ended;
-  expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
+  expect(stdout, stderr).toContain('"directory"');
   const { directory } = JSON.parse(stdout) as { directory: string };
-  const recovery = readManifest(directory).verdicts.find(({ name }) => name === "recovery");
+  const { verdicts } = readManifest(directory);
+  const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
+  expect(code, `${words.join(" ")}\n${JSON.stringify(problems)}`).toBe(0);
+  const recovery = verdicts.find(({ name }) => name === "recovery");
   return recovery?.counts ?? {};
 }
 

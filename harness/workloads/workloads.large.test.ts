@@ -20,9 +20,11 @@ afterAll(() => rmSync(results, { recursive: true, force: true }));
 async function run(...words: readonly string[]): Promise<readonly string[]> {
   const flags = ["--results", results, "--json"];
   const { code, stdout, stderr } = await startProcess(zabcheckPath, ["run", ...words, ...flags]).ended;
-  expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
+  expect(stdout, stderr).toContain('"directory"');
   const { directory } = JSON.parse(stdout) as { directory: string };
   const { verdicts } = readManifest(directory);
+  const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
+  expect(code, `${words.join(" ")}\n${JSON.stringify(problems)}`).toBe(0);
   return verdicts.filter(({ vacuous }) => vacuous === true).map(({ name }) => name);
 }
 

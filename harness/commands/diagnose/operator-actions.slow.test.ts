@@ -135,9 +135,11 @@ test.concurrent.for(
     const whole = ensemble.collect();
     const what = `${whole}: ${all.map(({ kind, order, count }) => `${kind} ${count} of ${order.join("")}`).join(", ")}`;
     const { checks, steps } = await diagnosisOf(whole);
-    // Without their log, lost writes cannot be proven committed. The steps must still offer to extract them.
-    const isReported =
-      checks.some(({ verdict }) => verdict === "violated") || steps.some(({ kind }) => kind === "extract");
+    // Without their log, lost writes cannot be proven committed. The diagnosis must then be undecided, and
+    // offer to extract them.
+    const verdicts = checks.map(({ verdict }) => verdict);
+    const offersExtract = steps.some(({ kind }) => kind === "extract");
+    const isReported = verdicts.includes("violated") || (verdicts.includes("unknown") && offersExtract);
     if (!isReported) expect(without(before.all, before.ofLeader), `unreported in ${what}`).toEqual([]);
 
     const { extracted, started } = await follow(ensemble, await diagnosisOf(ensemble.collect(omitted)));
