@@ -106,7 +106,7 @@ export class ConnectedCluster implements Cluster {
     }
   }
 
-  /** They cannot be observed here. */
+  /** Does nothing: the messages between somebody else's servers are out of reach. */
   watchMessages(): void {}
 
   /** Creates the folder, and removes those of runs that were killed. */
@@ -120,7 +120,7 @@ export class ConnectedCluster implements Cluster {
     try {
       await requestOrThrow(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
     } catch (error) {
-      // There is nothing to remove, and the attempt would hide this error.
+      // Without a keeper, `stop` does not try to remove the folder. That would fail too, and hide this error.
       this.#keeper = undefined;
       await keeper.close();
       throw error;
@@ -251,7 +251,7 @@ export class ConnectedCluster implements Cluster {
         sessionTimeoutMs: sessionMs,
         requestTimeoutMs: probeMs,
       });
-      // The attempt to open the run's own session reports that.
+      // Any dialect will do, because `start` connects next, and reports the failure.
       if (!result.connected) return dialect;
       const outcome = await result.client.request(request);
       await result.client.close();
@@ -269,38 +269,40 @@ export class ConnectedCluster implements Cluster {
 }
 
 /**
- * Removes what killed runs have left. A run without a liveness marker may only have lost its session for a
- * moment.
+ * Removes the folders of killed runs. A run that has only lost its session for a moment lacks its liveness
+ * marker too, so the folder must also be old. A folder that cannot be read stays.
  */
 async function sweep(client: ClusterClient, ownFolder: string, killedAfterMs: number): Promise<void> {
   // Our folder is new, so its ctime is the present on the servers' clock.
-  const now = await createdAt(client, ownFolder);
-  if (now === Infinity) return;
-  for (const name of await childrenOf(client, home)) {
+  const nowMs = await creationTimeMs(client, ownFolder);
+  if (nowMs === undefined) return;
+
+  for (const name of (await childrenOf(client, home)) ?? []) {
     const folder = `${home}/${name}`;
-    const isOld = now - (await createdAt(client, folder)) > killedAfterMs;
-    if (isOld && !(await childrenOf(client, folder)).includes(livenessMarker)) await remove(client, folder);
+    const createdMs = await creationTimeMs(client, folder);
+    if (createdMs === undefined || nowMs - createdMs <= killedAfterMs) continue;
+    const children = await childrenOf(client, folder);
+    if (children !== undefined && !children.includes(livenessMarker)) await remove(client, folder);
   }
 }
 
-/** In ms on the servers' clock. Infinity if the znode cannot be read, so that it never looks old. */
-async function createdAt(client: ClusterClient, path: string): Promise<number> {
+/** On the servers' clock. Undefined if the znode cannot be read. */
+async function creationTimeMs(client: ClusterClient, path: string): Promise<number | undefined> {
   const outcome = await client.request({ op: "exists", path });
-  return outcome.outcome === "answered" && outcome.response.error === null
-    ? (outcome.response.result.stat?.ctime ?? Infinity)
-    : Infinity;
+  if (outcome.outcome !== "answered" || outcome.response.error !== null) return undefined;
+  return outcome.response.result.stat?.ctime;
 }
 
-async function childrenOf(client: ClusterClient, path: string): Promise<readonly string[]> {
+/** Undefined if the znode cannot be read. */
+async function childrenOf(client: ClusterClient, path: string): Promise<readonly string[] | undefined> {
   const outcome = await client.request({ op: "getChildren", path });
-  return outcome.outcome === "answered" && outcome.response.error === null
-    ? (outcome.response.result.children ?? [])
-    : [];
+  if (outcome.outcome !== "answered" || outcome.response.error !== null) return undefined;
+  return outcome.response.result.children;
 }
 
 /** Removes a znode and everything below it. */
 async function remove(client: ClusterClient, path: string): Promise<void> {
-  for (const name of await childrenOf(client, path)) await remove(client, `${path}/${name}`);
+  for (const name of (await childrenOf(client, path)) ?? []) await remove(client, `${path}/${name}`);
   await requestOrThrow(client, { op: "delete", path, version: -1 }, "NoNode");
 }
 
