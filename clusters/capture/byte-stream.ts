@@ -1,27 +1,37 @@
 import type { Segment } from "./segments.ts";
+import { advance, signedDistance } from "./sequence-numbers.ts";
 
 /** Receives what one end of a TCP connection has sent. */
 export interface StreamListener {
-  /** The next bytes. They stay valid. */
+  /** The next bytes. They are a copy, so the listener may keep them. */
   data(bytes: Buffer): void;
   /** The capture lacks some bytes here. */
   gap(): void;
 }
 
+/** The payload of a segment, with the sequence number of its first byte. */
+interface Payload {
+  readonly sequence: number;
+  readonly bytes: Buffer;
+}
+
 /** Segments after a hole wait for a retransmission until there are this many. */
 const waitingMax = 4096;
 
-/** Sequence numbers wrap around. */
-const distance = (from: number, to: number): number => (to - from) | 0;
+/** SYN and FIN each use up a sequence number, although they carry no data. */
+const flagLength = 1;
 
-/** Puts the segments of one direction of a TCP connection in order. */
+/**
+ * Reassembles one direction of a TCP connection. A segment that comes too early waits until the hole before
+ * it is filled. If that will not happen, the stream reports a gap and continues after it.
+ */
 export class ByteStream {
   readonly #listener: StreamListener;
   /** The sequence number of the next byte to deliver. Unknown until the first segment. */
-  #next: number | undefined;
-  /** The segments after a hole, in order. */
-  #waiting: { readonly sequence: number; readonly bytes: Buffer }[] = [];
-  /** The bytes that came after the stream had passed them. */
+  #nextSequence: number | undefined;
+  /** What has arrived after a hole, sorted by sequence number. */
+  readonly #waiting: Payload[] = [];
+  /** The bytes that came after the stream had passed them, such as retransmissions. */
   repeatedBytes = 0;
 
   constructor(listener: StreamListener) {
@@ -29,48 +39,63 @@ export class ByteStream {
   }
 
   take({ sequence, isSyn, payload }: Segment): void {
-    if (isSyn) this.#next ??= sequence + 1;
-    if (payload === undefined || payload.length === 0 || isSyn) return;
-    this.#next ??= sequence;
-    const at = this.#waiting.findLastIndex((each) => distance(each.sequence, sequence) >= 0);
-    this.#waiting.splice(at + 1, 0, { sequence, bytes: Buffer.from(payload) });
-    this.#deliver({ isAfterGap: false });
+    if (isSyn) {
+      this.#nextSequence ??= advance(sequence, flagLength);
+      return;
+    }
+    if (payload === undefined || payload.length === 0) return;
+    // If the capture lacks the SYN, the stream begins with the first data that it has.
+    this.#nextSequence ??= sequence;
+
+    const predecessor = this.#waiting.findLastIndex((other) => signedDistance(other.sequence, sequence) >= 0);
+    this.#waiting.splice(predecessor + 1, 0, { sequence, bytes: Buffer.from(payload) });
+    const { droppedBytes } = this.#deliverUpToHole();
+    this.repeatedBytes += droppedBytes;
     if (this.#waiting.length > waitingMax) this.flush();
   }
 
   /**
-   * The other end has received everything before this number. What the capture lacks of that will not be sent
-   * again.
+   * The other end has received everything before this number. If the capture lacks some of those bytes, no
+   * retransmission will bring them, so the stream skips them.
    */
-  acknowledged(number: number): void {
-    // A FIN takes one number.
-    if (this.#next !== undefined && distance(this.#next, number) > 1) this.#skipTo(number);
+  acknowledged(sequence: number): void {
+    if (this.#nextSequence === undefined) return;
+    const lacksData = signedDistance(this.#nextSequence, sequence) > flagLength;
+    if (lacksData) this.#skipTo(sequence);
   }
 
   /** Gives up on all holes. */
   flush(): void {
     const last = this.#waiting.at(-1);
-    if (last !== undefined) this.#skipTo((last.sequence + last.bytes.length) >>> 0);
+    if (last !== undefined) this.#skipTo(advance(last.sequence, last.bytes.length));
   }
 
   /**
-   * Also drops the segments that waited before that number. Their requests would seem later than they were.
+   * Reports a gap, and drops what waits before that number. Events get the time of their delivery, so
+   * requests in those bytes would seem to be sent later than they were.
    */
   #skipTo(sequence: number): void {
-    this.#next = sequence;
+    this.#nextSequence = sequence;
     this.#listener.gap();
-    this.#deliver({ isAfterGap: true });
+    this.#deliverUpToHole();
   }
 
-  #deliver({ isAfterGap }: { readonly isAfterGap: boolean }): void {
-    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
-      const seen = distance(first.sequence, this.#next!);
-      if (seen < 0) return;
+  /** Delivers the waiting bytes that continue the stream, and drops those that it has passed already. */
+  #deliverUpToHole(): { readonly droppedBytes: number } {
+    let droppedBytes = 0;
+    while (this.#waiting.length > 0) {
+      const { sequence, bytes } = this.#waiting[0]!;
+      const overlap = signedDistance(sequence, this.#nextSequence!);
+      const followsHole = overlap < 0;
+      if (followsHole) break;
+
       this.#waiting.shift();
-      if (!isAfterGap) this.repeatedBytes += Math.min(seen, first.bytes.length);
-      if (seen >= first.bytes.length) continue;
-      this.#next = (first.sequence + first.bytes.length) >>> 0;
-      this.#listener.data(first.bytes.subarray(seen));
+      const newBytes = bytes.subarray(overlap);
+      droppedBytes += bytes.length - newBytes.length;
+      if (newBytes.length === 0) continue;
+      this.#nextSequence = advance(sequence, bytes.length);
+      this.#listener.data(newBytes);
     }
+    return { droppedBytes };
   }
 }

@@ -6,13 +6,9 @@ import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
 import { type EventSource, Recording, type RecordingOptions } from "./recording.ts";
+import { type CapturedEvent, HeldEvents } from "./held-events.ts";
+import { type SequenceRange, isInRange, signedDistance } from "./sequence-numbers.ts";
 import type { TrafficAccount } from "./traffic-account.ts";
-
-/** An event with the time of its packet, in µs since 1970. */
-export interface CapturedEvent {
-  readonly timeUs: number;
-  readonly event: EventDraft;
-}
 
 export interface CaptureOptions extends Pick<
   RecordingOptions,
@@ -31,15 +27,15 @@ export interface CaptureOptions extends Pick<
  * For each direction of a connection: the sequence numbers that each capture has. Two hosts capture the same
  * packets if a client on one talks to the server on the other.
  */
-export type SeenBytes = Map<string, Map<string, { readonly from: number; to: number }>>;
+export type SeenBytes = Map<string, Map<string, SequenceRange>>;
 
 /** A copy of a packet comes within this many packets. */
 const recentMax = 256;
 /** After this many wrong checksums in a row, a host's checksums are ignored. */
 const wrongInARowMax = 4;
 const flowsMax = 20_000;
-/** Events wait this long, so that those of a proxy's second leg can still be taken back. */
-const holdBack = { us: 2e6, eventsMax: 20_000 };
+/** At that limit, this many flows are forgotten at once, because choosing them takes a sort. */
+const flowsToForget = flowsMax / 10;
 
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's
@@ -60,13 +56,10 @@ export class CaptureReader {
   readonly #flows = new Map<string, Flow>();
   /** A ring of the newest segments. */
   readonly #recent: Segment[] = [];
-  /** The events that are held back, oldest first. */
-  readonly #events: (CapturedEvent & { readonly source: EventSource })[] = [];
-  /** The connections with events that have been returned. */
-  readonly #inHistory = new WeakSet<EventSource>();
-  /** By host: how many came in a row. */
+  readonly #heldEvents = new HeldEvents();
+  /** For each host: how many of its latest segments had a wrong checksum. */
   readonly #wrongChecksums = new RecentMap<string, number>();
-  /** Of the current file. */
+  /** The packets of the current file, and those among them that could not be used. */
   #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
   #segments = 0;
   #timeUs = 0;
@@ -76,7 +69,7 @@ export class CaptureReader {
   constructor(options: CaptureOptions) {
     this.#options = options;
     const record = (event: EventDraft, source: EventSource = { isSecondLeg: false }): void => {
-      this.#events.push({ timeUs: this.#timeUs, event, source });
+      this.#heldEvents.add({ timeUs: this.#timeUs, event, source });
     };
     this.#recording = new Recording({ ...options, record });
     for (const server of options.servers ?? []) options.account.addServer(server);
@@ -90,22 +83,12 @@ export class CaptureReader {
       if (!(error instanceof ProtocolError)) throw error;
       this.#damage = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
     }
-    const firstRecent = this.#events.findIndex(({ timeUs }) => timeUs > this.#timeUs - holdBack.us);
-    if (firstRecent === -1) return this.flush();
-    return this.flush(Math.max(firstRecent, this.#events.length - holdBack.eventsMax));
+    return this.#heldEvents.releaseDue(this.#timeUs);
   }
 
   /** Returns the events that `write` has held back. */
-  flush(count: number = Infinity): readonly CapturedEvent[] {
-    const released: CapturedEvent[] = [];
-    for (const event of this.#events.splice(0, count)) {
-      const { source } = event;
-      // A second leg is dropped, unless some of its events are out already: those need their completions.
-      if (source.isSecondLeg && !this.#inHistory.has(source)) continue;
-      this.#inHistory.add(source);
-      released.push(event);
-    }
-    return released;
+  flush(): readonly CapturedEvent[] {
+    return this.#heldEvents.releaseAll();
   }
 
   /** True if the rest of this file cannot be read. */
@@ -143,26 +126,33 @@ export class CaptureReader {
     const flow = this.#findOrOpenFlow(segment);
     flow.lastPacket = ++this.#segments;
     this.#recent[this.#segments % recentMax] = segment;
+
     if (flow.ignored !== undefined) return flow.skip(segment, flow.ignored);
-    const wrongInARow = this.#countWrongChecksum(segment);
-    // Some network cards leave any number in the checksum. So many wrong ones in a row do not mean damage.
-    if (wrongInARow > 0 && wrongInARow <= wrongInARowMax) {
+    if (!this.#acceptChecksum(segment)) {
       this.#counts.damaged++;
       return flow.skip(segment, "shortened or damaged");
     }
     if (!this.#claimBytes(segment)) return flow.skip(segment, "repeated");
+
     if (segment.payload === undefined) this.#counts.shortened++;
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
     flow.take(segment);
   }
 
-  /** Updates and returns the sender's number of wrong checksums in a row; 0 unless this one is wrong. */
-  #countWrongChecksum({ from, checksum }: Segment): number {
-    if (checksum === "none") return 0;
+  /**
+   * Returns false if the segment is damaged. Some network cards leave an arbitrary number in the checksum. So
+   * after a host has sent many wrong checksums in a row, its segments are accepted again.
+   */
+  #acceptChecksum({ from, checksum }: Segment): boolean {
+    if (checksum === "none") return true;
     const host = from.slice(0, from.lastIndexOf(":"));
-    const inARow = checksum === "right" ? 0 : (this.#wrongChecksums.get(host) ?? 0) + 1;
-    this.#wrongChecksums.set(host, inARow);
-    return inARow;
+    if (checksum === "right") {
+      this.#wrongChecksums.set(host, 0);
+      return true;
+    }
+    const wrongInARow = (this.#wrongChecksums.get(host) ?? 0) + 1;
+    this.#wrongChecksums.set(host, wrongInARow);
+    return wrongInARow > wrongInARowMax;
   }
 
   /** Adds the segment to the range of this capture. Returns false if another capture has it already. */
@@ -170,14 +160,16 @@ export class CaptureReader {
     const { shared, file } = this.#options;
     if (shared === undefined || payload === undefined || payload.length === 0) return true;
     const direction = `${from} ${to}`;
-    const ranges = shared.get(direction) ?? new Map();
+    const ranges = shared.get(direction) ?? new Map<string, SequenceRange>();
     shared.set(direction, ranges);
     for (const [capture, range] of ranges) {
-      if (capture !== file && distance(range.from, sequence) <= distance(range.from, range.to)) return false;
+      if (capture !== file && isInRange(sequence, range)) return false;
     }
-    const claimed = ranges.get(file);
-    if (claimed === undefined) ranges.set(file, { from: sequence, to: sequence });
-    else if (isAfter(sequence, claimed.to)) claimed.to = sequence;
+
+    const ownRange = ranges.get(file);
+    if (ownRange === undefined) ranges.set(file, { from: sequence, to: sequence });
+    else if (signedDistance(ownRange.to, sequence) > 0)
+      ranges.set(file, { from: ownRange.from, to: sequence });
     return true;
   }
 
@@ -187,9 +179,14 @@ export class CaptureReader {
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
     const old = this.#flows.get(key);
     const opening = openingOf(segment);
-    if (old !== undefined && (opening === undefined || opening === old.opening)) return old;
-    if (old !== undefined) old.settle("the connection was closed", this.#options.account);
-    else if (this.#flows.size >= flowsMax) this.#forgetFlows();
+    if (old !== undefined) {
+      const isNewConnection = opening !== undefined && opening !== old.opening;
+      if (!isNewConnection) return old;
+      old.settle("the connection was closed", this.#options.account);
+    } else if (this.#flows.size >= flowsMax) {
+      this.#forgetFlows();
+    }
+
     const flow = new Flow(
       segment,
       (client, server) => new ConnectionDecoder(this.#recording, client, this.#nameOf(server)),
@@ -220,25 +217,18 @@ export class CaptureReader {
     const flows = [...this.#flows].sort(
       ([, a], [, b]) => Number(b.isClosed) - Number(a.isClosed) || a.lastPacket - b.lastPacket,
     );
-    for (const [key, flow] of flows.slice(0, flowsMax / 10)) {
+    for (const [key, flow] of flows.slice(0, flowsToForget)) {
       flow.settle(missingPackets, this.#options.account);
       this.#flows.delete(key);
     }
   }
 
-  /** Each capture has its own clock, and several hosts may have the same address. */
+  /**
+   * With several captures, a server's name includes the file. Two hosts may use the same address, such as
+   * 127.0.0.1, and the times of their captures come from different clocks.
+   */
   #nameOf(server: string): string {
     const { shared, file } = this.#options;
     return shared === undefined ? server : `${server} in ${file}`;
   }
-}
-
-/** The distance forwards between two sequence numbers. They wrap around at 2^32. */
-function distance(from: number, to: number): number {
-  return (to - from) >>> 0;
-}
-
-/** True if `sequence` is ahead by less than half of that range. */
-function isAfter(sequence: number, other: number): boolean {
-  return ((sequence - other) | 0) > 0;
 }

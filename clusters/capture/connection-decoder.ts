@@ -34,12 +34,17 @@ interface InFlight {
   readonly process: number;
 }
 
+/** A frame is skipped if it is a reply whose request the capture lacks. */
+type FrameResult = "decoded" | "skipped";
+
 const saslOpCode = 102;
+/** The offsets in a request's header, and its size. */
+const requestHeader = { xid: 0, type: 4, bytes: 8 };
 /** The session in a handshake that asks for a new one. */
 const noSession = "0x0";
 /** The length before each frame. */
 const prefixBytes = 4;
-/** A capture of one direction has no replies. */
+/** Bounds the memory for a capture of one direction only, in which no reply ever completes a request. */
 const inFlightMax = 50_000;
 
 /** The reason for the end of a connection that may well continue. */
@@ -65,13 +70,13 @@ export class ConnectionDecoder {
     this.#mayBeHandshake = isFirst && beginsHandshake(head);
     return this.#mayBeHandshake || beginsRequest(head);
   });
-  // A reply that was sent while its request was being skipped is skipped, too.
+  /** The search for a reply accepts only the xid of a request in flight. */
   readonly #replies = new MessageStream((head) =>
-    beginsReply(head, (xid) => this.#inFlight.some((each) => each.xid === xid)),
+    beginsReply(head, (xid) => this.#inFlight.some((request) => request.xid === xid)),
   );
   /** True if the next request is the connection's first message. */
   #mayBeHandshake = false;
-  /** From `ProxyLegs`, at the first message. */
+  /** Identifies this connection in `ProxyLegs`, which assigns the number at the first message. */
   #connectionNumber = 0;
   /** SASL is not recorded, but its reply counts as decoded. */
   #saslXid: number | undefined;
@@ -80,6 +85,8 @@ export class ConnectionDecoder {
   #inFlight: InFlight[] = [];
   /** True if the history has something of this connection since its last gap. */
   #isOpen = false;
+
+  // `Flow` reads the following fields to find the server's end, and to account for the connection's bytes.
   decodedBytes = 0;
   hasHandshake = false;
   hasReplies = false;
@@ -103,36 +110,41 @@ export class ConnectionDecoder {
   }
 
   fromClient(bytes: Buffer): void {
-    this.#read(this.#requests, bytes, (frame) => this.#decodeRequest(frame));
+    this.#read(this.#requests, bytes, (frame) => {
+      this.#decodeRequest(frame);
+      return "decoded";
+    });
     if (this.#inFlight.length > inFlightMax) this.end(missingPackets);
   }
 
   fromServer(bytes: Buffer): void {
-    this.#read(this.#replies, bytes, (frame) => this.#decodeReply(frame));
+    this.#read(this.#replies, bytes, (frame) => {
+      const result = this.#decodeReply(frame);
+      this.hasReplies = true;
+      return result;
+    });
   }
 
-  /** Requests in flight stay unanswered. */
+  /** Records the end of the connection, or a gap in it. Requests in flight stay unanswered. */
   end(reason: string): void {
-    const session = this.#session;
-    const server = this.#server;
-    for (const each of this.#inFlight.splice(0))
-      this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
-    if (this.#isOpen)
-      this.#record(
-        sessionEventDraft({
-          f: "disconnect",
-          session,
-          process: this.#recording.firstProcess,
-          server,
-          reason,
-        }),
-      );
+    for (const request of this.#inFlight.splice(0)) {
+      this.#complete(request, { outcome: "unknown", reason, xid: request.xid });
+    }
+    if (this.#isOpen) this.#record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#isOpen = false;
+
+    // A server refuses a handshake by closing the connection without a response.
     const wasClosed = reason !== missingPackets && reason !== captureEnded;
     if (this.#handshake !== undefined && wasClosed) this.#onRefusedHandshake(this.#handshake);
     this.#handshake = undefined;
+
     this.#requests.reset();
     this.#replies.reset();
+  }
+
+  /** The common fields of the events that belong to no request. */
+  get #origin(): { readonly session: string; readonly process: number; readonly server: string } {
+    return { session: this.#session, process: this.#recording.firstProcess, server: this.#server };
   }
 
   #record(event: EventDraft): void {
@@ -141,7 +153,7 @@ export class ConnectionDecoder {
 
   #onRefusedHandshake({ session, lastZxidSeen }: ConnectRequest): void {
     const { legs, account } = this.#recording.options;
-    // All clients without a session send the same handshake.
+    // All clients without a session send the same handshake, so a repetition of that one proves nothing.
     this.isSecondLeg =
       session !== noSession && legs?.repeatsHandshake(this.#connectionNumber, `refused ${session}`) === true;
     if (!this.isSecondLeg) account?.addRefusal({ session, server: this.#server, lastZxidSeen });
@@ -152,14 +164,12 @@ export class ConnectionDecoder {
     this.end("another connection has the same requests");
   }
 
-  #read(stream: MessageStream, bytes: Buffer, take: (frame: Buffer) => void): void {
+  #read(stream: MessageStream, bytes: Buffer, decode: (frame: Buffer) => FrameResult): void {
     if (this.isSecondLeg) return;
     try {
       stream.write(bytes, (frame) => {
         this.#connectionNumber ||= this.#recording.options.legs?.nextConnection() ?? 0;
-        take(frame);
-        this.decodedBytes += prefixBytes + frame.length;
-        this.hasReplies ||= stream === this.#replies;
+        if (decode(frame) === "decoded") this.decodedBytes += prefixBytes + frame.length;
       });
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -176,9 +186,8 @@ export class ConnectionDecoder {
       this.hasHandshake = true;
       return this.#replies.align();
     }
-    // A request begins with its xid and its type.
-    if (frame.length >= 8 && frame.readInt32BE(4) === saslOpCode) {
-      this.#saslXid = frame.readInt32BE(0);
+    if (frame.length >= requestHeader.bytes && frame.readInt32BE(requestHeader.type) === saslOpCode) {
+      this.#saslXid = frame.readInt32BE(requestHeader.xid);
       return;
     }
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
@@ -193,41 +202,45 @@ export class ConnectionDecoder {
     );
   }
 
-  #decodeReply(frame: Buffer): void {
+  #decodeReply(frame: Buffer): FrameResult {
     const reader = new JuteReader(frame);
-    if (this.#handshake !== undefined)
-      return this.#onConnectResponse(this.#handshake, readConnectResponse(reader));
+    if (this.#handshake !== undefined) {
+      this.#onConnectResponse(this.#handshake, readConnectResponse(reader));
+      return "decoded";
+    }
+
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
       const event = this.#recording.disguise(readWatchEvent(reader, header.zxid));
       this.#isOpen = true;
-      return this.#record(
-        watchEventDraft(event, {
-          session: this.#session,
-          server: this.#server,
-          process: this.#recording.firstProcess,
-        }),
-      );
+      this.#record(watchEventDraft(event, this.#origin));
+      return "decoded";
     }
 
     if (header.zxid > 0) this.#recording.options.account?.addReply(this.#server, header.zxid);
-    if (header.xid === specialXid.ping) return this.#onPingReply(header.zxid);
-
-    const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
-    const pending = this.#inFlight[at];
-    if (pending === undefined) {
-      // Without its request, a reply cannot be decoded. This takes back what `#read` counts for it.
-      if (header.xid !== this.#saslXid) this.decodedBytes -= prefixBytes + frame.length;
-      return;
+    if (header.xid === specialXid.ping) {
+      this.#onPingReply(header.zxid);
+      return "decoded";
     }
-    if (this.#noteWriteAndDetectRepeat(pending, header)) return this.#endAsSecondLeg();
 
-    const read = readResponse(reader, pending.request, pending.type, header);
-    const response = read.error === null ? { ...read, result: this.#recording.disguise(read.result) } : read;
-    this.#inFlight.splice(at, 1);
+    // The format of a reply depends on its request.
+    const pending = this.#inFlight.find(({ xid }) => xid === header.xid);
+    if (pending === undefined) return header.xid === this.#saslXid ? "decoded" : "skipped";
+    if (this.#noteWriteAndDetectRepeat(pending, header)) this.#endAsSecondLeg();
+    else this.#onResponse(pending, header, reader);
+    return "decoded";
+  }
+
+  #onResponse(pending: InFlight, header: ReplyHeader, body: JuteReader): void {
+    let response = readResponse(body, pending.request, pending.type, header);
+    if (response.error === null)
+      response = { ...response, result: this.#recording.disguise(response.result) };
+    this.#inFlight.splice(this.#inFlight.indexOf(pending), 1);
+
     if (response.error === null && createsEphemeral(pending.request))
       this.#recording.globalSessions.set(this.#session, true);
-    // The end of a local session is answered with the zxid of another transaction.
+    // The end of a local session is no transaction, so its reply has the zxid of another one. The history
+    // gets 0 instead, which means that the zxid is unknown.
     const isZxidUnreliable = pending.request.op === "closeSession" && this.#mayBeLocalSession;
     this.#complete(pending, {
       outcome: "answered",
@@ -280,7 +293,7 @@ export class ConnectionDecoder {
     if (options.legs?.repeatsHandshake(this.#connectionNumber, outcome) === true)
       return this.#endAsSecondLeg();
     if (isExpired) {
-      // A wrong password gets the same response as an expired session.
+      // A wrong password gets the same response. So only the right password proves that the session expired.
       if (passwords.get(requestedSession) === sentPassword)
         this.#record(
           sessionEventDraft({
@@ -298,9 +311,7 @@ export class ConnectionDecoder {
     this.#record(
       sessionEventDraft({
         f: "connect",
-        session,
-        process: this.#recording.firstProcess,
-        server: this.#server,
+        ...this.#origin,
         resumed: requestedSession !== noSession,
         timeoutMs,
         lastZxidSeen,

@@ -22,7 +22,14 @@ const tlsRecordPrefixes = ["\x16\x03", "\x17\x03"];
  */
 const strayBytesMax = 20;
 
-/** One TCP connection. It is decoded in both directions until a reply shows which end is the server. */
+/**
+ * One TCP connection. If the capture lacks its beginning, either end may be the client. So each end gets a
+ * decoder that takes it for the client. The first decoder that sees a reply is right, and the other is
+ * dropped.
+ *
+ * A flow also counts its bytes by their *fate*: decoded, repeated, encrypted and so on. The report uses that
+ * to say how much of the traffic was checked.
+ */
 export class Flow {
   /** The sequence number of its SYN, if the capture has it. */
   readonly opening: number | undefined;
@@ -38,19 +45,18 @@ export class Flow {
 
   constructor(first: Segment, decoderOf: (client: string, server: string) => ConnectionDecoder) {
     this.opening = openingOf(first);
-    const endAt = (address: string, decoder: ConnectionDecoder | undefined): End => {
-      const data = (bytes: Buffer): void => this.#decode(address, bytes);
-      return {
-        address,
-        decoder,
-        head: "",
-        stream: new ByteStream({ data, gap: () => this.#end(missingPackets) }),
-      };
-    };
     const { from, to } = first;
-    // Only a client opens a connection.
-    const reverse = this.opening === undefined ? decoderOf(to, from) : undefined;
-    this.#ends = [endAt(from, decoderOf(from, to)), endAt(to, reverse)];
+    // Only a client opens a connection, so the receiver of the opening segment needs no decoder.
+    const reverseDecoder = this.opening === undefined ? decoderOf(to, from) : undefined;
+    this.#ends = [this.#createEnd(from, decoderOf(from, to)), this.#createEnd(to, reverseDecoder)];
+  }
+
+  #createEnd(address: string, decoder: ConnectionDecoder | undefined): End {
+    const stream = new ByteStream({
+      data: (bytes) => this.#decode(address, bytes),
+      gap: () => this.#end(missingPackets),
+    });
+    return { address, decoder, head: "", stream };
   }
 
   /** Counts a segment without decoding it. */
@@ -72,30 +78,44 @@ export class Flow {
   /** Ends the connection, and accounts for its bytes. */
   settle(reason: string, account: TrafficAccount): void {
     this.#close(reason);
-    const tally = this.#tally;
     const [client, server] = this.#clientAndServer();
-    const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.decoder!;
+    const decoder = client.decoder!;
 
-    const repeated = isSecondLeg
-      ? this.#streamedBytes
-      : client.stream.repeatedBytes + server.stream.repeatedBytes;
-    const decoded = isSecondLeg ? 0 : decodedBytes;
+    // A proxy's second leg repeats another connection, so none of its bytes are new.
+    const retransmitted = client.stream.repeatedBytes + server.stream.repeatedBytes;
+    const repeated = decoder.isSecondLeg ? this.#streamedBytes : retransmitted;
+    const decoded = decoder.isSecondLeg ? 0 : decoder.decodedBytes;
     const rest = this.#streamedBytes - repeated - decoded;
-    const unread = rest + (tally.bytes.get("shortened or damaged") ?? 0);
-    const isFourLetterWord = this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
-    const isUndecoded = hasMalformed || (!hasReplies && !isFourLetterWord && unread > strayBytesMax);
+    this.#tally.count("repeated", repeated);
+    this.#tally.count("decoded", decoded);
 
-    tally.count("repeated", repeated);
-    tally.count("decoded", decoded);
-    if (isUndecoded) {
-      const isTls = this.#ends.some(({ head }) => tlsRecordPrefixes.includes(head.slice(0, 2)));
-      tally.count(isTls ? "encrypted" : "not understood", rest);
-      tally.undecoded = 1;
-      tally.names = [`${client.address} to ${server.address}`];
-    } else tally.count(isFourLetterWord ? "in four-letter words" : "in incomplete exchanges", rest);
+    if (this.#hasFailedToDecode(decoder, rest)) {
+      this.#tally.count(this.#isTls ? "encrypted" : "not understood", rest);
+      this.#tally.undecoded = 1;
+      this.#tally.names = [`${client.address} to ${server.address}`];
+    } else {
+      this.#tally.count(this.#isFourLetterWord ? "in four-letter words" : "in incomplete exchanges", rest);
+    }
 
-    if (hasReplies || hasHandshake) account.addServer(server.address);
-    account.addConnection([server.address, client.address], tally);
+    if (decoder.hasReplies || decoder.hasHandshake) account.addServer(server.address);
+    account.addConnection([server.address, client.address], this.#tally);
+  }
+
+  /** True after a malformed message, or if more than a few bytes have passed and no reply was understood. */
+  #hasFailedToDecode(decoder: ConnectionDecoder, restBytes: number): boolean {
+    if (decoder.hasMalformed) return true;
+    if (decoder.hasReplies || this.#isFourLetterWord) return false;
+    const damagedBytes = this.#tally.bytes.get("shortened or damaged") ?? 0;
+    return restBytes + damagedBytes > strayBytesMax;
+  }
+
+  /** True for an operator's command such as "ruok". */
+  get #isFourLetterWord(): boolean {
+    return this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
+  }
+
+  get #isTls(): boolean {
+    return this.#ends.some(({ head }) => tlsRecordPrefixes.some((prefix) => head.startsWith(prefix)));
   }
 
   /** If no reply has decided it, the client is the end whose decoder understood more. */
@@ -106,19 +126,24 @@ export class Flow {
     return isReverse ? [second, first] : [first, second];
   }
 
-  #endsFrom(sender: string): readonly [End, End] {
-    return this.#ends[0].address === sender ? this.#ends : [this.#ends[1], this.#ends[0]];
+  #endsFrom(sender: string): readonly [source: End, destination: End] {
+    const [first, second] = this.#ends;
+    return first.address === sender ? [first, second] : [second, first];
   }
 
   #decode(sender: string, bytes: Buffer): void {
     const [source, destination] = this.#endsFrom(sender);
     if (source.head.length < headBytes)
       source.head += bytes.toString("latin1", 0, headBytes - source.head.length);
+
     destination.decoder?.fromServer(bytes);
-    if (destination.decoder?.hasReplies !== true) return source.decoder?.fromClient(bytes);
-    // The sender has replied, so it is the server.
-    source.decoder?.end(missingPackets);
-    source.decoder = undefined;
+    const isSenderServer = destination.decoder?.hasReplies === true;
+    if (isSenderServer) {
+      source.decoder?.end(missingPackets);
+      source.decoder = undefined;
+    } else {
+      source.decoder?.fromClient(bytes);
+    }
   }
 
   #close(reason: string): void {

@@ -1,4 +1,5 @@
-export { CaptureReader, type CapturedEvent, type SeenBytes } from "./capture-reader.ts";
+export { CaptureReader, type SeenBytes } from "./capture-reader.ts";
+export type { CapturedEvent } from "./held-events.ts";
 export { ConnectionDecoder } from "./connection-decoder.ts";
 export { type Disguise, disguisedPath, newDisguise } from "./disguise.ts";
 export { ProxyLegs } from "./proxy-legs.ts";

@@ -3,78 +3,88 @@ import { FrameReader } from "../protocol/frames.ts";
 
 /*
  * A capture can begin in the middle of a message, and ZooKeeper's frames have no marker. So the next frame is
- * found by testing at each byte whether a plausible header begins there. The offsets in this file, in bytes:
- *
- *   ConnectRequest  0 length, 4 protocolVersion, 8 lastZxidSeen, 16 timeOut, 20 sessionId, 28 password's
- *                   length
- *   request         0 length, 4 xid, 8 type, 12 path's length, 16 path
- *   multi           0 length, 4 xid, 8 type, 12 first operation's type, 21 path's length, 25 path
- *   reply           0 length, 4 xid, 8 zxid, 16 error (0, or a code above -200)
- *   watch event     as a reply, then 20 type, 24 state, 28 path's length, 32 path
- *
- * The length does not count its own 4 bytes.
+ * found by testing at each byte whether a plausible header begins there.
  */
 
-/** Far above jute.maxbuffer's default, which installations raise. */
-const frameBytesMax = 64 * 1024 * 1024;
-/** This many bytes are enough to recognise the beginning of any message. */
-const headBytes = 33;
-const slash = 0x2f;
-const opCodes: ReadonlySet<number> = new Set(Object.values(opCode));
+/** Each frame begins with its length, which does not count these bytes. */
+const prefixBytes = 4;
+
+/** The offsets of the fields that are tested, in bytes from the beginning of that prefix. */
+const offsets = {
+  length: 0,
+  xid: 4,
+  handshake: { protocolVersion: 4, passwordLength: 28 },
+  request: { type: 8, pathLength: 12, path: 16 },
+  multi: { firstType: 12, firstPath: 25 },
+  reply: { zxidHigh: 8, zxidLow: 12, error: 16 },
+  watchEvent: { pathLength: 28, path: 32 },
+};
+
+/** The bytes of each kind of message, without its prefix and without its path or password. */
+const fixedBytes = { handshake: 28, requestWithPath: 12, reply: 16, watchEvent: 28 };
 
 /** The shortest message is a request with only an xid and a type. */
 const lengthMin = 8;
+/** Far above jute.maxbuffer's default, which installations raise. */
+const frameBytesMax = 64 * 1024 * 1024;
+/** This many bytes are enough to recognise the beginning of any message. */
+const headBytes = offsets.watchEvent.path + 1;
+/** ZooKeeper's error codes are negative, and above this number. */
+const errorCodeFloor = -200;
+/** Every path begins with it. */
+const slash = "/".charCodeAt(0);
+const opCodes: ReadonlySet<number> = new Set(Object.values(opCode));
 
-/** NaN beyond the end, so that it equals no expected value. */
-const intAt = (bytes: Buffer, at: number): number => (at + 4 > bytes.length ? NaN : bytes.readInt32BE(at));
-
-/** The bytes of each kind of message, without its length and without its path or password. */
-const fixedBytes = { handshake: 28, requestWithPath: 12, reply: 16, watchEvent: 28 };
+/** Returns NaN beyond the end, so that a field which is cut off equals no expected value. */
+function intAt(bytes: Buffer, offset: number): number {
+  return offset + Int32Array.BYTES_PER_ELEMENT > bytes.length ? NaN : bytes.readInt32BE(offset);
+}
 
 /** True if the bytes begin like a ConnectRequest with its length. */
 export function beginsHandshake(head: Buffer): boolean {
-  const length = intAt(head, 0);
-  const protocolVersion = intAt(head, 4);
-  const passwordBytes = Math.max(0, intAt(head, 28));
+  const length = intAt(head, offsets.length);
+  const protocolVersion = intAt(head, offsets.handshake.protocolVersion);
+  // A null password has the length -1.
+  const passwordBytes = Math.max(0, intAt(head, offsets.handshake.passwordLength));
   // Newer clients append one byte, the flag readOnly.
   const afterPassword = length - fixedBytes.handshake - passwordBytes;
   return protocolVersion === 0 && (afterPassword === 0 || afterPassword === 1);
 }
 
-/** True if the bytes begin like a request. Those with little to recognise them by are left out. */
+/** True if the bytes begin like a request. A type without a path, a fixed xid or a fixed length is missed. */
 export function beginsRequest(head: Buffer): boolean {
-  const length = intAt(head, 0);
-  const xid = intAt(head, 4);
-  const type = intAt(head, 8);
+  const length = intAt(head, offsets.length);
+  const xid = intAt(head, offsets.xid);
+  const type = intAt(head, offsets.request.type);
   if (type === opCode.ping) return length === lengthMin && xid === specialXid.ping;
   if (type === opCode.closeSession) return length === lengthMin;
   if (type === opCode.auth) return xid === specialXid.auth;
   if (type === opCode.setWatches || type === opCode.setWatches2) return xid === specialXid.setWatches;
   if (type === opCode.multi || type === opCode.multiRead) {
-    const firstOperation = intAt(head, 12);
-    return opCodes.has(firstOperation) && head[25] === slash;
+    return opCodes.has(intAt(head, offsets.multi.firstType)) && head[offsets.multi.firstPath] === slash;
   }
-  const pathBytes = intAt(head, 12);
+
+  const pathBytes = intAt(head, offsets.request.pathLength);
   const pathFits = pathBytes > 0 && fixedBytes.requestWithPath + pathBytes <= length;
-  return opCodes.has(type) && pathFits && head[16] === slash;
+  return opCodes.has(type) && pathFits && head[offsets.request.path] === slash;
 }
 
-/** True if the bytes begin like a watch event, or like the reply to a ping or to an open request. */
-export function beginsReply(head: Buffer, isOpen: (xid: number) => boolean): boolean {
-  const length = intAt(head, 0);
-  const xid = intAt(head, 4);
-  const error = intAt(head, 16);
+/** True if the bytes begin like a watch event, or like the reply to a ping or to a request in flight. */
+export function beginsReply(head: Buffer, isInFlight: (xid: number) => boolean): boolean {
+  const length = intAt(head, offsets.length);
+  const xid = intAt(head, offsets.xid);
+  const error = intAt(head, offsets.reply.error);
   if (xid === specialXid.event) {
-    const pathBytes = intAt(head, 28);
-    return error === 0 && length === fixedBytes.watchEvent + pathBytes && head[32] === slash;
+    const expectedLength = fixedBytes.watchEvent + intAt(head, offsets.watchEvent.pathLength);
+    return error === 0 && length === expectedLength && head[offsets.watchEvent.path] === slash;
   }
   if (xid === specialXid.ping) return error === 0 && length === fixedBytes.reply;
 
-  const isErrorPlausible = error <= 0 && error > -200;
-  const hasZxid = intAt(head, 8) !== 0 || intAt(head, 12) !== 0;
+  const isErrorPlausible = error <= 0 && error > errorCodeFloor;
+  const hasZxid = intAt(head, offsets.reply.zxidHigh) !== 0 || intAt(head, offsets.reply.zxidLow) !== 0;
   // The reply to a request with a special xid, such as auth, may have the zxid 0.
   const isZxidPlausible = hasZxid || xid < 0;
-  return length >= fixedBytes.reply && isErrorPlausible && isZxidPlausible && isOpen(xid);
+  return length >= fixedBytes.reply && isErrorPlausible && isZxidPlausible && isInFlight(xid);
 }
 
 /**
@@ -126,12 +136,14 @@ export class MessageStream {
   /** The bytes from the first plausible header on. */
   #search(chunk: Buffer): Buffer | undefined {
     const bytes = Buffer.concat([this.#tail, chunk]);
-    for (let at = 0; at + 4 + lengthMin <= bytes.length; at++) {
-      const length = bytes.readInt32BE(at);
+    for (let start = 0; start + prefixBytes + lengthMin <= bytes.length; start++) {
+      const length = bytes.readInt32BE(start);
       if (length < lengthMin || length > frameBytesMax) continue;
-      if (this.#begins(bytes.subarray(at, at + 4 + length), at === 0 && !this.#hasSkipped))
-        return bytes.subarray(at);
+      const candidate = bytes.subarray(start, start + prefixBytes + length);
+      const isFirst = start === 0 && !this.#hasSkipped;
+      if (this.#begins(candidate, isFirst)) return bytes.subarray(start);
     }
+
     this.#hasSkipped ||= bytes.length > headBytes;
     this.#tail = Buffer.from(bytes.subarray(-headBytes));
     return undefined;

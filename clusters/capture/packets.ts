@@ -17,14 +17,28 @@ const block = { interface: 1, simplePacket: 3, packet: 6 };
 /** tcpdump captures at most 256 KiB of a packet. Blocks that are not packets can be larger. */
 const recordBytesMax = 16 * 1024 * 1024;
 
-const pcapFileHeaderBytes = 24;
-/** Seconds, fraction, captured length and original length, with 4 bytes each. */
-const pcapRecordHeaderBytes = 16;
-/** A pcapng block has its type and length before the body, and the length again after it. */
-const blockBytesMin = 12;
-/** Interface, time (high and low), captured length and original length, with 4 bytes each. */
-const packetHeaderBytes = 20;
+/** Both magic numbers of pcap, for microseconds and for nanoseconds, have this highest byte. */
+const pcapMagicHighByte = 0xa1;
+
+// The offsets of the fields that are read, and the size of each header, in bytes.
+const pcapFileHeader = { magic: 0, linkType: 20, bytes: 24 };
+const pcapRecordHeader = { seconds: 0, fraction: 4, capturedLength: 8, bytes: 16 };
+const blockHeader = { type: 0, length: 4, bytes: 8 };
+const interfaceHeader = { linkType: 0, bytes: 8 };
+const packetHeader = { interface: 0, timeHigh: 4, timeLow: 8, capturedLength: 12, bytes: 20 };
+const simplePacketHeader = { bytes: 4 };
+const optionHeader = { code: 0, length: 2, bytes: 4 };
+
+/** A pcapng block repeats its length after its body. */
+const blockTrailerBytes = 4;
+const blockBytesMin = blockHeader.bytes + blockTrailerBytes;
+/** The value of an option is padded to a multiple of this. */
+const optionAlignmentBytes = 4;
+/** The code of the option if_tsresol. */
 const timeResolutionOption = 9;
+
+/** The length of the record that was read, unless the bytes end before the record does. */
+type ReadResult = number | "incomplete";
 
 interface Interface {
   readonly linkType: number;
@@ -58,22 +72,20 @@ export class PacketReader {
   /** Throws ProtocolError at a record whose length is impossible. Nothing after it can be found. */
   write(chunk: Uint8Array): void {
     let bytes = Buffer.concat([this.#rest, chunk]);
-    for (let length = this.#readRecord(bytes); length > 0; length = this.#readRecord(bytes)) {
+    for (let length = this.#readRecord(bytes); length !== "incomplete"; length = this.#readRecord(bytes)) {
       bytes = bytes.subarray(length);
       this.#offset += length;
     }
     this.#rest = bytes;
   }
 
-  /** Reads one record, and returns its length; 0 if it is not complete. */
-  #readRecord(bytes: Buffer): number {
-    if (bytes.length < blockBytesMin) return 0;
-    if (this.#format === undefined && !isCapture(bytes))
-      throw new ProtocolError("expected the beginning of a pcap or pcapng file");
+  #readRecord(bytes: Buffer): ReadResult {
+    if (bytes.length < blockBytesMin) return "incomplete";
     if (this.#format === "pcap") return this.#readPcapRecord(bytes);
-    return this.#format === "pcapng" || bytes.readUInt32BE() === magic.section
-      ? this.#readBlock(bytes)
-      : this.#readPcapHeader(bytes);
+    if (this.#format === "pcapng") return this.#readBlock(bytes);
+
+    if (!isCapture(bytes)) throw new ProtocolError("expected the beginning of a pcap or pcapng file");
+    return bytes.readUInt32BE() === magic.section ? this.#readBlock(bytes) : this.#readPcapHeader(bytes);
   }
 
   #u32(bytes: Buffer, at: number): number {
@@ -84,58 +96,71 @@ export class PacketReader {
     return this.#isLittleEndian ? bytes.readUInt16LE(at) : bytes.readUInt16BE(at);
   }
 
-  #readPcapHeader(bytes: Buffer): number {
-    if (bytes.length < pcapFileHeaderBytes) return 0;
+  #readPcapHeader(bytes: Buffer): ReadResult {
+    if (bytes.length < pcapFileHeader.bytes) return "incomplete";
     this.#format = "pcap";
-    // Both magic numbers begin with 0xa1. The header's last field has the link type in its low half.
-    this.#isLittleEndian = bytes[0] !== 0xa1;
-    const ticksPerUs = this.#u32(bytes, 0) === magic.nanoseconds ? 1000 : 1;
-    this.#interfaces = [{ linkType: this.#u32(bytes, 20) & 0xffff, ticksPerUs }];
-    return pcapFileHeaderBytes;
+    this.#isLittleEndian = bytes[pcapFileHeader.magic] !== pcapMagicHighByte;
+    const ticksPerUs = this.#u32(bytes, pcapFileHeader.magic) === magic.nanoseconds ? 1000 : 1;
+    // The upper half of this field has flags.
+    const linkType = this.#u32(bytes, pcapFileHeader.linkType) & 0xffff;
+    this.#interfaces = [{ linkType, ticksPerUs }];
+    return pcapFileHeader.bytes;
   }
 
-  #readPcapRecord(bytes: Buffer): number {
-    const length = pcapRecordHeaderBytes + this.#u32(bytes, 8);
+  #readPcapRecord(bytes: Buffer): ReadResult {
+    const capturedBytes = this.#u32(bytes, pcapRecordHeader.capturedLength);
+    const length = pcapRecordHeader.bytes + capturedBytes;
     if (length > recordBytesMax)
-      throw new ProtocolError(`expected the length of a packet, found ${length - pcapRecordHeaderBytes}`);
-    if (bytes.length < length) return 0;
+      throw new ProtocolError(`expected the length of a packet, found ${capturedBytes}`);
+    if (bytes.length < length) return "incomplete";
+
     const { linkType, ticksPerUs } = this.#interfaces[0]!;
-    this.#onPacket({
-      linkType,
-      timeUs: 1e6 * this.#u32(bytes, 0) + this.#u32(bytes, 4) / ticksPerUs,
-      bytes: bytes.subarray(pcapRecordHeaderBytes, length),
-    });
+    const seconds = this.#u32(bytes, pcapRecordHeader.seconds);
+    const timeUs = 1e6 * seconds + this.#u32(bytes, pcapRecordHeader.fraction) / ticksPerUs;
+    this.#onPacket({ linkType, timeUs, bytes: bytes.subarray(pcapRecordHeader.bytes, length) });
     return length;
   }
 
-  #readBlock(bytes: Buffer): number {
+  #readBlock(bytes: Buffer): ReadResult {
     this.#format = "pcapng";
+    // Each section has its own byte order and its own interfaces.
     if (bytes.readUInt32BE() === magic.section) {
-      this.#isLittleEndian = bytes.readUInt32LE(8) === magic.byteOrder;
+      this.#isLittleEndian = bytes.readUInt32LE(blockHeader.bytes) === magic.byteOrder;
       this.#interfaces = [];
     }
-    const type = this.#u32(bytes, 0);
-    const length = this.#u32(bytes, 4);
-    const hasWrongTrailer = (): boolean => bytes.length >= length && this.#u32(bytes, length - 4) !== length;
-    if (length < blockBytesMin || length > recordBytesMax || hasWrongTrailer())
-      throw new ProtocolError(`expected the length of a block, found ${length}`);
-    if (bytes.length < length) return 0;
 
-    const body = bytes.subarray(8, length - 4);
-    if (type === block.interface && body.length >= 8)
-      this.#interfaces.push({ linkType: this.#u16(body, 0), ticksPerUs: this.#ticksPerUs(body.subarray(8)) });
-    else if (type === block.packet && body.length >= packetHeaderBytes) this.#readEnhancedPacket(body);
+    const length = this.#u32(bytes, blockHeader.length);
+    if (length < blockBytesMin || length > recordBytesMax) throw badBlockLength(length);
+    if (bytes.length < length) return "incomplete";
+    const trailerStart = length - blockTrailerBytes;
+    if (this.#u32(bytes, trailerStart) !== length) throw badBlockLength(length);
+
+    const type = this.#u32(bytes, blockHeader.type);
+    const body = bytes.subarray(blockHeader.bytes, trailerStart);
+    if (type === block.interface) this.#readInterface(body);
+    else if (type === block.packet) this.#readEnhancedPacket(body);
     else if (type === block.simplePacket) this.#readSimplePacket(body);
     return length;
   }
 
+  #readInterface(body: Buffer): void {
+    if (body.length < interfaceHeader.bytes) return;
+    const resolution = this.#findByteOption(body.subarray(interfaceHeader.bytes), timeResolutionOption);
+    this.#interfaces.push({
+      linkType: this.#u16(body, interfaceHeader.linkType),
+      ticksPerUs: resolution === undefined ? 1 : ticksPerSecond(resolution) / 1e6,
+    });
+  }
+
   #readEnhancedPacket(body: Buffer): void {
-    const source = this.#interfaces[this.#u32(body, 0)];
+    if (body.length < packetHeader.bytes) return;
+    const source = this.#interfaces[this.#u32(body, packetHeader.interface)];
     if (source === undefined) return;
-    const ticks = this.#u32(body, 4) * 2 ** 32 + this.#u32(body, 8);
-    const capturedBytes = this.#u32(body, 12);
+
+    const ticks = this.#u32(body, packetHeader.timeHigh) * 2 ** 32 + this.#u32(body, packetHeader.timeLow);
     this.#timeUs = ticks / source.ticksPerUs;
-    const bytes = body.subarray(packetHeaderBytes, packetHeaderBytes + capturedBytes);
+    const capturedBytes = this.#u32(body, packetHeader.capturedLength);
+    const bytes = body.subarray(packetHeader.bytes, packetHeader.bytes + capturedBytes);
     this.#onPacket({ linkType: source.linkType, timeUs: this.#timeUs, bytes });
   }
 
@@ -143,19 +168,29 @@ export class PacketReader {
   #readSimplePacket(body: Buffer): void {
     const [source] = this.#interfaces;
     if (source === undefined) return;
-    this.#onPacket({ linkType: source.linkType, timeUs: this.#timeUs, bytes: body.subarray(4) });
+    const bytes = body.subarray(simplePacketHeader.bytes);
+    this.#onPacket({ linkType: source.linkType, timeUs: this.#timeUs, bytes });
   }
 
-  /**
-   * From the option if_tsresol, whose highest bit chooses between powers of 10 and of 2. The default is 1.
-   */
-  #ticksPerUs(options: Buffer): number {
-    // An option has 2 bytes of code, 2 bytes of length, and a value that is padded to 4 bytes.
-    for (let at = 0; at + 5 <= options.length; at += 4 + 4 * Math.ceil(this.#u16(options, at + 2) / 4)) {
-      const resolution = options[at + 4]!;
-      if (this.#u16(options, at) === timeResolutionOption)
-        return (resolution < 128 ? 10 ** resolution : 2 ** (resolution - 128)) / 1e6;
+  /** The value of the one-byte option with this code. */
+  #findByteOption(options: Buffer, code: number): number | undefined {
+    let rest = options;
+    while (rest.length > optionHeader.bytes) {
+      if (this.#u16(rest, optionHeader.code) === code) return rest[optionHeader.bytes];
+      const valueBytes = this.#u16(rest, optionHeader.length);
+      const paddedBytes = optionAlignmentBytes * Math.ceil(valueBytes / optionAlignmentBytes);
+      rest = rest.subarray(optionHeader.bytes + paddedBytes);
     }
-    return 1;
+    return undefined;
   }
+}
+
+function badBlockLength(length: number): ProtocolError {
+  return new ProtocolError(`expected the length of a block, found ${length}`);
+}
+
+/** In if_tsresol, the highest bit chooses the base, and the other bits are the exponent. */
+function ticksPerSecond(resolution: number): number {
+  const base = (resolution & 0x80) === 0 ? 10 : 2;
+  return base ** (resolution & 0x7f);
 }

@@ -45,6 +45,36 @@ const tcp = 6;
 const ipv6Extensions: ReadonlySet<number> = new Set([0, 43, 60]);
 const flags = { fin: 1, syn: 2, rst: 4, ack: 16 };
 
+// The offsets of the header fields that are read, in bytes.
+const ipv4Field = { headerWords: 0, totalLength: 2, fragment: 6, protocol: 9, addresses: 12 };
+const ipv6Field = { payloadLength: 4, nextHeader: 6, addresses: 8 };
+const tcpField = {
+  sourcePort: 0,
+  destinationPort: 2,
+  sequence: 4,
+  acknowledged: 8,
+  headerWords: 12,
+  flags: 13,
+  checksum: 16,
+};
+
+/** IPv4 and TCP give the length of their header in words of this size. */
+const wordBytes = 4;
+/** An IPv6 extension gives its length in units of this size, without counting the first unit. */
+const extensionUnitBytes = 8;
+
+const highNibble = (byte: number): number => byte >> 4;
+const lowNibble = (byte: number): number => byte & 0x0f;
+
+/** What an IP packet carries. */
+interface IpPayload {
+  readonly bytes: Buffer;
+  /** The length on the wire. `bytes` is shorter if the capture has cut the packet off. */
+  readonly wireBytes: number;
+  /** The source address, followed by the destination address. */
+  readonly addresses: Buffer;
+}
+
 export function isKnownLinkType(linkType: number): boolean {
   return linkLayers.has(linkType);
 }
@@ -55,7 +85,7 @@ export function isKnownLinkType(linkType: number): boolean {
 export function parseSegment(packet: Packet): Segment | undefined {
   const ip = stripLinkLayer(packet);
   if (ip === undefined) return undefined;
-  const version = ip[0]! >> 4;
+  const version = highNibble(ip[0]!);
   if (version === 4) return parseIpv4(ip);
   return version === 6 ? parseIpv6(ip) : undefined;
 }
@@ -79,50 +109,52 @@ function stripLinkLayer({ linkType, bytes }: Packet): Buffer | undefined {
 
 /** RFC 791, section 3.1. */
 function parseIpv4(ip: Buffer): Segment | undefined {
-  const protocol = ip[9];
-  const isFragment = (ip.readUInt16BE(6) & fragmentMask) !== 0;
-  if (protocol !== tcp || isFragment) return undefined;
+  const isFragment = (ip.readUInt16BE(ipv4Field.fragment) & fragmentMask) !== 0;
+  if (ip[ipv4Field.protocol] !== tcp || isFragment) return undefined;
 
-  const headerBytes = 4 * (ip[0]! & 0x0f);
-  // With segmentation offload, the length may be left to the network card.
-  const totalBytes = ip.readUInt16BE(2) || ip.length;
-  const addresses = ip.subarray(12, ipv4HeaderBytesMin);
-  return parseTcp(ip, headerBytes, totalBytes, addresses);
+  const start = wordBytes * lowNibble(ip.readUInt8(ipv4Field.headerWords));
+  // With segmentation offload, the sender writes the length 0, and the network card fills it in later.
+  const end = ip.readUInt16BE(ipv4Field.totalLength) || ip.length;
+  const addresses = ip.subarray(ipv4Field.addresses, ipv4HeaderBytesMin);
+  return parseTcp({ bytes: ip.subarray(start, end), wireBytes: end - start, addresses });
 }
 
 /** RFC 8200, sections 3 and 4. */
 function parseIpv6(ip: Buffer): Segment | undefined {
-  let nextHeader = ip[6]!;
+  let headerType = ip.readUInt8(ipv6Field.nextHeader);
   let start = ipv6HeaderBytes;
-  while (ipv6Extensions.has(nextHeader) && start + 2 <= ip.length) {
-    nextHeader = ip[start]!;
-    start += 8 * (ip[start + 1]! + 1);
+  while (ipv6Extensions.has(headerType)) {
+    const [nextType, units] = ip.subarray(start);
+    if (nextType === undefined || units === undefined) return undefined;
+    headerType = nextType;
+    start += extensionUnitBytes * (units + 1);
   }
-  if (nextHeader !== tcp) return undefined;
+  if (headerType !== tcp) return undefined;
 
-  const payloadBytes = ip.readUInt16BE(4);
-  const totalBytes = payloadBytes === 0 ? ip.length : ipv6HeaderBytes + payloadBytes;
-  const addresses = ip.subarray(8, ipv6HeaderBytes);
-  return parseTcp(ip, start, totalBytes, addresses);
+  const payloadBytes = ip.readUInt16BE(ipv6Field.payloadLength);
+  const end = payloadBytes === 0 ? ip.length : ipv6HeaderBytes + payloadBytes;
+  const addresses = ip.subarray(ipv6Field.addresses, ipv6HeaderBytes);
+  return parseTcp({ bytes: ip.subarray(start, end), wireBytes: end - start, addresses });
 }
 
-/** RFC 9293, section 3.1. `addresses` holds the source address, followed by the destination address. */
-function parseTcp(ip: Buffer, from: number, end: number, addresses: Buffer): Segment | undefined {
-  const bytes = ip.subarray(from, end);
-  const headerBytes = 4 * ((bytes[12] ?? 0) >> 4);
-  if (headerBytes < tcpHeaderBytesMin || bytes.length < tcpHeaderBytesMin || headerBytes > end - from)
-    return undefined;
-  const half = addresses.length / 2;
-  const flagBits = bytes[13]!;
-  const isWhole = end <= ip.length;
+/** RFC 9293, section 3.1. */
+function parseTcp({ bytes, wireBytes, addresses }: IpPayload): Segment | undefined {
+  if (bytes.length < tcpHeaderBytesMin) return undefined;
+  const headerBytes = wordBytes * highNibble(bytes.readUInt8(tcpField.headerWords));
+  if (headerBytes < tcpHeaderBytesMin || headerBytes > wireBytes) return undefined;
+
+  const source = formatAddress(addresses.subarray(0, addresses.length / 2));
+  const destination = formatAddress(addresses.subarray(addresses.length / 2));
+  const hasFlag = (flag: number): boolean => (bytes.readUInt8(tcpField.flags) & flag) !== 0;
+  const isWhole = bytes.length === wireBytes;
   return {
-    from: `${formatAddress(addresses.subarray(0, half))}:${bytes.readUInt16BE(0)}`,
-    to: `${formatAddress(addresses.subarray(half))}:${bytes.readUInt16BE(2)}`,
-    sequence: bytes.readUInt32BE(4),
-    acknowledged: (flagBits & flags.ack) === 0 ? undefined : bytes.readUInt32BE(8),
-    isSyn: (flagBits & flags.syn) !== 0,
-    isEnd: (flagBits & (flags.fin | flags.rst)) !== 0,
-    length: end - from - headerBytes,
+    from: `${source}:${bytes.readUInt16BE(tcpField.sourcePort)}`,
+    to: `${destination}:${bytes.readUInt16BE(tcpField.destinationPort)}`,
+    sequence: bytes.readUInt32BE(tcpField.sequence),
+    acknowledged: hasFlag(flags.ack) ? bytes.readUInt32BE(tcpField.acknowledged) : undefined,
+    isSyn: hasFlag(flags.syn),
+    isEnd: hasFlag(flags.fin) || hasFlag(flags.rst),
+    length: wireBytes - headerBytes,
     payload: isWhole ? bytes.subarray(headerBytes) : undefined,
     checksum: isWhole ? verifyChecksum(bytes, addresses) : "none",
   };
@@ -135,14 +167,16 @@ function formatAddress(bytes: Buffer): string {
 
 /** RFC 1071. A sender with checksum offload writes only the sum of the pseudo header. */
 function verifyChecksum(segment: Buffer, addresses: Buffer): Segment["checksum"] {
-  const pseudo = onesComplementSum(addresses, tcp + segment.length);
-  const written = segment.readUInt16BE(16);
-  if (written === pseudo || written === 0) return "none";
-  return onesComplementSum(segment, pseudo) === 0xffff ? "right" : "wrong";
+  const pseudoHeaderSum = onesComplementSum(addresses, tcp + segment.length);
+  const checksum = segment.readUInt16BE(tcpField.checksum);
+  if (checksum === pseudoHeaderSum || checksum === 0) return "none";
+  return onesComplementSum(segment, pseudoHeaderSum) === 0xffff ? "right" : "wrong";
 }
 
+/** Adds up 16-bit words. An odd last byte is padded with zero, and carries wrap around to the lowest bit. */
 function onesComplementSum(bytes: Buffer, start: number): number {
   let total = start;
   for (let at = 0; at < bytes.length; at += 2) total += bytes[at]! * 256 + (bytes[at + 1] ?? 0);
-  return ((total - 1) % 0xffff) + 1;
+  while (total > 0xffff) total = (total % 0x10000) + Math.floor(total / 0x10000);
+  return total;
 }
