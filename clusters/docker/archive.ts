@@ -29,15 +29,32 @@ export interface UnpackingBudget {
   readonly skipped: string[];
 }
 
-/** Creates the folder, and allows half of the free space there. No ratio would do: logs are mostly zeros. */
+const unpackedBytesMax = 8 * 2 ** 30;
+const entriesMax = 50_000;
+
+/**
+ * Creates the folder, and allows half of the free space there. The usual defence against a zip bomb limits
+ * the compression ratio, but that would refuse transaction logs, which are mostly zeros.
+ */
 export function unpackingBudget(folder: string): UnpackingBudget {
   mkdirSync(folder, { recursive: true });
   const { bavail, bsize } = statfsSync(folder);
-  return { bytes: Math.min(8 * 2 ** 30, (bavail * bsize) / 2), entries: 50_000, skipped: [] };
+  const freeBytes = bavail * bsize;
+  return { bytes: Math.min(unpackedBytesMax, freeBytes / 2), entries: entriesMax, skipped: [] };
 }
 
 /** An empty file or folder takes space too. */
 const blockBytes = 4096;
+
+/** Subtracts an entry, and a block for each folder above it. Throws RangeError if that is too much. */
+function charge(budget: UnpackingBudget, path: string, size: number): void {
+  budget.entries -= 1;
+  budget.bytes -= Math.max(0, size) + blockBytes * path.split("/").length;
+  if (budget.entries < 0) throw new RangeError("it has too many entries");
+  if (budget.bytes < 0 || Number.isNaN(budget.bytes)) {
+    throw new RangeError("it needs more than half of the free space, or 8 GiB");
+  }
+}
 
 /**
  * Writes the regular files of an archive below `folder`, whatever their names are, and returns their number.
@@ -55,10 +72,7 @@ export async function extractFiles(
       const { name, type, size = 0 } = entry.header;
       // Resolving from the root drops every ".." that would lead outside.
       const inside = posix.resolve("/", name.replaceAll("\\", "/"));
-      budget.bytes -= Math.max(0, size) + blockBytes * inside.split("/").length;
-      if (--budget.entries < 0) throw new RangeError("it has too many entries");
-      if (budget.bytes < 0 || Number.isNaN(budget.bytes))
-        throw new RangeError("it needs more than half of the free space, or 8 GiB");
+      charge(budget, inside, size);
       if (type === "file" && inside !== "/") {
         files += 1;
         mkdirSync(dirname(join(folder, inside)), { recursive: true });
@@ -69,16 +83,19 @@ export async function extractFiles(
       }
     }
   };
-  // A refusal also breaks the input, whose error says less.
-  for (const result of await Promise.allSettled([write(), pipeline(archive, reader)]))
-    if (result.status === "rejected") throw result.reason;
+  // If `write` throws, the pipeline fails as well, with a vaguer error. So the error of `write` comes first.
+  const [writing, reading] = await Promise.allSettled([write(), pipeline(archive, reader)]);
+  if (writing.status === "rejected") throw writing.reason;
+  if (reading.status === "rejected") throw reading.reason;
   return files;
 }
 
 /** Like `extractFiles`, for a .tar, .tar.gz or .tgz file. */
 export function extractTarball(path: string, folder: string, budget?: UnpackingBudget): Promise<number> {
   const file = createReadStream(path);
-  return extractFiles(path.endsWith("gz") ? chain(file, createGunzip(), () => {}) : file, folder, budget);
+  // An error of either stream reaches `extractFiles` through the last one, so the callback has nothing to do.
+  const tar = path.endsWith("gz") ? chain(file, createGunzip(), () => {}) : file;
+  return extractFiles(tar, folder, budget);
 }
 
 /** The size limit for a file that is kept in memory. */

@@ -56,7 +56,7 @@ export function buildOf(
   inForce: Settings,
   imageIds: readonly string[],
 ): ServerBuild {
-  // An image has settings of its own, which no option has shown.
+  // These may have a password from the image itself. It must be registered, so that all output redacts it.
   learnSecrets([inForce, jvmFlags]);
   const settings = Object.entries(inForce).map(([name, value]) => [name, String(value)] as const);
   const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
@@ -82,15 +82,14 @@ export function keyStoresOf(settings: Settings): Record<string, Buffer> {
 
 /** A server without its key store starts, and fails only when somebody connects. */
 function refuseMissingKeyStores(settings: Settings): void {
-  const isUsed = (name: string): boolean =>
-    name.startsWith("ssl.quorum.")
-      ? String(settings["sslQuorum"]) === "true"
-      : "secureClientPort" in settings;
-  const [name, path] =
-    keyStorePaths(settings).find(([each, file]) => isUsed(each) && !existsLocally(file)) ?? [];
-  if (name !== undefined)
+  const usesQuorumTls = String(settings["sslQuorum"]) === "true";
+  const usesClientTls = "secureClientPort" in settings;
+  for (const [name, path] of keyStorePaths(settings)) {
+    const isUsed = name.startsWith("ssl.quorum.") ? usesQuorumTls : usesClientTls;
+    if (!isUsed || existsLocally(path)) continue;
     throw new InputError(
       `the setting ${name}: there is no file ${path}`,
       "expected an absolute path on this machine",
     );
+  }
 }

@@ -73,7 +73,7 @@ const tun = { PathOnHost: "/dev/net/tun", PathInContainer: "/dev/net/tun", Cgrou
 /**
  * The capabilities that the side container needs for its network. With slow links, it must also hold packets.
  */
-export function sideHost(slowLinks: boolean): HostConfig {
+export function sideHost({ slowLinks }: Pick<MemberPlan, "slowLinks">): HostConfig {
   // Docker grants NET_RAW by default, and Podman does not.
   return { CapAdd: ["NET_ADMIN", "NET_RAW"], ...(slowLinks ? { Devices: [tun] } : {}) };
 }
@@ -98,7 +98,7 @@ export function sideOptions(plan: MemberPlan): ContainerCreateOptions {
     Hostname: plan.name,
     Labels: { ...plan.labels, "zabcheck.role": "side", "zabcheck.server": plan.name },
     HostConfig: {
-      ...sideHost(plan.slowLinks),
+      ...sideHost(plan),
       NetworkMode: plan.network,
       // The server's own disk must not stay mounted here when the server is dead.
       Mounts: [mountOf(plan, "logs")],

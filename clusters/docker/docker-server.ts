@@ -4,12 +4,12 @@ import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { all } from "./all.ts";
-import { archiveOf, extractFiles, filesOf } from "./archive.ts";
+import { filesOf } from "./archive.ts";
+import { ContainerFiles, type FilesByPath } from "./container-files.ts";
 import { logOf, saveLog } from "./container-log.ts";
 import {
   containerNames,
   folders,
-  idle,
   type MemberPlan,
   mountOf,
   serverOptions,
@@ -18,7 +18,7 @@ import {
   volumeOptions,
 } from "./containers.ts";
 import { membersFile } from "./configuration.ts";
-import { type Engine, engineFailure, isConflict, isMissing, isPodman } from "./engine.ts";
+import { type Engine, engineFailure, isConflict } from "./engine.ts";
 import {
   findPacketFilter,
   openFilter,
@@ -56,6 +56,7 @@ const logTailLines = 20;
  */
 export class DockerServer {
   readonly plan: MemberPlan;
+  readonly files: ContainerFiles;
   readonly #engine: Engine;
   /** Every image that the server has used, the current one last. */
   readonly images: string[];
@@ -69,8 +70,8 @@ export class DockerServer {
   /** The filter's rules that are in force. */
   #table: string;
   readonly #tracers: Tracers;
-  /** The files with which it was created, by path without a leading slash. */
-  #files: Readonly<Record<string, string | Buffer>> = {};
+  /** The files with which it was created. */
+  #initialFiles: FilesByPath = {};
   /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
   killed = true;
   /** True if it was ever started. */
@@ -81,6 +82,7 @@ export class DockerServer {
   constructor(engine: Engine, plan: MemberPlan) {
     this.#engine = engine;
     this.plan = plan;
+    this.files = new ContainerFiles(engine, plan, () => this.#existingServer());
     this.images = [plan.image];
     this.#tracers = new Tracers(engine, plan);
     this.#table = tableOf(openFilter, plan.slowLinks);
@@ -117,16 +119,16 @@ export class DockerServer {
    * Creates both containers: the server's with these files (by path without a leading slash), and the side
    * container with an archive of tools. Starts only the side container.
    */
-  async create(files: Readonly<Record<string, string | Buffer>>, tools: Buffer): Promise<void> {
+  async create(files: FilesByPath, tools: Buffer): Promise<void> {
     const { plan } = this;
-    this.#files = files;
+    this.#initialFiles = files;
     try {
       await all(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
       this.#side = await this.#engine.createContainer(sideOptions(plan));
       await this.#side.putArchive(tools, { path: "/" });
       await this.#side.start();
       this.#server = await this.#engine.createContainer(serverOptions(plan, this.image));
-      await this.writeFiles(files);
+      await this.files.write(files);
     } catch (error) {
       throw engineFailure(`make ${plan.name} from ${this.image}`, error);
     }
@@ -153,7 +155,7 @@ export class DockerServer {
     if (this.#tracers.size > 0) await this.pauseServer();
     await Promise.all([
       this.#act("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
-      this.endTrace(),
+      this.#tracers.endAll(),
     ]);
     this.killed = true;
   }
@@ -185,8 +187,8 @@ export class DockerServer {
       this.images.push(image);
       this.#server = await this.#engine.createContainer(serverOptions(this.plan, image));
       // The volume outlives the container. Key stores and Byteman's agent do not.
-      const given = Object.entries(this.#files).filter(([path]) => !path.startsWith("data/"));
-      await this.writeFiles({ ...Object.fromEntries(given), ...(await files) });
+      const given = Object.entries(this.#initialFiles).filter(([path]) => !path.startsWith("data/"));
+      await this.files.write({ ...Object.fromEntries(given), ...(await files) });
     } catch (error) {
       throw engineFailure(`make ${this.name} from ${image}`, error);
     }
@@ -294,42 +296,9 @@ export class DockerServer {
     return this.#tracers.isAnyRunning();
   }
 
-  /** Ends one trace, or all. */
-  async endTrace(only?: string): Promise<void> {
-    if (only === undefined) return this.#tracers.endAll();
-    await this.#tracers.end(only);
+  async endTrace(name: string): Promise<void> {
+    await this.#tracers.end(name);
     await this.#watchDisk();
-  }
-
-  /**
-   * The server's files below an absolute folder, by path without a leading slash. Also works for a dead
-   * server.
-   */
-  async readFiles(
-    path: string,
-    wanted: (name: string) => boolean,
-  ): Promise<Readonly<Record<string, Buffer>>> {
-    try {
-      return await this.#withPath(path, async (server) =>
-        filesOf(await server.getArchive({ path }), wanted, path),
-      );
-    } catch (error) {
-      throw engineFailure(`read ${path} of ${this.name}`, error);
-    }
-  }
-
-  /**
-   * True if the server has a file at an absolute path, including mounts that it will only have later. Also
-   * works for a dead server.
-   */
-  async hasFile(path: string): Promise<boolean> {
-    try {
-      await this.#withPath(path, (server) => server.infoArchive({ path }));
-      return true;
-    } catch (error) {
-      if (isMissing(error)) return false;
-      throw engineFailure(`look for ${path} of ${this.name}`, error);
-    }
   }
 
   /** Deletes everything that the server has logged. Its identity stays. It must be dead. */
@@ -349,32 +318,16 @@ export class DockerServer {
    * ensemble lists only the others, and therefore exits as soon as it starts.
    */
   async namesItself(): Promise<boolean> {
-    if (!(membersFile in this.#files)) return true;
-    const files = await this.readFiles("/conf", isConfiguration);
+    if (!(membersFile in this.#initialFiles)) return true;
+    const files = await this.files.read("/conf", isConfiguration);
     const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
-    const members = files[path] ?? (await this.readFiles(`/${path}`, (name) => name === path))[path];
+    const members = files[path] ?? (await this.files.read(`/${path}`, (name) => name === path))[path];
     return new RegExp(`^server\\.${this.plan.id}=`, "m").test(String(members));
   }
 
   /** Restores the configuration with which the server was created. */
   async resetConfiguration(): Promise<void> {
-    await this.writeFiles(this.#files);
-  }
-
-  /** Writes files into the server's container and its volumes. */
-  async writeFiles(files: Readonly<Record<string, string | Buffer>>): Promise<void> {
-    try {
-      // Two archives, because the files on volumes may have to go through another container (`#withPath`).
-      for (const onVolume of [true, false]) {
-        const part = Object.entries(files).filter(([path]) => isOnVolume(`/${path}`) === onVolume);
-        const [anyPath] = part[0] ?? [];
-        if (anyPath === undefined) continue;
-        const archive = await archiveOf(Object.fromEntries(part));
-        await this.#withPath(`/${anyPath}`, (server) => server.putArchive(archive, { path: "/" }));
-      }
-    } catch (error) {
-      throw engineFailure(`write files of ${this.name}`, error);
-    }
+    await this.files.write(this.#initialFiles);
   }
 
   /** Everything that the server wrote to its standard output and error since it was created. */
@@ -423,13 +376,7 @@ export class DockerServer {
       rmSync(log);
       throw engineFailure(`read the log of ${this.name}`, error);
     }
-    for (const path of folders.map((name) => `/${name}`)) {
-      try {
-        await this.#withPath(path, async (server) => extractFiles(await server.getArchive({ path }), folder));
-      } catch (error) {
-        throw engineFailure(`copy ${path} of ${this.name}`, error);
-      }
-    }
+    await this.files.copyVolumesTo(folder);
   }
 
   /** Removes containers and volumes. Skips those that no longer exist. */
@@ -442,28 +389,6 @@ export class DockerServer {
     for (const former of this.#former) await removeContainer(this.#engine, former.id);
     await removeContainer(this.#engine, this.sideContainer);
     await Promise.all(folders.map((folder) => removeVolume(this.#engine, volumeOf(this.plan, folder))));
-  }
-
-  /**
-   * Gives `copy` the container through which a path of the server can be copied. Podman does not copy to and
-   * from the volumes of a dead container as Docker does, so a temporary container stands in.
-   */
-  async #withPath<T>(path: string, copy: (container: Container) => Promise<T>): Promise<T> {
-    const { toolsImage, labels } = this.plan;
-    if (!isOnVolume(path) || !(await isPodman(this.#engine))) return copy(this.#existingServer());
-    const HostConfig = { NetworkMode: "none", Mounts: folders.map((folder) => mountOf(this.plan, folder)) };
-    const holder = await this.#engine.createContainer({
-      ...idle,
-      Image: toolsImage,
-      Labels: labels,
-      HostConfig,
-    });
-    try {
-      await holder.start();
-      return await copy(holder);
-    } finally {
-      await removeContainer(this.#engine, holder.id);
-    }
   }
 
   #existingServer(): Container {
@@ -489,10 +414,6 @@ const processorPeriodUs = 100_000;
 export function processorLimit(share: number | undefined): { CpuPeriod: number; CpuQuota: number } {
   const quota = share === undefined ? -1 : Math.max(1_000, Math.round(share * processorPeriodUs));
   return { CpuPeriod: processorPeriodUs, CpuQuota: quota };
-}
-
-function isOnVolume(path: string): boolean {
-  return folders.some((folder) => path.split("/")[1] === folder);
 }
 
 /** zoo.cfg and the files that it refers to. The configuration of loggers belongs to the release. */

@@ -5,6 +5,7 @@ import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
 import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
+import type { MemberPlan } from "./containers.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -21,6 +22,7 @@ import { serverTools } from "./images/tools-image.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
+const noMemoryLimit = 0;
 
 export interface MembersWanted {
   readonly engine: Engine;
@@ -30,7 +32,7 @@ export interface MembersWanted {
   readonly place: ProbeEnvironment;
   readonly run: string;
   readonly network: string;
-  /** Voters, observers and spares. */
+  /** The voters, then the observers, then the spares. A spare is a server that reconfig may add later. */
   readonly names: readonly ServerName[];
   readonly voters: number;
   readonly spares: number;
@@ -51,51 +53,59 @@ export interface PlannedMembers {
 
 export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers> {
   const { engine, names, options, place, prepared } = wanted;
-  const hasFalseClock = prepared.has("false-clock");
   // A rootless Engine may have no memory controller. Podman then refuses a limit.
   const { MemoryLimit } = (await engine.info()) as { readonly MemoryLimit?: boolean };
-  const { system } = options;
-  const peers = names.map((name, i) => ({ name, address: wanted.addressOf(i) }));
-  const processes = names.map((_, i) => system?.server(i, peers));
-  const members = names.map((name, i) => {
-    // A spare has the release of the first server.
-    const image = place.images[i] ?? place.images[0]!;
-    const { memoryBytes = memoryBytesDefault, jvmFlags = [] } = options;
-    return new DockerServer(engine, {
-      name,
-      number: i + 1,
-      id: i + (options.firstId ?? 1),
-      run: wanted.run,
-      labels: place.labels,
-      network: wanted.network,
-      address: wanted.addressOf(i),
-      image,
-      toolsImage: place.toolsImage,
-      jvmFlags,
-      environment: hasFalseClock ? falseClockEnvironment : [],
-      user: hasFalseClock ? falseClockUser : undefined,
-      command: processes[i]?.command,
-      memoryBytes: MemoryLimit === false ? 0 : memoryBytes,
-      slowLinks: prepared.has("slow-links"),
-      messages: wanted.messages,
-      disk: wanted.disks?.deviceOf(name),
-    });
+  const memoryBytes = MemoryLimit === false ? noMemoryLimit : (options.memoryBytes ?? memoryBytesDefault);
+
+  const sideTools = await packSideTools(wanted);
+  const needsServerTools = prepared.has("false-clock") || options.bytemanRules !== undefined;
+  const toolFiles = needsServerTools ? await serverTools(engine, place.toolsImage) : {};
+
+  const peers = names.map((name, index) => ({ name, address: wanted.addressOf(index) }));
+  const planned = names.map((_, index) => {
+    // A system other than ZooKeeper, such as etcd, brings its own command and files.
+    const systemServer = options.system?.server(index, peers);
+    const plan = { ...planMember(wanted, index), memoryBytes, command: systemServer?.command };
+    return { member: new DockerServer(engine, plan), systemServer };
   });
 
-  const archive = await packSideTools(wanted);
-  const needsTools = hasFalseClock || options.bytemanRules !== undefined;
-  const inServer = needsTools ? await serverTools(engine, place.toolsImage) : {};
   return {
-    members,
+    members: planned.map(({ member }) => member),
     create: async () => {
-      await all([...members.entries()], ([i, member]) => {
-        // Another system brings its own files.
-        const process = processes[i];
-        if (process !== undefined) return member.create(process.files ?? {}, archive);
-        return member.create({ ...serverFiles(wanted, member), ...inServer }, archive);
+      await all(planned, ({ member, systemServer }) => {
+        if (systemServer !== undefined) return member.create(systemServer.files ?? {}, sideTools);
+        return member.create({ ...serverFiles(wanted, member), ...toolFiles }, sideTools);
       });
     },
   };
+}
+
+function planMember(wanted: MembersWanted, index: number): Omit<MemberPlan, "memoryBytes" | "command"> {
+  const { options, place, prepared } = wanted;
+  const name = wanted.names[index]!;
+  const hasFalseClock = prepared.has("false-clock");
+  return {
+    name,
+    number: index + 1,
+    id: myidOf(index, options),
+    run: wanted.run,
+    labels: place.labels,
+    network: wanted.network,
+    address: wanted.addressOf(index),
+    // A spare has no image of its own. It gets that of the first server.
+    image: place.images[index] ?? place.images[0]!,
+    toolsImage: place.toolsImage,
+    jvmFlags: options.jvmFlags ?? [],
+    environment: hasFalseClock ? falseClockEnvironment : [],
+    user: hasFalseClock ? falseClockUser : undefined,
+    slowLinks: prepared.has("slow-links"),
+    messages: wanted.messages,
+    disk: wanted.disks?.deviceOf(name),
+  };
+}
+
+function myidOf(index: number, { firstId = 1 }: DockerClusterOptions): number {
+  return firstId + index;
 }
 
 /** The archive of programs that run in a side container. */
@@ -129,7 +139,7 @@ function peersKnownTo(id: number, wanted: MembersWanted): readonly Peer[] {
   const { names, voters, spares, options } = wanted;
   const firstSpare = names.length - spares;
   const peers = names.map((_, i): Peer => ({
-    id: i + (options.firstId ?? 1),
+    id: myidOf(i, options),
     address: wanted.addressOf(i),
     type: i >= voters && i < firstSpare ? "observer" : "participant",
   }));

@@ -43,13 +43,13 @@ export const corruptLog: FaultEntry = {
 };
 
 async function damageLog(member: DockerServer, damage: LogDamage): Promise<void> {
-  const logs = await member.readFiles(member.logFolder, (name) => /\/version-2\/log\.[0-9a-f]+$/.test(name));
+  const logs = await member.files.read(member.logFolder, (name) => /\/version-2\/log\.[0-9a-f]+$/.test(name));
   const newestFirst = Object.keys(logs).toSorted((a, b) => firstZxid(b) - firstZxid(a));
   for (const name of newestFirst) {
     const damaged = damagedLog(logs[name]!, damage);
     if (damaged === undefined) continue;
     copies.set(member, { [name]: logs[name]! });
-    await member.writeFiles({ [name]: damaged });
+    await member.files.write({ [name]: damaged });
     return;
   }
   throw new OperationError("fault", `${member.name} has logged nothing yet`, "let the workload write first");
@@ -60,7 +60,7 @@ async function repairLog(server: ServerName, ensemble: DockerEnsemble): Promise<
   const copy = copies.get(member);
   copies.delete(member);
   if ((await member.state()).running) return;
-  if (copy !== undefined) await member.writeFiles(copy);
+  if (copy !== undefined) await member.files.write(copy);
   await startDead(member, ensemble);
 }
 

@@ -81,7 +81,7 @@ async function cutPower(member: DockerServer, { disks }: DockerEnsemble): Promis
 async function replaceDisk(member: DockerServer, { disks }: DockerEnsemble): Promise<void> {
   if (disks === undefined || !unpowered.has(member)) return;
   const mark = await disks.replace(member.name);
-  if (!(await member.hasFile(`/data/${mark}`))) {
+  if (!(await member.files.has(`/data/${mark}`))) {
     throw new OperationError(
       "disk",
       `${member.name} would start on the disk whose power was cut, because something else uses its volume`,

@@ -1,3 +1,8 @@
+/*
+ * The faults that a packet filter beside each server injects: partitions, resets and packet loss. Each has a
+ * probe, which installs a sample filter in a temporary container to see whether this machine's kernel has
+ * the modules for it. A probe returns the reason for a failure, or undefined after a success.
+ */
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { sideHost } from "../containers.ts";
 import { connectEngine } from "../engine.ts";
@@ -8,7 +13,7 @@ import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from
 import { cuts } from "./message-rules.ts";
 import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
-/** Determines whose packets arrive. */
+/** Keeps a server's packet filter equal to what all faults in force demand together. */
 export const packets: Mechanism = {
   undo: (member) => [{ step: "open-network", container: member.sideContainer }],
   async reconcile(member, inForce, { addressOf }) {
@@ -19,23 +24,29 @@ export const packets: Mechanism = {
   },
 };
 
-/** For probes. It is reserved for documentation (RFC 5737), so no host has it. */
+/** The sample filters use an address that is reserved for documentation (RFC 5737), so no host has it. */
 const address = "192.0.2.255";
 const dropping: PacketFilter = { ...openFilter, dropFrom: [address] };
+const resetting: PacketFilter = { ...openFilter, resetFrom: [address] };
+const losing: PacketFilter = { ...openFilter, loseFrom: [{ address, share: 0.5 }] };
 
-export const partition: FaultEntry = entry("iptables in a sidecar drops incoming packets", dropping);
-export const reset: FaultEntry = {
-  ...entry("iptables in a sidecar answers with resets", { ...openFilter, resetFrom: [address] }),
-  mechanisms: [cuts, packets],
+export const partition: FaultEntry = {
+  how: "iptables in a sidecar drops incoming packets",
+  mechanisms: [packets],
+  probe: (environment) => probeFilter(environment, dropping),
 };
-export const loss: FaultEntry = entry("iptables in a sidecar drops at random", {
-  ...openFilter,
-  loseFrom: [{ address, share: 0.5 }],
-});
 
-function entry(how: string, attempt: PacketFilter): FaultEntry {
-  return { how, mechanisms: [packets], probe: (place) => probeFilter(place, attempt) };
-}
+export const reset: FaultEntry = {
+  how: "iptables in a sidecar answers with resets",
+  mechanisms: [cuts, packets],
+  probe: (environment) => probeFilter(environment, resetting),
+};
+
+export const loss: FaultEntry = {
+  how: "iptables in a sidecar drops at random",
+  mechanisms: [packets],
+  probe: (environment) => probeFilter(environment, losing),
+};
 
 /**
  * The reason why this machine cannot partition servers; undefined if it can. Throws OperationError without an
@@ -58,7 +69,7 @@ export function probeFilter(place: ProbedEngine, attempt: PacketFilter): Promise
 export async function probeTable(place: ProbedEngine, table: string): Promise<string | undefined> {
   const script = filterPrograms.map((program) => `printf '%s' "$TABLE" | ${program}`).join(" || ");
   const env = [`TABLE=${table}`];
-  const host = sideHost(false);
+  const host = sideHost({ slowLinks: false });
   const { engine, labels, toolsImage } = place;
   const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host, env });
   if (code === 0) return undefined;

@@ -82,7 +82,7 @@ export const delay: FaultEntry = {
     const { code, output } = await tryOut(engine, labels, {
       image: toolsImage,
       script,
-      host: sideHost(true),
+      host: sideHost({ slowLinks: true }),
       env,
     });
     return code === 0 ? undefined : `packets cannot be held in user space here: ${oneLine(output)}`;
