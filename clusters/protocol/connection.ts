@@ -38,6 +38,8 @@ export interface ConnectionOptions extends ConnectOptions {
 }
 
 const requestTimeoutDefaultMs = 10_000;
+/** Node's timers count whole milliseconds, so they can fire this much before their time. */
+const timerPrecisionMs = 1;
 const openRequestsMaxDefault = 10_000;
 /**
  * Sufficient for a request of jute.maxbuffer's size. Requests beyond it are `unsent`, so a caller that is
@@ -64,9 +66,9 @@ interface OpenRequest {
  * violates the protocol. A watch event is delivered before the replies that came after it, and after the
  * callers of those that came before it have run.
  *
- * That takes care, because a reply resolves a promise, whose caller runs later, while an event is a direct
- * call. If one chunk has [reply 1, event, reply 2], the event would overtake reply 1. So the connection
- * *defers*: it stops at the event, and goes on with it in the next turn of the event loop.
+ * A reply resolves a promise, so its caller runs later, while an event is a direct call. If one chunk has
+ * [reply 1, event, reply 2], the event would overtake reply 1. So the connection *defers*: it stops at the
+ * event, and delivers it in the next turn of the event loop.
  *
  * When the connection ends, an open request is `unknown` if the socket got any of it, and `unsent` otherwise.
  * One timer serves the pings and all deadlines; it is set to the earliest of them.
@@ -120,7 +122,7 @@ export class ServerConnection implements ClusterClient {
     socket.on("drain", () => this.#flush());
     socket.on("error", (error) => this.#onSocketEnd(`the connection broke: ${error.message}`));
     socket.on("close", () => this.#onSocketEnd("the server closed the connection"));
-    this.#arm(this.#lastSent + response.timeoutMs / 3);
+    this.#arm(this.#nextPingTime);
     // Data that arrived with the handshake reply waits until the caller has the client.
     this.#deferred = true;
     socket.pause();
@@ -296,23 +298,29 @@ export class ServerConnection implements ClusterClient {
     this.#timer = setTimeout(() => setImmediate(() => this.#wake()), delay);
   }
 
-  /**
-   * Like Apache's client, it pings after a third of the session's timeout, and gives up after two thirds.
-   */
+  /** Like Apache's client, it pings after a third of the session's timeout without a request. */
+  get #nextPingTime(): number {
+    return this.#lastSent + this.#handshake.timeoutMs / 3;
+  }
+
+  /** Like Apache's client, it gives up on a server that is silent for two thirds of the session's timeout. */
+  get #silenceDeadline(): number {
+    return this.#lastReceived + (this.#handshake.timeoutMs * 2) / 3;
+  }
+
   #wake(): void {
     if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
     const now = performance.now();
-    const { timeoutMs } = this.#handshake;
     const late = this.#overdueRequest(now);
     if (late !== undefined) {
       this.#end(`no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutMs} ms`);
       return;
     }
-    if (now - this.#lastReceived > (timeoutMs * 2) / 3) {
+    if (now > this.#silenceDeadline) {
       this.#end(`nothing came from the server for ${Math.round(now - this.#lastReceived)} ms`);
       return;
     }
-    if (now - this.#lastSent >= timeoutMs / 3 - 1) this.#ping();
+    if (now >= this.#nextPingTime - timerPrecisionMs) this.#ping();
     this.#rearm();
   }
 
@@ -324,15 +332,13 @@ export class ServerConnection implements ClusterClient {
 
   #rearm(): void {
     this.#timerDue = Infinity;
-    const { timeoutMs } = this.#handshake;
-    const now = performance.now();
     const due = Math.min(
-      this.#lastSent + timeoutMs / 3,
-      this.#lastReceived + (timeoutMs * 2) / 3 + 1,
+      this.#nextPingTime,
+      this.#silenceDeadline + timerPrecisionMs,
       this.#open.first()?.deadline ?? Infinity,
       this.#openAuth.first()?.deadline ?? Infinity,
     );
-    this.#arm(Math.max(due, now + 1));
+    this.#arm(Math.max(due, performance.now() + timerPrecisionMs));
   }
 
   // ---- the end

@@ -3,6 +3,14 @@ import { ProtocolError } from "./errors.ts";
 /** 4 MiB: four times what a server accepts by default (jute.maxbuffer). */
 export const frameBytesMaxDefault: number = 4 * 1024 * 1024;
 
+const prefixBytes = 4;
+
+/** A buffer that is filled from several chunks. */
+interface PartialBuffer {
+  readonly bytes: Buffer;
+  filledBytes: number;
+}
+
 /**
  * Splits a stream of bytes into frames. Each has an i32 length, followed by that many bytes.
  *
@@ -11,13 +19,11 @@ export const frameBytesMaxDefault: number = 4 * 1024 * 1024;
  */
 export class FrameReader {
   readonly #bytesMax: number;
-  readonly #header: Buffer = Buffer.alloc(4);
-  #headerFilled = 0;
-  /** The current frame, if it spans several chunks. */
-  #frame: Buffer | undefined;
-  /** Undefined until the header of the current frame is complete. */
-  #frameLength: number | undefined;
-  #frameFilled = 0;
+  /** The length before the next frame. */
+  readonly #prefix: PartialBuffer = { bytes: Buffer.alloc(prefixBytes), filledBytes: 0 };
+  /** The frame whose length was read, while its bytes are still arriving. */
+  #partialFrame: PartialBuffer | undefined;
+  /** The newest chunk, and how much of it was consumed. */
   #chunk: Buffer = Buffer.alloc(0);
   #offset = 0;
 
@@ -27,7 +33,7 @@ export class FrameReader {
 
   /** True if a frame is incomplete. */
   get torn(): boolean {
-    return this.#headerFilled > 0 || this.#frameLength !== undefined;
+    return this.#prefix.filledBytes > 0 || this.#partialFrame !== undefined;
   }
 
   /** Adds the next chunk. The frames of the previous one must have been taken. */
@@ -40,44 +46,39 @@ export class FrameReader {
 
   /** The next complete frame without its length; undefined if more bytes are needed. Throws ProtocolError. */
   next(): Buffer | undefined {
-    this.#frameLength ??= this.#readLength();
-    if (this.#frameLength === undefined) return undefined;
-    const available = this.#chunk.length - this.#offset;
-    const missing = this.#frameLength - this.#frameFilled;
-    if (this.#frame === undefined) {
-      if (available >= missing) {
-        const frame = this.#chunk.subarray(this.#offset, this.#offset + missing);
-        this.#offset += missing;
-        this.#frameLength = undefined;
-        return frame;
+    if (this.#partialFrame === undefined) {
+      const length = this.#readLength();
+      if (length === undefined) return undefined;
+      const start = this.#offset;
+      if (start + length <= this.#chunk.length) {
+        // The whole frame is in this chunk, so it needs no copy.
+        this.#offset += length;
+        return this.#chunk.subarray(start, this.#offset);
       }
-      this.#frame = Buffer.allocUnsafe(this.#frameLength);
+      this.#partialFrame = { bytes: Buffer.allocUnsafe(length), filledBytes: 0 };
     }
-    const taken = Math.min(available, missing);
-    this.#chunk.copy(this.#frame, this.#frameFilled, this.#offset, this.#offset + taken);
-    this.#offset += taken;
-    this.#frameFilled += taken;
-    if (taken < missing) return undefined;
-    const frame = this.#frame;
-    this.#frame = undefined;
-    this.#frameFilled = 0;
-    this.#frameLength = undefined;
+
+    if (!this.#fill(this.#partialFrame)) return undefined;
+    const frame = this.#partialFrame.bytes;
+    this.#partialFrame = undefined;
     return frame;
   }
 
   #readLength(): number | undefined {
-    while (this.#headerFilled < 4) {
-      const byte = this.#chunk[this.#offset];
-      if (byte === undefined) return undefined;
-      this.#header[this.#headerFilled] = byte;
-      this.#headerFilled += 1;
-      this.#offset += 1;
-    }
-    const length = this.#header.readInt32BE(0);
+    if (!this.#fill(this.#prefix)) return undefined;
+    const length = this.#prefix.bytes.readInt32BE();
     if (length < 0 || length > this.#bytesMax) {
       throw new ProtocolError(`frame: expected a length from 0 to ${this.#bytesMax} bytes, found ${length}`);
     }
-    this.#headerFilled = 0;
+    this.#prefix.filledBytes = 0;
     return length;
+  }
+
+  /** Moves as many bytes as fit from the chunk to the buffer. Returns true if the buffer is full. */
+  #fill(buffer: PartialBuffer): boolean {
+    const copiedBytes = this.#chunk.copy(buffer.bytes, buffer.filledBytes, this.#offset);
+    this.#offset += copiedBytes;
+    buffer.filledBytes += copiedBytes;
+    return buffer.filledBytes === buffer.bytes.length;
   }
 }

@@ -103,8 +103,10 @@ export function grantedSession(bytes: Buffer): SessionCredentials | undefined {
     const frames = new FrameReader();
     frames.push(bytes);
     const frame = frames.next();
-    const granted = frame && readConnectResponse(new JuteReader(frame));
-    return granted === undefined || granted.timeoutMs <= 0 ? undefined : { ...granted, lastZxidSeen: 0 };
+    if (frame === undefined) return undefined;
+    const response = readConnectResponse(new JuteReader(frame));
+    const isExpired = response.timeoutMs <= 0;
+    return isExpired ? undefined : { ...response, lastZxidSeen: 0 };
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;
     throw error;

@@ -1,7 +1,7 @@
 import type { Transaction, TreeDigest } from "../../../model/index.ts";
 import { JuteWriter } from "../jute-writer.ts";
 import { adler32 } from "./adler32.ts";
-import { logMagic } from "./log-reader.ts";
+import { logMagic } from "./log-frames.ts";
 import { writeTransaction } from "./transactions.ts";
 
 /** The first 16 bytes of a transaction log. */

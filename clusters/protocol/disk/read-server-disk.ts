@@ -18,6 +18,7 @@ import { bufferSource, type ByteSource, FileSource } from "./byte-source.ts";
 import {
   type KnownRecords,
   type LogReaderOptions,
+  forEachRecord,
   readLog,
   isOwnLimit,
   ownLimit,
@@ -188,18 +189,9 @@ function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions):
     options.onFile?.(path, source.size);
     const oversized: OversizedRecord[] = [];
     const reader = readLog(source, { ...options, onOversized: (record) => oversized.push(record) });
-    for (;;) {
-      const next = reader.next();
-      if (next.done === true)
-        return {
-          path,
-          firstZxid,
-          records,
-          end: next.value,
-          ...(oversized.length === 0 ? {} : { oversized }),
-        };
-      records.push(next.value);
-    }
+    const end = forEachRecord(reader, (record) => records.push(record));
+    const log = { path, firstZxid, records, end };
+    return oversized.length === 0 ? log : { ...log, oversized };
   } catch (error) {
     if (error instanceof ProtocolError) return { path, reason: error.message };
     const end = { kind: "unread", offset: records.at(-1)?.offset ?? 0, reason: messageOf(error) } as const;
@@ -238,24 +230,33 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     };
   } catch (error) {
     const reason = messageOf(error);
-    // Damage can also make an epoch that large. Then the zxid in the name is a usual one.
+    // Damaged bytes can also look like a huge epoch. It is real only if the zxid in the file's name has it
+    // too.
     if (isOwnLimit(error) && !Number.isSafeInteger(zxid)) return { ...nothing, unread: ownLimit };
     if (!(error instanceof ProtocolError)) return { ...nothing, unread: reason };
     return isSkipped ? { ...nothing, isSkipped, invalid: reason } : { ...nothing, invalid: reason };
   }
 }
 
+const gzipMagic = Buffer.from([0x1f, 0x8b]);
+const snappyMagic = Buffer.from("\x82SNAPPY\0", "latin1");
+/** A complete snapshot ends with the string "/" in Jute's encoding: its length, then its byte. */
+const snapshotSeal = Buffer.from("\0\0\0\x01/", "latin1");
+const snapshotBytesMin = 10;
+
 /**
- * SnapStream.isValidSnapshot, which looks only at the magic number of a compressed file, and at the end of
- * another.
+ * True if a server would not try to load the file (SnapStream.isValidSnapshot). It looks only at the magic
+ * number of a compressed file, and at the seal of an uncompressed one.
  */
 function isSkippedSnapshot(path: string): boolean {
   const source = new FileSource(path);
+  const startsWith = (bytes: Buffer): boolean => source.at(0, bytes.length).equals(bytes);
+  const endsWith = (bytes: Buffer): boolean =>
+    source.at(source.size - bytes.length, bytes.length).equals(bytes);
   try {
-    if (path.endsWith(".gz")) return source.at(0, 2).toString("hex") !== "1f8b";
-    if (path.endsWith(".snappy")) return source.at(0, 8).toString("latin1") !== "\x82SNAPPY\0";
-    // A complete snapshot ends with the string "/" in Jute's encoding.
-    return source.size < 10 || source.at(source.size - 5, 5).toString("hex") !== "000000012f";
+    if (path.endsWith(".gz")) return !startsWith(gzipMagic);
+    if (path.endsWith(".snappy")) return !startsWith(snappyMagic);
+    return source.size < snapshotBytesMin || !endsWith(snapshotSeal);
   } finally {
     source.close();
   }
