@@ -37,21 +37,24 @@ const waitingMax = 100_000;
  *
  * Differs: the leader logs a transaction before it proposes it, whereas ZooKeeper does both at once. So the
  * action Propose is the moment at which the transaction is on disk.
+ *
+ * The variant `commit-without-quorum` is a seeded defect, which tests that the checkers notice lost writes.
  */
 export class Broadcast {
   readonly #server: Replica;
   readonly #leader: Learners;
   readonly #preparation: RequestPreparation;
   readonly #sessions: SessionTracker;
-  /** The number of transactions from earlier epochs. A transaction's position is this plus its counter. */
+  /**
+   * The number of transactions from earlier epochs. The *position* of a transaction is its index in the
+   * history, counted from 1. In this epoch, that is `#epochBase` plus the counter of its zxid.
+   */
   readonly #epochBase: number;
   #lastZxid: number;
   /** Transactions that wait for the disk. */
   #waiting: Logged[] = [];
-  /** Transactions that are being written to disk. */
+  /** The transactions that are being written to disk. Empty if no write is in progress. */
   #logging: readonly Logged[] = [];
-  /** Identifies the write in progress, so that the fsync of one that was cut short is ignored. */
-  #currentWrite: object | undefined;
   /** Syncs in order. Each waits until `position` transactions are committed. */
   #syncs: { readonly position: number; readonly request: LeaderRequest }[] = [];
   /** Only with `commit-without-quorum`: transactions that are committed, but not proposed yet. */
@@ -84,15 +87,15 @@ export class Broadcast {
 
   /** Writes all waiting transactions to the disk at once. The next write begins after this one has ended. */
   writeWaiting(): void {
-    const mustWait = this.#currentWrite !== undefined || this.#leader.hasJoiningLearner;
+    const mustWait = this.#logging.length > 0 || this.#leader.hasJoiningLearner;
     if (mustWait || this.#isOver || this.#waiting.length === 0) return;
+
     this.#logging = this.#waiting;
     this.#waiting = [];
     if (this.#server.skipsSync) return this.#onSynced();
-    const token = {};
-    this.#currentWrite = token;
     this.#server.fsync(() => {
-      if (this.#currentWrite === token) this.#onSynced();
+      // If the term has ended meanwhile, `end` has decided what reached the disk.
+      if (!this.#isOver) this.#onSynced();
     });
   }
 
@@ -255,7 +258,6 @@ export class Broadcast {
     const { zab, id } = this.#server;
     const written = this.#logging;
     this.#logging = [];
-    this.#currentWrite = undefined;
     for (const transaction of written.slice(0, count)) {
       zab.history.push(transaction);
       this.#server.traceStep("Propose", id);

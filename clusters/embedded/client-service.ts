@@ -39,8 +39,11 @@ export class ClientService implements Clients {
   readonly #server: ServingProcess;
   readonly #connections: Set<ClientConnection> = new Set();
   readonly #bySession: Map<string, ClientConnection> = new Map();
-  readonly #revalidations: Map<object, { connection: ClientConnection; credentials: SessionCredentials }> =
-    new Map();
+  /** The connections that wait to hear whether their session is alive, by the token of the question. */
+  readonly #revalidations = new Map<
+    object,
+    { connection: ClientConnection; credentials: SessionCredentials }
+  >();
   #serving = false;
   #sessions = 0;
 
@@ -95,12 +98,13 @@ export class ClientService implements Clients {
   }
 
   /**
-   * Commits travel in batches, so a write can overtake the response to an earlier sync. The write's commit
-   * shows that the server has caught up, so the sync is answered first.
+   * Called before a write of one of these clients is applied. Commits travel in batches, so the write can
+   * overtake the leader's response to an earlier sync of its connection. The commit shows that this server
+   * has caught up, so the sync is answered now. That keeps the responses in order.
    */
   applying(write: PendingRequest): void {
     const { pending } = write.connection;
-    while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0], undefined);
+    while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0]);
   }
 
   /** A transaction of a client of this server was applied. */
@@ -112,7 +116,7 @@ export class ClientService implements Clients {
   }
 
   /** The leader has returned a sync and everything before it is applied, or it has refused the sync. */
-  synced(pending: PendingRequest, error: "SessionExpired" | "SessionMoved" | undefined): void {
+  synced(pending: PendingRequest, error?: "SessionExpired" | "SessionMoved"): void {
     if (!pending.connection.pending.includes(pending) || pending.request.op !== "sync") return;
     const zxid = this.#server.tree.tree.lastProcessedZxid;
     const { path } = pending.request;
@@ -149,23 +153,33 @@ export class ClientService implements Clients {
     connection: ClientConnection,
     { timeoutMs, resume }: Extract<ToServer, { type: "connect" }>,
   ): void {
+    if (!this.#serving) this.#refuse(connection, "closed", `${this.#server.name} is not serving`);
+    else if (resume === undefined) this.#createSession(connection, timeoutMs);
+    else this.#resumeSession(connection, resume);
+  }
+
+  /** A new session is a transaction. The client hears of it when that is applied here. */
+  #createSession(connection: ClientConnection, timeoutMs: number): void {
+    connection.session = this.#newSession();
+    connection.timeoutMs = this.#granted(timeoutMs);
+    this.#server.submit({
+      kind: "createSession",
+      session: connection.session,
+      xid: 0,
+      server: this.#server.id,
+      origin: { connection, xid: 0, request: { op: "createSession" } },
+      timeoutMs: connection.timeoutMs,
+    });
+  }
+
+  /**
+   * A server refuses a session that has seen newer data than its own, so that no client goes back in time.
+   */
+  #resumeSession(connection: ClientConnection, resume: SessionCredentials): void {
     const { variant, tree } = this.#server;
-    if (!this.#serving) return this.#refuse(connection, "closed", `${this.#server.name} is not serving`);
-    if (resume === undefined) {
-      connection.session = this.#newSession();
-      connection.timeoutMs = this.#granted(timeoutMs);
-      const pending: PendingRequest = { connection, xid: 0, request: { op: "createSession" } };
-      return this.#server.submit({
-        kind: "createSession",
-        session: connection.session,
-        xid: 0,
-        server: this.#server.id,
-        origin: pending,
-        timeoutMs: connection.timeoutMs,
-      });
-    }
     const last = tree.tree.lastProcessedZxid;
     if (resume.lastZxidSeen > last) {
+      // This seeded defect leaves the check out.
       if (variant === "session-from-the-future") return this.#adoptSession(connection, resume);
       const reason = `the session has seen ${formatZxid(resume.lastZxidSeen)}, ${this.#server.name} only ${formatZxid(last)}`;
       return this.#refuse(connection, "refused", reason);
@@ -255,6 +269,7 @@ export class ClientService implements Clients {
     this.#server.tree.disconnect(connection);
   }
 
+  /** ZooKeeper grants a session timeout of at least two ticks, and at most its configured maximum. */
   #granted(timeoutMs: number): number {
     const { tickMs, maxSessionTimeoutMs } = this.#server.timing;
     return Math.min(maxSessionTimeoutMs, Math.max(2 * tickMs, Math.round(timeoutMs)));

@@ -94,10 +94,10 @@ class EmbeddedClient implements ClusterClient {
       },
     });
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
-    clock.schedule(timeoutMs * 1e6, undefined, {
+    clock.schedule(timeoutMs * 1e6, {
       fire: () => this.#failHandshake("timeout", `no session within ${timeoutMs} ms`),
     });
-    clock.schedule(latency(), undefined, { fire: () => this.#dial(server, toClient) });
+    clock.schedule(latency(), { fire: () => this.#dial(server, toClient) });
   }
 
   get connected(): boolean {
@@ -193,36 +193,40 @@ class EmbeddedClient implements ClusterClient {
     if (open.request.op === "closeSession") this.#leave("the session was closed");
   }
 
-  /** Wakes up at this time, or earlier. */
+  /** Sets the timer. It replaces the previous one. */
   #wakeLater(time: number): void {
     this.#wakeAt = time;
-    this.#clock.scheduleAt(time, undefined, { fire: () => this.#wake(time) });
+    this.#clock.scheduleAt(time, { fire: () => this.#wake(time) });
   }
 
   /** Enforces the timeouts, and pings after a third of the session's timeout without a request. */
   #wake(time: number): void {
-    if (this.#closeReason !== undefined || time !== this.#wakeAt) return;
+    const isReplaced = time !== this.#wakeAt;
+    if (this.#closeReason !== undefined || isReplaced) return;
     const now = this.#clock.now();
-    const late = [this.#open[0], this.#openAuth[0]].find(
-      (open) => open !== undefined && open.deadline <= now,
-    );
+
+    const oldestRequests = [this.#open[0], this.#openAuth[0]].filter((open) => open !== undefined);
+    const late = oldestRequests.find(({ deadline }) => deadline <= now);
     if (late !== undefined) {
       const reason = `no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutNs / 1e6} ms`;
       return this.#leave(reason);
     }
-    const thirdNs = Math.round((this.#timeoutMs / 3) * 1e6);
-    if (now - this.#lastReceivedNs > 2 * thirdNs) {
-      return this.#leave(
-        `nothing came from the server for ${Math.round((now - this.#lastReceivedNs) / 1e6)} ms`,
-      );
+
+    const pingIntervalNs = Math.round((this.#timeoutMs / 3) * 1e6);
+    const silenceMaxNs = 2 * pingIntervalNs;
+    const silenceNs = now - this.#lastReceivedNs;
+    if (silenceNs > silenceMaxNs) {
+      return this.#leave(`nothing came from the server for ${Math.round(silenceNs / 1e6)} ms`);
     }
-    if (now - this.#lastSentNs >= thirdNs) {
+    if (now - this.#lastSentNs >= pingIntervalNs) {
       this.#lastSentNs = now;
       this.#toServer.send({ type: "ping" });
     }
-    const next = Math.min(this.#lastSentNs + thirdNs, this.#lastReceivedNs + 2 * thirdNs + 1);
-    const deadline = Math.min(this.#open[0]?.deadline ?? Infinity, this.#openAuth[0]?.deadline ?? Infinity);
-    this.#wakeLater(Math.max(now + 1, Math.min(next, deadline)));
+
+    const nextPing = this.#lastSentNs + pingIntervalNs;
+    const silenceExceeded = this.#lastReceivedNs + silenceMaxNs + 1;
+    const nextDue = Math.min(nextPing, silenceExceeded, ...oldestRequests.map(({ deadline }) => deadline));
+    this.#wakeLater(Math.max(now + 1, nextDue));
   }
 
   #failHandshake(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {

@@ -62,7 +62,7 @@ export class EmbeddedEnsemble implements ServerContext {
       caller.connected(link);
     };
     const extraNs = toLeader.extraNs() + toLearner.extraNs();
-    this.clock.schedule(this.#latency() + extraNs, leader.host, { fire: connect });
+    this.clock.schedule(this.#latency() + extraNs, { fire: connect }, leader.host);
   }
 
   notify(from: ServerId, to: ServerId, notification: Notification): void {
@@ -74,7 +74,7 @@ export class EmbeddedEnsemble implements ServerContext {
       if (route.holds(["NOTIFICATION"])) route.stall({ fire: arrive });
       else if (!route.isClosed) server.receiveNotification(notification);
     };
-    this.clock.schedule(this.#latency() + extraNs, server.host, { fire: arrive });
+    this.clock.schedule(this.#latency() + extraNs, { fire: arrive }, server.host);
   }
 
   passwordOf(session: string): string {

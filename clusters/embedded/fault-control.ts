@@ -12,6 +12,8 @@ import type { ServerConditions, EmbeddedServer } from "./server.ts";
  * proportion.
  */
 const eventNs = 50_000;
+/** With a share of 0, an event would take forever. */
+const processorShareMin = 0.001;
 /** How long a rolling restart waits for each server. */
 const servingMsMax = 15_000;
 const pollMs = 10;
@@ -37,9 +39,9 @@ export function refusal(kind: FaultKind, voters: number): string | undefined {
 
 /**
  * The faults of an embedded ensemble. Faults can overlap, so undoing one must not simply reverse it: a server
- * that two faults have killed stays dead until both are undone. So `#enforce` derives the state of all links
- * and servers anew from the faults in force, after every change. Only damage to a log and a rolling restart
- * have steps of their own.
+ * that two faults have killed stays dead until both are undone. After every change, `#enforce` therefore
+ * derives the state of all links and servers from the faults in force. Only damage to a log and a rolling
+ * restart have steps of their own.
  */
 export class EmbeddedFaults {
   readonly #ensemble: EmbeddedEnsemble;
@@ -173,22 +175,24 @@ function faultsOn<K extends FaultKind>(
 /** Two losses on one link are independent, delays add up, and a cut overrides a reset. */
 function linkConditions(from: ServerName, to: ServerName, inForce: readonly Fault[]): LinkConditions {
   let way: LinkConditions["way"] = "open";
-  let passing = 1;
-  let min = 0;
-  let max = 0;
+  let passingShare = 1;
+  let delayMinMs = 0;
+  let delayMaxMs = 0;
   const held: MessageType[] = [];
   for (const fault of inForce) {
-    if (!linksOf(fault).some(([sender, receiver]) => sender === from && receiver === to)) continue;
+    const hitsLink = linksOf(fault).some(([sender, receiver]) => sender === from && receiver === to);
+    if (!hitsLink) continue;
     if (fault.kind === "partition") way = "cut";
     else if (fault.kind === "reset" && way === "open") way = "resets";
     else if (fault.kind === "hold") held.push(...fault.types);
-    else if (fault.kind === "loss") passing *= 1 - fault.share;
+    else if (fault.kind === "loss") passingShare *= 1 - fault.share;
     else if (fault.kind === "delay") {
-      min += fault.delayMs[0];
-      max += fault.delayMs[1];
+      const [minMs, maxMs] = fault.delayMs;
+      delayMinMs += minMs;
+      delayMaxMs += maxMs;
     }
   }
-  return { way, loss: 1 - passing, delayMs: [min, max], held };
+  return { way, loss: 1 - passingShare, delayMs: [delayMinMs, delayMaxMs], held };
 }
 
 function serverConditions(server: ServerName, inForce: readonly Fault[]): ServerConditions {
@@ -202,7 +206,10 @@ function serverConditions(server: ServerName, inForce: readonly Fault[]): Server
   };
 }
 
+/** The time that the server takes for each event under its strictest throttle; 0 if it has none. */
 function throttledEventNs(server: ServerName, inForce: readonly Fault[]): number {
   const shares = faultsOn(server, inForce, "cpu-throttle").map(({ share }) => share);
-  return shares.length === 0 ? 0 : Math.round(eventNs / Math.max(0.001, Math.min(...shares)));
+  if (shares.length === 0) return 0;
+  const strictestShare = Math.max(processorShareMin, Math.min(...shares));
+  return Math.round(eventNs / strictestShare);
 }

@@ -1,9 +1,11 @@
 import { Broadcast } from "./broadcast.ts";
 import type { LearnerLink } from "./learner-link.ts";
-import { planSynchronization, positionUpTo } from "./learner-sync.ts";
+import { type Synchronization, planSynchronization, positionUpTo } from "./learner-sync.ts";
 import type { LeaderRequest, LinkMessage, ZabMessage } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from "./zab-state.ts";
+
+const allWritesSurvive = (pendingWrites: number): number => pendingWrites;
 
 /**
  * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab,
@@ -17,14 +19,23 @@ import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from
  *
  * The leader counts itself in each table. The message that completes a quorum is answered to all who wait,
  * and a later one only to its sender. A *learner* is a follower or an observer.
+ *
+ * A follower that joins an established leader must get a history without uncommitted proposals. So its
+ * ACKEPOCH and its later messages wait in `link.deferred`, and the leader proposes nothing new. When all
+ * proposals are committed, `#admitJoining` processes those messages.
  */
 export class Leader {
   readonly #server: Replica;
+  /** The connections with followers. */
   readonly #links: Map<ServerId, LearnerLink> = new Map();
   readonly #observers: Map<ServerId, LearnerLink> = new Map();
-  /** The servers whose ACKEPOCH was a promise. */
+  /**
+   * The servers that have raised their accepted epoch for this leader. Only they count for the quorum of
+   * ACKEPOCH: a server that already had this epoch may have accepted it from another leader.
+   */
   readonly #promised: Set<ServerId> = new Set();
   #isOver = false;
+  /** The calls of `tick`, which comes twice in each of ZooKeeper's ticks. */
   #halfTicks = 0;
   /** Exists once the leader is established. */
   #broadcast: Broadcast | undefined;
@@ -158,16 +169,16 @@ export class Leader {
   shutdown(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#broadcast?.end((pending) => pending);
+    this.#broadcast?.end(allWritesSurvive);
     this.#closeLinks();
     this.#server.traceStep("leaves", this.#server.id);
     this.#server.lookForLeader(reason);
   }
 
-  /** The server has crashed. Part of the current write is on disk. */
-  crash(written: (pending: number) => number): void {
+  /** The server has crashed. The callback decides how many transactions of the current write are on disk. */
+  crash(countSurvivingWrites: (pendingWrites: number) => number): void {
     this.#isOver = true;
-    this.#broadcast?.end(written);
+    this.#broadcast?.end(countSurvivingWrites);
     this.#closeLinks();
   }
 
@@ -215,6 +226,7 @@ export class Leader {
     if (hadQuorum) link.toLearner.send({ type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     else if (this.#server.isQuorum(zab.cepochRecv.size)) {
       const highest = Math.max(...[...zab.cepochRecv.values()].map((entry) => entry.epoch));
+      // The seeded defect `reused-epoch` does not raise the epoch.
       zab.acceptedEpoch = variant === "reused-epoch" ? Math.max(1, highest) : highest + 1;
       this.send(zab.cepochRecv, { type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     }
@@ -231,9 +243,11 @@ export class Leader {
    */
   #countPromise(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
     const { zab, id } = this.#server;
+    // Under the seeded defect `commit-without-quorum`, some of the history may not be proposed yet.
     this.#broadcast?.proposeLate();
     const hadQuorum = this.#server.isQuorum(this.#promised.size);
-    if (hadQuorum && this.#broadcast !== undefined && zab.lastCommitted < zab.history.length) {
+    const hasOpenProposals = this.#broadcast !== undefined && zab.lastCommitted < zab.history.length;
+    if (hadQuorum && hasOpenProposals) {
       this.#joining.add(link);
       link.deferred.push(message);
       return;
@@ -271,17 +285,24 @@ export class Leader {
   #adopt({ log, length }: Captured): void {
     const { zab } = this.#server;
     zab.ackIndex.clear();
-    if (log !== zab.history || length !== zab.history.length) this.#server.adopt(log.slice(0, length));
+    const isOwnHistory = log === zab.history && length === zab.history.length;
+    if (!isOwnHistory) this.#server.adopt(log.slice(0, length));
   }
 
   #sendNEWLEADER(link: LearnerLink): void {
-    const { zab, settings, tree, appliedCount } = this.#server;
+    const { zab } = this.#server;
     const history = zab.captured;
     const peerHistory = zab.ackeRecv.get(link.learner.id)?.peerHistory ?? { log: [], length: 0 };
-    const snapshot = () => ({ tree: tree.tree, applied: appliedCount });
-    const sync = planSynchronization(history, lastZxid(peerHistory), settings.snapshotBeyond, snapshot);
+    const sync = this.#planSynchronization(history, peerHistory);
     this.#server.note(`sends ${sync.kind} to ${link.learner.name}`);
     link.toLearner.send({ type: "NEWLEADER", epoch: zab.acceptedEpoch, history, sync });
+  }
+
+  /** Chooses between DIFF, TRUNC and SNAP to give a learner this history. */
+  #planSynchronization(history: Captured, learnerHistory: Captured): Synchronization {
+    const { settings, tree, appliedCount } = this.#server;
+    const snapshot = () => ({ tree: tree.tree, applied: appliedCount });
+    return planSynchronization(history, lastZxid(learnerHistory), settings.snapshotBeyond, snapshot);
   }
 
   /** When a quorum has the initial history, it is committed and the leader is established. */
@@ -369,10 +390,9 @@ export class Leader {
   }
 
   #observe(link: LearnerLink, history: Captured): void {
-    const { zab, settings, tree, appliedCount } = this.#server;
+    const { zab } = this.#server;
     const committed: Captured = { log: zab.history, length: zab.lastCommitted };
-    const snapshot = () => ({ tree: tree.tree, applied: appliedCount });
-    const sync = planSynchronization(committed, lastZxid(history), settings.snapshotBeyond, snapshot);
+    const sync = this.#planSynchronization(committed, history);
     link.toLearner.send({ type: "OBSERVED", epoch: zab.currentEpoch, history: committed, sync });
   }
 

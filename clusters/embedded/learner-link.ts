@@ -75,7 +75,7 @@ export class LearnerLink {
       ...seen(learner, leader),
       latency,
       receive: (message) => leader.receiveFromLearner(this, message),
-      reset: () => clock.schedule(latency(), learner.host, { fire: () => learner.resetFromLeader(this) }),
+      reset: () => clock.schedule(latency(), { fire: () => learner.resetFromLeader(this) }, learner.host),
     });
     this.toLearner = new Pipe<LinkMessage>({
       clock,
@@ -84,7 +84,7 @@ export class LearnerLink {
       ...seen(leader, learner),
       latency,
       receive: (message) => learner.receiveFromLeader(this, message),
-      reset: () => clock.schedule(latency(), leader.host, { fire: () => leader.resetFromLearner(this) }),
+      reset: () => clock.schedule(latency(), { fire: () => leader.resetFromLearner(this) }, leader.host),
     });
   }
 

@@ -50,12 +50,13 @@ export class Route {
   setConditions(conditions: LinkConditions): void {
     const { way, held } = this.#conditions;
     this.#conditions = conditions;
-    // Waiting packets continue, or are reset now.
     const isSame = conditions.way === way && conditions.held.join() === held.join();
     if (isSame || conditions.way === "cut") return;
+
+    // TCP retransmits the stalled packets. They then pass, get a reset, or stall again.
     const [min, max] = this.#retransmitMs;
     for (const task of this.#stalled.splice(0)) {
-      this.#clock.schedule(this.#random.between(min * 1e6, max * 1e6), undefined, task);
+      this.#clock.schedule(this.#random.between(min * 1e6, max * 1e6), task);
     }
   }
 
@@ -98,10 +99,11 @@ export function durations(
 ): () => number {
   const minNs = minUs * 1000;
   const spreadNs = Math.max(1, (maxUs - minUs) * 1000);
-  const slow = Math.floor(slowShare * 2 ** 32);
+  // `random.next` draws 32 bits.
+  const slowThreshold = Math.floor(slowShare * 2 ** 32);
   return () => {
     const ns = minNs + random.below(spreadNs);
-    return random.next() < slow ? ns * 10 : ns;
+    return random.next() < slowThreshold ? ns * 10 : ns;
   };
 }
 
@@ -124,10 +126,10 @@ export interface PipeOptions<M> {
 /** One direction of a connection. Messages arrive at most once, in order, after some time. */
 export class Pipe<M> implements Task {
   readonly #options: PipeOptions<M>;
-  #messages: M[] = [];
-  /** When each message is due, in virtual ns. */
-  #times: number[] = [];
-  #lastTime = 0;
+  /** Oldest first. */
+  #inTransit: { readonly message: M; readonly dueNs: number }[] = [];
+  /** When the newest message is due. No later one may arrive before that. */
+  #lastDueNs = 0;
   /** True if the clock or the route will call `fire`. */
   #scheduled = false;
   #plugged = false;
@@ -138,23 +140,20 @@ export class Pipe<M> implements Task {
 
   /** The messages in transit, the oldest first. */
   get contents(): readonly M[] {
-    return this.#messages;
+    return this.#inTransit.map(({ message }) => message);
   }
 
   send(message: M): void {
-    const { clock } = this.#options;
-    let time = clock.now() + this.#options.latency() + (this.#options.route?.extraNs() ?? 0);
-    if (time < this.#lastTime) time = this.#lastTime;
-    this.#lastTime = time;
-    this.#messages.push(message);
-    this.#times.push(time);
-    if (!this.#scheduled && !this.#plugged) this.#scheduleAt(time);
+    const { clock, latency, route } = this.#options;
+    const dueNs = Math.max(this.#lastDueNs, clock.now() + latency() + (route?.extraNs() ?? 0));
+    this.#lastDueNs = dueNs;
+    this.#inTransit.push({ message, dueNs });
+    if (!this.#scheduled && !this.#plugged) this.#scheduleAt(dueNs);
   }
 
   /** Drops the messages in transit. */
   clear(): void {
-    this.#messages = [];
-    this.#times = [];
+    this.#inTransit = [];
   }
 
   /** From now on, nothing arrives. Messages stay in transit. */
@@ -166,33 +165,38 @@ export class Pipe<M> implements Task {
   fire(): void {
     const { route, clock, receive } = this.#options;
     this.#scheduled = false;
-    const time = this.#times[0];
-    if (time === undefined || this.#plugged) return;
+    const [oldest] = this.#inTransit;
+    if (oldest === undefined || this.#plugged) return;
+    const { message, dueNs } = oldest;
+
     if (route?.isClosed === true) {
-      this.#scheduled = true;
-      route.stall(this);
+      this.#waitFor(route);
       if (route.resets) this.#options.reset?.();
       return;
     }
-    if (time > clock.now()) return this.#scheduleAt(time);
-    const message = this.#messages[0]!;
+    if (dueNs > clock.now()) return this.#scheduleAt(dueNs);
     if (route?.holds(this.#options.typesOf?.(message) ?? []) === true) {
-      this.#scheduled = true;
-      route.stall(this);
+      this.#waitFor(route);
       this.#options.see?.(message, "hold");
       return;
     }
+
     // One message per event, so that code waiting for this message runs before the next one arrives.
-    this.#messages.shift();
-    this.#times.shift();
-    const next = this.#times[0];
-    if (next !== undefined) this.#scheduleAt(Math.max(next, clock.now()));
+    this.#inTransit.shift();
+    const [next] = this.#inTransit;
+    if (next !== undefined) this.#scheduleAt(Math.max(next.dueNs, clock.now()));
     this.#options.see?.(message, "pass");
     receive(message);
   }
 
+  /** The route calls `fire` again when its conditions change. */
+  #waitFor(route: Route): void {
+    this.#scheduled = true;
+    route.stall(this);
+  }
+
   #scheduleAt(time: number): void {
     this.#scheduled = true;
-    this.#options.clock.scheduleAt(time, this.#options.host, this);
+    this.#options.clock.scheduleAt(time, this, this.#options.host);
   }
 }

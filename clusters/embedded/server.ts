@@ -214,7 +214,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   /** Calls `done` after a delay on the server's own clock, unless the server crashes first. */
   after(ms: number, done: () => void): void {
     const delayNs = Math.round((ms * 1e6) / this.#conditions.clockRate);
-    this.#ensemble.clock.schedule(delayNs, this.host, { fire: done });
+    this.#ensemble.clock.schedule(delayNs, { fire: done }, this.host);
   }
 
   /**
@@ -230,7 +230,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     };
     const slowNs = this.#conditions.slowDiskMs * 1e6;
     if (slowNs > 0) this.diskFaultHits++;
-    this.#ensemble.clock.schedule(this.#fsyncTime() + slowNs, this.host, { fire });
+    this.#ensemble.clock.schedule(this.#fsyncTime() + slowNs, { fire }, this.host);
   }
 
   /** Only with a variant: the server does not wait for the disk. */

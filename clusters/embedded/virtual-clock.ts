@@ -33,9 +33,6 @@ interface RealTime {
  * A seed reproduces a run only if user code follows two rules. It must not await anything that real time
  * decides (files, sockets, timers) while others wait for the clock. And it must not draw from an unseeded
  * source.
- *
- * A microtask that schedules a process.nextTick drains the queue: Node runs nextTick callbacks only when the
- * queue of microtasks is empty. (Measured on Node 20: 1.0 us per event; setImmediate takes 2.7 us.)
  */
 export class VirtualClock implements Clock {
   readonly #events = new EventQueue();
@@ -58,19 +55,19 @@ export class VirtualClock implements Clock {
 
   sleep(ms: number): Promise<void> {
     return this.waiting((settle) => {
-      this.schedule(Math.max(0, Math.round(ms * 1e6)), undefined, { fire: settle });
+      this.schedule(Math.max(0, Math.round(ms * 1e6)), { fire: settle });
     });
   }
 
-  /** Runs the task after `delay` ns of virtual time, on `host` if it is alive and not paused then. */
-  schedule(delay: number, host: Host | undefined, task: Task): void {
-    this.scheduleAt(this.now() + delay, host, task);
+  /** Runs the task after `delay` ns of virtual time. If it has a host, that must be alive and not paused. */
+  schedule(delay: number, task: Task, host?: Host): void {
+    this.scheduleAt(this.now() + delay, task, host);
   }
 
   /**
    * Like `schedule`, at a time that has not passed. Times are whole nanoseconds, so fractions are rounded up.
    */
-  scheduleAt(time: number, host: Host | undefined, task: Task): void {
+  scheduleAt(time: number, task: Task, host?: Host): void {
     this.#events.push(Math.ceil(time), host, task);
     if (this.#real !== undefined) this.#wake();
   }
@@ -130,8 +127,8 @@ export class VirtualClock implements Clock {
   }
 
   #release(host: Host): void {
-    if (host.eventNs > 0) return this.#drainThrottled(host);
-    for (const task of host.held.splice(0)) this.schedule(0, host, task);
+    if (isThrottled(host)) return this.#drainThrottled(host);
+    for (const task of host.held.splice(0)) this.schedule(0, task, host);
   }
 
   /** A throttled host handles the waiting events one after the other. */
@@ -140,15 +137,15 @@ export class VirtualClock implements Clock {
     const { incarnation } = host;
     const next = (): void => {
       // A crash, a pause or the end of the throttling has already handled the rest.
-      if (host.incarnation !== incarnation || host.paused || host.eventNs === 0) return;
-      if (this.#now < host.freeNs) return this.scheduleAt(host.freeNs, undefined, { fire: next });
+      if (host.incarnation !== incarnation || host.paused || !isThrottled(host)) return;
+      if (this.#now < host.freeNs) return this.scheduleAt(host.freeNs, { fire: next });
       const task = host.held.shift();
       if (task === undefined) return;
       host.freeNs = this.#now + host.eventNs;
-      if (host.held.length > 0) this.scheduleAt(host.freeNs, undefined, { fire: next });
+      if (host.held.length > 0) this.scheduleAt(host.freeNs, { fire: next });
       task.fire();
     };
-    this.scheduleAt(Math.max(this.#now, host.freeNs), undefined, { fire: next });
+    this.scheduleAt(Math.max(this.#now, host.freeNs), { fire: next });
   }
 
   #wake(): void {
@@ -158,6 +155,10 @@ export class VirtualClock implements Clock {
     queueMicrotask(this.#afterMicrotasks);
   }
 
+  /**
+   * Runs as a microtask, and starts the pump after all other microtasks: Node calls nextTick callbacks only
+   * when the queue of microtasks is empty. On Node 20 that takes 1.0 µs per event, and setImmediate 2.7 µs.
+   */
   readonly #afterMicrotasks = (): void => {
     process.nextTick(this.#pump);
   };
@@ -190,7 +191,8 @@ export class VirtualClock implements Clock {
     const real = this.#real;
     if (real === undefined) return 0;
     const nowMs = performance.now();
-    real.zeroMs += Math.max(0, nowMs - real.lookedMs - stallMsMax);
+    const stallMs = Math.max(0, nowMs - real.lookedMs - stallMsMax);
+    real.zeroMs += stallMs;
     real.lookedMs = nowMs;
     return Math.floor((nowMs - real.zeroMs) * 1e6);
   }
@@ -217,14 +219,22 @@ export class VirtualClock implements Clock {
     this.#events.release(event);
     this.#now = time;
     if (host !== undefined) {
-      if (host.incarnation !== incarnation) return;
-      if (host.paused || host.eventNs > 0) {
-        host.held.push(task);
-        if (!host.paused && host.held.length === 1) this.#drainThrottled(host);
-        return;
-      }
+      const hasCrashedSince = host.incarnation !== incarnation;
+      if (hasCrashedSince) return;
+      if (host.paused || isThrottled(host)) return this.#hold(host, task);
     }
     task.fire();
     this.afterEvent?.();
   }
+
+  #hold(host: Host, task: Task): void {
+    // If a throttled host has older events, it is working through them already.
+    const wasIdle = host.held.length === 0;
+    host.held.push(task);
+    if (wasIdle && !host.paused) this.#drainThrottled(host);
+  }
+}
+
+function isThrottled(host: Host): boolean {
+  return host.eventNs > 0;
 }

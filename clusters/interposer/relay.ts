@@ -43,7 +43,10 @@ interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
   readonly target: Socket;
   /** Received, and not forwarded yet. */
   buffer: Buffer;
-  /** Undefined if the stream is not understood. Then it passes undecoded. */
+  /**
+   * Decodes the next part of the stream, and returns the reader for the part after it. Undefined if the
+   * stream is not understood. Then it passes undecoded.
+   */
   read: PartReader | undefined;
   /** The number of messages that have passed or were dropped. */
   count: number;
@@ -174,36 +177,40 @@ export class Relay {
   #forward(flow: Flow): void {
     if (!this.#flows.has(flow)) return;
     const { source, target } = flow;
-    const passing: Buffer[] = [];
-    const isCut = this.#takePassing(flow, passing);
+    const { passing, isCut } = this.#takePassing(flow);
     if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
     if (isCut) return this.#end(flow, "cut");
-    if (flow.hasEnded) {
-      // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its
-      // network.
-      if (flow.isHeld || target.writableLength === 0) this.#end(flow, "close");
-      else target.write(nothing, () => this.#end(flow, "close"));
-      return;
-    }
-    const waitingBytes = Math.max(target.writableLength, flow.isHeld ? flow.buffer.length : 0);
-    if (waitingBytes >= waitingBytesMax) source.pause();
+    if (flow.hasEnded) return this.#closeWhenWritten(flow);
+
+    // Backpressure: the sender has to wait while too much is held, or while the receiver is slow.
+    const heldBytes = flow.isHeld ? flow.buffer.length : 0;
+    if (Math.max(target.writableLength, heldBytes) >= waitingBytesMax) source.pause();
     else if (source.isPaused()) source.resume();
   }
 
-  /** Moves what may pass from the buffer to `passing`. True if a rule cuts the connection after that. */
-  #takePassing(flow: Flow, passing: Buffer[]): boolean {
+  /** Forwarded data arrives before the close. Held data is lost, as when a machine dies with its network. */
+  #closeWhenWritten(flow: Flow): void {
+    if (flow.isHeld || flow.target.writableLength === 0) return this.#end(flow, "close");
+    // The callback of an empty write runs when all earlier writes are done.
+    flow.target.write(nothing, () => this.#end(flow, "close"));
+  }
+
+  /** Takes what may pass from the buffer. `isCut` is true if a rule cuts the connection after that. */
+  #takePassing(flow: Flow): { readonly passing: readonly Buffer[]; readonly isCut: boolean } {
+    const passing: Buffer[] = [];
     while (flow.buffer.length > 0) {
       const part = this.#nextPart(flow);
       if (part === undefined) break;
       const action = part.message === undefined ? "pass" : this.#decide(flow, part.message);
       if (action === "hold") break;
-      if (action === "cut") return true;
+      if (action === "cut") return { passing, isCut: true };
+
       const isLast = part.length === flow.buffer.length;
       if (action === "pass") passing.push(isLast ? flow.buffer : flow.buffer.subarray(0, part.length));
       flow.buffer = isLast ? nothing : flow.buffer.subarray(part.length);
       flow.read = part.next;
     }
-    return false;
+    return { passing, isCut: false };
   }
 
   /** The front of the buffer; undefined if it is incomplete. Bytes that cannot be decoded make one part. */
@@ -228,11 +235,15 @@ export class Relay {
       flow.steps--;
       action = "pass";
     }
-    if (action === "hold" && flow.isHeld) return action;
+    const wasReported = action === "hold" && flow.isHeld;
+    if (wasReported) return action;
+
     const { from, to, port, link } = flow;
+    // While rules are in force, a schedule may be waiting for this message.
+    const isUrgent = this.#rules.length > 0;
     this.#listener(
       { timeMs: this.#nowMs, action, from, to, port, link, position: flow.count + 1, type, zxid, details },
-      this.#rules.length > 0,
+      isUrgent,
     );
     flow.isHeld = action === "hold";
     if (!flow.isHeld) flow.count++;
@@ -248,10 +259,8 @@ export class Relay {
   }
 
   #report({ from, to, port, link }: Flow, action: MessageAction): void {
-    this.#listener(
-      { timeMs: this.#nowMs, action, from, to, port, link },
-      action === "close" || action === "cut",
-    );
+    const isUrgent = action === "close" || action === "cut";
+    this.#listener({ timeMs: this.#nowMs, action, from, to, port, link }, isUrgent);
   }
 
   /** The monotonic clock, which all containers of a host share. */

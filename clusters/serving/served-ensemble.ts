@@ -200,7 +200,7 @@ class ClientAcceptor {
     if (!isWord(word)) return false;
     const context = { server: this.#server, port: socket.localPort ?? 0, clients: this.#clients };
     // A paused server answers nobody.
-    this.#clock.schedule(0, this.#server.host, { fire: () => socket.end(respondToWord(word, context)) });
+    this.#clock.schedule(0, { fire: () => socket.end(respondToWord(word, context)) }, this.#server.host);
     return true;
   }
 }
