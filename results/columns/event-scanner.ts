@@ -1,11 +1,15 @@
 import type { EventType } from "../../model/history/index.ts";
 import { Names } from "./names.ts";
+import { noName, unknownZxid } from "./operation-table.ts";
 
 /**
  * The process of watch events, as in `model/sequential/znodes/history-form.ts`. Not imported, to avoid
  * loading its models.
  */
 export const watchesProcess = "watches";
+
+/** The result for a line that JSON.parse has to read. */
+export const notRecognised = -1;
 
 /** The texts that operations have in common. */
 export interface SharedTexts {
@@ -106,11 +110,10 @@ export class EventScanner {
   /** Numbers in the vocabulary. */
   f = 0;
   /** Only for invocations. */
-  key = 0;
-  server = 0;
-  session = 0;
-  /** -1 if unknown. */
-  zxid = -1;
+  key: number = noName;
+  server: number = noName;
+  session: number = noName;
+  zxid: number = unknownZxid;
   readonly #vocabulary: SharedTexts;
   #bytes: Uint8Array = new Uint8Array();
   /** The position of the forward scan. The backward scan stops there. */
@@ -122,27 +125,27 @@ export class EventScanner {
     this.#vocabulary = vocabulary;
   }
 
-  /** Returns the end of the line that begins at `from`, or -1 if JSON.parse has to read it. */
+  /** Returns the end of the line that begins at `from`, or `notRecognised`. */
   read(bytes: Uint8Array, from: number): number {
     this.#bytes = bytes;
     this.#at = from;
-    if (!this.#consume(texts.index) || !this.#readInteger()) return -1;
+    if (!this.#consume(texts.index) || !this.#readInteger()) return notRecognised;
     this.index = this.#number;
-    if (!this.#consume(texts.time) || !this.#readInteger()) return -1;
+    if (!this.#consume(texts.time) || !this.#readInteger()) return notRecognised;
     this.time = this.#number;
-    if (!this.#consume(texts.process)) return -1;
+    if (!this.#consume(texts.process)) return notRecognised;
     if (this.#consume(texts.watches)) return this.#watchEvent();
-    if (!this.#readInteger()) return -1;
+    if (!this.#readInteger()) return notRecognised;
     this.process = this.#number;
-    if (!this.#consume(texts.type) || !this.#readType() || !this.#consume(texts.f)) return -1;
+    if (!this.#consume(texts.type) || !this.#readType() || !this.#consume(texts.f)) return notRecognised;
     const name = this.#at;
-    if (!this.#skipString()) return -1;
+    if (!this.#skipString()) return notRecognised;
     this.f = this.#vocabulary.functions.find(bytes, name, this.#at);
-    if (!this.#consume(texts.value)) return -1;
-    this.key = 0;
-    if (this.type === "invoke" && !this.#readKey()) return -1;
+    if (!this.#consume(texts.value)) return notRecognised;
+    this.key = noName;
+    if (this.type === "invoke" && !this.#readKey()) return notRecognised;
     const end = this.#lineEnd();
-    return this.#readTrailingFields(end) ? end : -1;
+    return this.#readTrailingFields(end) ? end : notRecognised;
   }
 
   /** Reads the znode at the beginning of a value. False for other objects and lists. */
@@ -213,9 +216,9 @@ export class EventScanner {
   /** Reads the fields after the value, from the last to the first: xid, session, server, zxid, error. */
   #readTrailingFields(lineEnd: number): boolean {
     const bytes = this.#bytes;
-    this.zxid = -1;
-    this.server = 0;
-    this.session = 0;
+    this.zxid = unknownZxid;
+    this.server = noName;
+    this.session = noName;
     let end = lineEnd - 1;
     if (bytes[end] !== closeBrace) return false;
     // Each round reads one `,"name":content` that ends before `end`.

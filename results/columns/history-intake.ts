@@ -7,9 +7,15 @@ import {
   type EventHead,
 } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
-import { EventScanner, newVocabulary, watchesProcess, type SharedTexts } from "./event-scanner.ts";
+import {
+  EventScanner,
+  notRecognised,
+  newVocabulary,
+  watchesProcess,
+  type SharedTexts,
+} from "./event-scanner.ts";
 import { Names } from "./names.ts";
-import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";
+import { kinds, type Kind, type ReadHistory, noName, notCompleted, unknownZxid } from "./operation-table.ts";
 
 const reads = /^(sync\+)?(get\w+|exists|read|list|check|multiRead)$/;
 const others =
@@ -23,21 +29,21 @@ export function kindOf(f: string, type: EventType | undefined): Kind {
   return others.test(f) ? "other" : "write";
 }
 
-/** The columns of an OperationTable while they grow. Until its completion, an operation has the `end` -1. */
+/** The columns of an OperationTable while they grow. */
 function newColumns(rows: number) {
   return {
     start: new Float64Array(rows),
-    end: new Float64Array(rows).fill(-1),
+    end: new Float64Array(rows).fill(notCompleted),
     process: new Int32Array(rows),
     f: new Int32Array(rows),
     key: new Int32Array(rows),
     server: new Int32Array(rows),
     session: new Int32Array(rows),
     kind: new Uint8Array(rows).fill(kinds.indexOf("info")),
-    zxid: new Float64Array(rows).fill(-1),
+    zxid: new Float64Array(rows).fill(unknownZxid),
     index: new Float64Array(rows),
     invokedAt: new Float64Array(rows),
-    completedAt: new Float64Array(rows).fill(-1),
+    completedAt: new Float64Array(rows).fill(notCompleted),
   };
 }
 
@@ -91,7 +97,7 @@ export class HistoryIntake {
     this.#lines = new HistoryLines(
       { file, isLenient: true },
       {
-        recognise: (bytes, from) => (recognises ? this.#recognise(bytes, from) : -1),
+        recognise: (bytes, from) => (recognises ? this.#recognise(bytes, from) : notRecognised),
         take: (event) => this.#take(event),
       },
     );
@@ -126,7 +132,7 @@ export class HistoryIntake {
     const cut = Object.fromEntries(
       Object.entries(this.#columns).map(([name, column]) => [name, column.slice(0, rows)]),
     ) as unknown as ReturnType<typeof newColumns>;
-    for (let row = 0; row < rows; row++) if (cut.end[row] === -1) cut.end[row] = spanNs;
+    for (let row = 0; row < rows; row++) if (cut.end[row] === notCompleted) cut.end[row] = spanNs;
     const { functions, keys, servers, sessions } = this.#vocabulary;
     const names = {
       processes: this.#processes.data,
@@ -158,7 +164,7 @@ export class HistoryIntake {
   #recognise(bytes: Uint8Array, from: number): number {
     const scanned = this.#scanner;
     const end = scanned.read(bytes, from);
-    if (end === -1) return -1;
+    if (end === notRecognised) return notRecognised;
     const head = this.#head;
     head.index = scanned.index;
     head.time = scanned.time;
@@ -174,11 +180,11 @@ export class HistoryIntake {
   }
 
   #take(event: Event): void {
-    const { index, time, process, type, f, value, server = "", session = "", zxid = -1 } = event;
+    const { index, time, process, type, f, value, server = "", session = "", zxid = unknownZxid } = event;
     Object.assign(this.#head, { index, time, process, type, f });
     const { functions, keys, servers, sessions } = this.#vocabulary;
     const isOperation = this.#add({
-      key: type === "invoke" ? keys.numberOf(keyOf(value)) : 0,
+      key: type === "invoke" ? keys.numberOf(keyOf(value)) : noName,
       f: functions.numberOf(f),
       server: servers.numberOf(server),
       session: sessions.numberOf(session),
@@ -216,8 +222,8 @@ export class HistoryIntake {
       head.type === "ok"
         ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
         : kinds.indexOf(kindOf(head.f, head.type));
-    if (server !== 0) columns.server[completedRow] = server;
-    if (session !== 0) columns.session[completedRow] = session;
+    if (server !== noName) columns.server[completedRow] = server;
+    if (session !== noName) columns.session[completedRow] = session;
     columns.zxid[completedRow] = zxid;
     columns.completedAt[completedRow] = this.#lines.lineAt;
     return true;

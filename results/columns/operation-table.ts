@@ -5,6 +5,14 @@ import type { NameData } from "./names.ts";
 export const kinds = ["read", "write", "other", "fail", "info"] as const;
 export type Kind = (typeof kinds)[number];
 
+// A typed array cannot hold `undefined`, so these numbers stand for missing values.
+export const unknownZxid = -1;
+export const notCompleted = -1;
+/** The number of the empty name, for an operation without a key, a server or a session. */
+export const noName = 0;
+/** In place of an operation's row, if there is no such operation. */
+export const noRow = -1;
+
 /**
  * The operations of a history as columns, in the order of their invocations. Texts stay in the file and are
  * read when they are shown. Times are in ns since `originNs`.
@@ -26,13 +34,13 @@ export interface OperationTable {
   readonly session: Int32Array<ArrayBuffer>;
   /** Positions in `kinds`. */
   readonly kind: Uint8Array<ArrayBuffer>;
-  /** -1 if unknown. */
+  /** May be `unknownZxid`. */
   readonly zxid: Float64Array<ArrayBuffer>;
   /** The index of the invocation in the history. */
   readonly index: Float64Array<ArrayBuffer>;
   /** Where its line begins in the file, in bytes. */
   readonly invokedAt: Float64Array<ArrayBuffer>;
-  /** The same for the completion; -1 if there is none. */
+  /** The same for the completion, or `notCompleted`. */
   readonly completedAt: Float64Array<ArrayBuffer>;
   readonly names: {
     readonly processes: NameData;

@@ -258,26 +258,32 @@ function buildFrames(
   /** The step after which each request was sent. */
   const sent = new Map<Event | undefined, number>();
   let shownCount = 0;
-  for (const event of events) {
-    const isShown = event === shown[shownCount];
-    if (isShown && shownCount === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
-    if (isShown && shownCount === keptAtEachEnd && leftOut > 0)
-      frames.push(captionFrame(`${leftOut} events are left out.`));
-    const remark = isShown ? remarkOn(event, scene) : "";
+  const play = (event: Event): void => {
     scene.take(event);
     if (event.type === "invoke" && shownCount > 0) sent.set(event, frames.length - 1);
-    if (!isShown) continue;
+  };
+  for (const event of events) {
+    if (event !== shown[shownCount]) {
+      play(event);
+      continue;
+    }
+
+    // Captions and remarks describe the scene before the event.
+    const followsOmission = leftOut > 0 && shownCount === keptAtEachEnd;
+    if (shownCount === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
+    if (followsOmission) frames.push(captionFrame(`${leftOut} events are left out.`));
+    const remark = remarkOn(event, scene);
+    play(event);
 
     const lane = scene.clientOf(event)!;
     const { text, isFault = false } = narrationOf(event, role)!;
-    const frame = {
-      ...captionFrame(`${lane} ${text}.${remark}`),
-      title: `event ${event.index} at ${secondsOf(event)}`,
-      lane,
-      isFault,
-    };
-    arrows.push(...arrowsOf(event, lane, sent.get(invocations.get(event)) ?? 0, frames.length));
-    addFrame(frames, frame, event, event.time - (shown[shownCount - 1] ?? event).time);
+    const title = `event ${event.index} at ${secondsOf(event)}`;
+    const frame = { ...captionFrame(`${lane} ${text}.${remark}`), title, lane, isFault };
+    // A request from before the first frame starts there.
+    const sentStep = sent.get(invocations.get(event)) ?? 0;
+    arrows.push(...arrowsOf(event, lane, sentStep, frames.length));
+    const previous = shown[shownCount - 1] ?? event;
+    addFrame(frames, frame, event, event.time - previous.time);
     shownCount++;
   }
   return {

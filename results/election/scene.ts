@@ -130,8 +130,8 @@ export class ElectionScene {
     if (isWaiting(f)) client.waits = type === "invoke";
     if (conditionAfter.has(f)) client.condition = conditionAfter.get(f);
     // Only `exists` sets a watch on a znode that is missing.
-    if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
-      client.watches.add(String(path));
+    const canSetWatch = type === "ok" || (f.endsWith("exists") && error === "NoNode");
+    if (watch === true && canSetWatch) client.watches.add(String(path));
     const hasWatchFired = process === watchesProcess;
     if (hasWatchFired) client.watches.delete(String(path));
     if (["session-ended", "session-expired", "closeSession", "killed"].includes(f)) client.watches.clear();
@@ -142,18 +142,26 @@ export class ElectionScene {
     const { type, f, value, error, session, zxid = Infinity } = event;
     const { path, children, stat } = fieldsOf(value);
     if (typeof path !== "string") return;
-    if (f === "create" && type === "ok" && !this.#endedSessions.has(session)) this.#add(path, event);
+    const isCreated = f === "create" && type === "ok";
+    if (isCreated && !this.#endedSessions.has(session)) this.#add(path, event);
+
     // A late reply, or one of a server that lags, shows an earlier state: a znode that it lacks may have been
     // created again since. A sequential name is not used twice, so there even a late reply counts.
     const isLate = zxid < this.#latestZxid;
     const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
-    if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);
+    const mayExistAgain = isLate && sequenceNumber(path) === undefined;
+    if (isGone && !mayExistAgain) this.znodes.delete(path);
     if (isLate) return;
-    if (Array.isArray(children))
+
+    if (Array.isArray(children)) {
       this.#setChildren(path, new Set(children.map((name) => childPath(path, String(name)))));
+    }
+    if (error === "NodeExists") this.#discover(path);
     const { ephemeralOwner = noOwner } = fieldsOf(stat);
-    if (error === "NodeExists" || ephemeralOwner !== noOwner) this.#discover(path);
-    if (ephemeralOwner !== noOwner) this.znodes.get(path)!.session = String(ephemeralOwner);
+    if (ephemeralOwner !== noOwner) {
+      this.#discover(path);
+      this.znodes.get(path)!.session = String(ephemeralOwner);
+    }
   }
 
   #setChildren(parent: string, paths: ReadonlySet<string>): void {
@@ -166,10 +174,13 @@ export class ElectionScene {
   #discover(path: string): void {
     if (this.znodes.has(path)) return;
     // A sequential create asks for the path without its ten digits.
-    const at = this.#unansweredCreates.findLastIndex(({ value }) =>
-      [path, path.replace(/\d{10}$/, "")].includes(String(fieldsOf(value)["path"])),
+    const requestedPaths = [path, path.replace(/\d{10}$/, "")];
+    const creates = this.#unansweredCreates;
+    const creation = creates.findLast(({ value }) =>
+      requestedPaths.includes(String(fieldsOf(value)["path"])),
     );
-    this.#add(path, at === -1 ? undefined : this.#unansweredCreates.splice(at, 1)[0]);
+    if (creation !== undefined) creates.splice(creates.indexOf(creation), 1);
+    this.#add(path, creation);
   }
 
   #add(path: string, creation: Event | undefined): void {

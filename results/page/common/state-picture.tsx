@@ -170,9 +170,13 @@ function inColumns(
   items: readonly PictureItem[],
   columns: readonly string[],
 ): readonly (PictureItem | undefined)[] {
-  const places = items.filter(({ state }) => state !== "lost").map(({ text }) => columns.indexOf(text));
-  // An item without a column has the place -1, so its row is left as it is, too.
-  if (places.some((place, index) => place <= (places[index - 1] ?? -1))) return items;
-  const placed = columns.map((text) => items.find((item) => item.text === text));
-  return placed.slice(0, placed.findLastIndex((item) => item !== undefined) + 1);
+  const presentItems = items.filter(({ state }) => state !== "lost");
+  const columnIndexes = presentItems.map(({ text }) => columns.indexOf(text));
+  const areTransactions = !columnIndexes.includes(-1);
+  const isInOrder = columnIndexes.every((column, i) => i === 0 || column > columnIndexes[i - 1]!);
+  if (!areTransactions || !isInOrder) return items;
+
+  const cells = columns.map((text) => items.find((item) => item.text === text));
+  const lastFilled = cells.findLastIndex((item) => item !== undefined);
+  return cells.slice(0, lastFilled + 1);
 }

@@ -25,30 +25,35 @@ export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] 
       right: step <= b.length ? step : null,
     }));
   }
-  const common = commonLengths(a, b);
+
+  const commonLength = commonLengths(a, b);
   const rows: AlignedRow[] = [{ left: 0, right: 0 }];
+  // The numbers of the last steps that have a row. Steps count from 1, so a[i] and b[j] come next.
   let i = 0;
   let j = 0;
-  // Where the steps differ, the side advances that leaves more steps to match. Steps are numbered from 1.
-  while (i < a.length || j < b.length) {
-    if (i < a.length && j < b.length && a[i] === b[j]) rows.push({ left: ++i, right: ++j });
-    else if (j === b.length || (i < a.length && common[i + 1]![j]! >= common[i]![j + 1]!))
-      rows.push({ left: ++i, right: null });
+  while (i < a.length && j < b.length) {
+    // Where the steps differ, the side advances that leaves more steps to match.
+    if (a[i] === b[j]) rows.push({ left: ++i, right: ++j });
+    else if (commonLength(i + 1, j) >= commonLength(i, j + 1)) rows.push({ left: ++i, right: null });
     else rows.push({ left: null, right: ++j });
   }
+  while (i < a.length) rows.push({ left: ++i, right: null });
+  while (j < b.length) rows.push({ left: null, right: ++j });
   return rows;
 }
 
-/** At [i][j], the length of a longest common subsequence of `a` from i on and `b` from j on. */
-function commonLengths(a: readonly string[], b: readonly string[]): readonly Int32Array[] {
-  const common = Array.from({ length: a.length + 1 }, () => new Int32Array(b.length + 1));
+/** Returns a lookup for the length of a longest common subsequence of `a.slice(i)` and `b.slice(j)`. */
+function commonLengths(a: readonly string[], b: readonly string[]): (i: number, j: number) => number {
+  const table = Array.from({ length: a.length + 1 }, () => new Int32Array(b.length + 1));
+  const lengthAt = (i: number, j: number): number => table[i]![j]!;
   for (let i = a.length - 1; i >= 0; i--) {
+    const row = table[i]!;
     for (let j = b.length - 1; j >= 0; j--) {
-      common[i]![j] =
-        a[i] === b[j] ? common[i + 1]![j + 1]! + 1 : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
+      if (a[i] === b[j]) row[j] = 1 + lengthAt(i + 1, j + 1);
+      else row[j] = Math.max(lengthAt(i + 1, j), lengthAt(i, j + 1));
     }
   }
-  return common;
+  return lengthAt;
 }
 
 function callsOf({ path }: ShownPath): readonly string[] {

@@ -63,8 +63,8 @@ interface DetailsProps extends Props {
 function Details(props: DetailsProps): ComponentChild {
   const { listing, parameters, exploration } = props;
   const { entry } = listing;
-  const { result, histories = [], others = [] } = exploration;
-  const paths = useMemo(() => [pathIn(exploration) ?? [], others].flat(), [exploration]);
+  const { result, histories = [] } = exploration;
+  const paths = useMemo(() => allPathsIn(exploration), [exploration]);
   const shown = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
   const alternatives = useAlternatives(
     entry.id,
@@ -75,7 +75,7 @@ function Details(props: DetailsProps): ComponentChild {
     title: "Verdicts",
     content: () => <VerdictSection verdicts={result.verdicts} />,
   };
-  // A simulation that found nothing keeps one walk as an example.
+  // A simulation that found nothing keeps one walk as an example. The verdicts then come before that path.
   const isSample = shown?.path.kind === "walk";
   return (
     <>
@@ -145,6 +145,12 @@ function RepeatAndSave({
       <Files listing={listing} />
     </>
   );
+}
+
+/** The first counterexample, and those of further properties. */
+function allPathsIn(exploration: KeptExploration): readonly ShownPath[] {
+  const { others = [] } = exploration;
+  return [pathIn(exploration), ...others].filter((path) => path !== undefined);
 }
 
 /** The counterexample of an exploration. Undefined if it has none. */

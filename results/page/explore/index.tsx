@@ -290,12 +290,10 @@ function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
     last.current = walk;
     const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
     if (isPrefix) return;
-    setLeft((known) =>
-      [before, ...known.filter((each) => JSON.stringify(each) !== JSON.stringify(before))].slice(
-        0,
-        pathsLeftMax,
-      ),
-    );
+    setLeft((abandoned) => {
+      const others = abandoned.filter((path) => JSON.stringify(path) !== JSON.stringify(before));
+      return [before, ...others].slice(0, pathsLeftMax);
+    });
   }, [key]);
   return left.filter((each) => JSON.stringify(each) !== key);
 }

@@ -179,16 +179,17 @@ function SearchBox({
   readonly selected: number;
 }): ComponentChild {
   const input = useRef<HTMLInputElement>(null);
-  const selectMatch = (step: 1 | -1): void => {
+  /** Wraps around at the ends of the history. */
+  const selectMatch = (direction: "next" | "previous"): void => {
     if (rows === undefined || rows.length === 0) return;
-    const next = step === 1 ? rows.find((row) => row > selected) : rows.findLast((row) => row < selected);
-    const row = next ?? (step === 1 ? rows[0]! : rows.at(-1)!);
-    selectOperation(history, row);
+    const next = rows.find((row) => row > selected) ?? rows[0]!;
+    const previous = rows.findLast((row) => row < selected) ?? rows.at(-1)!;
+    selectOperation(history, direction === "next" ? next : previous);
   };
   const submit = (event: Event): void => {
     event.preventDefault();
     const wanted = input.current?.value ?? "";
-    if (wanted === text) selectMatch(1);
+    if (wanted === text) selectMatch("next");
     else setParameters({ find: wanted || undefined });
   };
   const progress = rows === undefined ? "searching …" : `in ${count(rows.length)} operations`;
@@ -209,10 +210,10 @@ function SearchBox({
       )}
       {rows === undefined || rows.length === 0 ? null : (
         <>
-          <button type="button" aria-label="previous match" onClick={() => selectMatch(-1)}>
+          <button type="button" aria-label="previous match" onClick={() => selectMatch("previous")}>
             ‹
           </button>
-          <button type="button" aria-label="next match" onClick={() => selectMatch(1)}>
+          <button type="button" aria-label="next match" onClick={() => selectMatch("next")}>
             ›
           </button>
         </>

@@ -19,6 +19,7 @@ import { timeText } from "./timeline/time-window.ts";
 import { Timeline, type TimelineView } from "./timeline/timeline.tsx";
 import { hasZnodes, Tree } from "./tree/tree.tsx";
 import { type RunProps, useTimelineView } from "./use-timeline-view.ts";
+import { noRow } from "../../columns/operation-table.ts";
 import "./run.css";
 
 /** Renders `children` once the history has been read. */
@@ -83,7 +84,9 @@ export function RunHistory({
         </section>
       </div>
       <section class="beside" tabIndex={0} aria-label="Evidence">
-        {selected === -1 ? null : <OperationDetails history={history} operation={selected} window={window} />}
+        {selected === noRow ? null : (
+          <OperationDetails history={history} operation={selected} window={window} />
+        )}
         {verdict === undefined ? null : (
           <Evidence
             clients={clients}

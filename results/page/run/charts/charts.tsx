@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Span } from "../timeline/bands.ts";
 import { gutterOf } from "../timeline/drawing.ts";
-import { outcomes } from "../timeline/lanes.ts";
+import { outcomes, noLane } from "../timeline/lanes.ts";
 import type { TimelineView } from "../timeline/timeline.tsx";
 import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
@@ -33,7 +33,7 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
       timer = undefined;
       const element = box.current;
       if (element === null) return;
-      const bins = ratesOf(history.operations, window, (row) => lanes.laneOf[row] !== -1);
+      const bins = ratesOf(history.operations, window, (row) => lanes.laneOf[row] !== noLane);
       const frame = { width: element.clientWidth, window, shades };
       element.replaceChildren(latencyChart(bins, frame), rateChart(bins, frame));
       element.removeAttribute("aria-busy");

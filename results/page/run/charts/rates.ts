@@ -1,5 +1,5 @@
 import { NameList } from "../../../columns/names.ts";
-import { kinds } from "../../../columns/operation-table.ts";
+import { kinds, notCompleted } from "../../../columns/operation-table.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { outcomeOf, type OperationEnding } from "../timeline/lanes.ts";
 
@@ -40,7 +40,7 @@ export function ratesOf(
 
   const ping = new NameList(names.functions).indexOf("ping");
   for (let row = 0; row < count; row++) {
-    if (!endsInWindow(row) || completedAt[row] === -1 || !passes(row)) continue;
+    if (!endsInWindow(row) || completedAt[row] === notCompleted || !passes(row)) continue;
     const bin = bins[Math.min(binCount - 1, Math.floor((end[row]! - window.from) / widthNs))]!;
     const outcome = outcomeOf(kinds[kind[row]!]!);
     bin[outcome]++;

@@ -1,8 +1,10 @@
 import { diskViolationsOf, type Verdict } from "../../../../checkers/verdict.ts";
+import type { Event } from "../../../../model/history/index.ts";
 import { fromTheWorst } from "../../../text/headline.ts";
 import type { History } from "../history/history.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
 import { firstResponseTime } from "../history/zxid-times.ts";
+import { noRow } from "../../../columns/operation-table.ts";
 
 /** The violation that is in focus: the one that was chosen by name, or the worst. */
 export function violationInFocus(verdicts: readonly Verdict[], name: string | null): Verdict | undefined {
@@ -15,7 +17,7 @@ export function numbersOf(verdict: Verdict | undefined, history: History): Reado
   const numbers = new Map<number, number>();
   for (const event of verdict?.violation?.events ?? []) {
     const operation = history.rowOf(event);
-    if (operation !== -1 && !numbers.has(operation)) numbers.set(operation, numbers.size + 1);
+    if (operation !== noRow && !numbers.has(operation)) numbers.set(operation, numbers.size + 1);
   }
   return numbers;
 }
@@ -28,22 +30,36 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   if (verdict?.violation === undefined) return undefined;
   const { violation, messages = [] } = verdict;
   const { operations, read } = history;
-  const last = violation.earliest ?? violation.events.at(-1);
-  if (last !== undefined) {
-    const times = [last, ...violation.events].flatMap((event) => {
-      const row = history.rowOf(event);
-      return row === -1 ? [event.time - read.originNs] : [operations.start[row]!, operations.end[row]!];
-    });
-    return { ...periodAround(times), at: last.time - read.originNs, event: last };
+
+  const decisiveEvent = violation.earliest ?? violation.events.at(-1);
+  if (decisiveEvent !== undefined) {
+    const times = [decisiveEvent, ...violation.events].flatMap((event) => timesOf(event, history));
+    return { ...periodAround(times), at: decisiveEvent.time - read.originNs, event: decisiveEvent };
   }
-  const sent = messages.map(({ time }) => time * 1e9 - read.originNs);
-  const wrong = sent[messages.findIndex(({ isUnexplained }) => isUnexplained === true)];
-  if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
-  const at =
-    violation.time === undefined
-      ? firstResponseTime(operations, diskViolationsOf(verdict)[0]?.zxid ?? Infinity)
-      : violation.time - read.originNs;
-  return at === undefined ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
+
+  const wrongMessage = messages.find(({ isUnexplained }) => isUnexplained === true);
+  if (wrongMessage !== undefined) {
+    const toRunTime = (seconds: number): number => seconds * 1e9 - read.originNs;
+    return { ...periodAround(messages.map(({ time }) => toRunTime(time))), at: toRunTime(wrongMessage.time) };
+  }
+
+  if (violation.time !== undefined) return focusAround(violation.time - read.originNs);
+
+  const zxid = diskViolationsOf(verdict)[0]?.zxid;
+  if (zxid === undefined) return undefined;
+  const responseTime = firstResponseTime(operations, zxid);
+  return responseTime === undefined ? undefined : focusAround(responseTime);
+}
+
+/** The start and end of an event's operation, or the event's own time if it belongs to none. */
+function timesOf(event: Event, history: History): readonly number[] {
+  const { operations, read } = history;
+  const row = history.rowOf(event);
+  return row === noRow ? [event.time - read.originNs] : [operations.start[row]!, operations.end[row]!];
+}
+
+function focusAround(timeNs: number): Focus {
+  return { from: timeNs - recoveryNs, to: timeNs + recoveryNs, at: timeNs };
 }
 
 /** A server goes wrong in a fault or in the recovery after it, which take seconds. */

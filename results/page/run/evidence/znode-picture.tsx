@@ -6,13 +6,10 @@ import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
 import { clientName } from "../timeline/groups.ts";
 import { cut } from "../../../text/event-text.ts";
-import { kindOf } from "../../../columns/history-intake.ts";
-import { kinds } from "../../../columns/operation-table.ts";
 import { selectOperation } from "../history/moment.ts";
+import { type PicturedOperation, chooseOperations } from "./pictured-operations.ts";
 
-/** Other writes fill the picture up to this many operations. More would push the evidence out of view. */
-const filledUpTo = 4;
-const involvedMax = 24;
+// Sizes in pixels.
 const rowHeight = 44;
 /** The width of the time between two moments, with and without an operation in progress. */
 const columnWidth = { busyMax: 300, busyMin: 24, idle: 12 };
@@ -26,6 +23,7 @@ const characterWidth = 7;
 
 interface ZnodePictureProps {
   readonly history: History;
+  /** How many clients the run had; undefined for a history that somebody else recorded. */
   readonly clients: number | undefined;
   /** For the row of each operation in the proof, the number that the reader sees. */
   readonly numbers: ReadonlyMap<number, number>;
@@ -40,24 +38,22 @@ export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): 
   const [, setRound] = useState(0);
   const texts = useMemo(() => new OperationTexts(history, () => setRound((round) => round + 1)), [history]);
   const [container, { width: available }] = useSize<HTMLDivElement>();
-  const { operations, keys, processes, sessions } = history;
-  const { start, end, process, session } = operations;
-  const key = commonKey(history, numbers);
-  const shown = operationsToShow(history, numbers, key);
-  const places = layOutTimes(history, shown, available - rightMargin);
+  const { path, operations } = chooseOperations(history, [...numbers.keys()]);
+  const xOfTime = layOutTimes(operations, available - rightMargin);
 
-  // In a capture, successive operations of one process can belong to different sessions.
-  const laneOf = (row: number): string => `${process[row]} ${clients === undefined ? session[row] : ""}`;
-  const label = (row: number): string =>
-    clientName(processes.at(process[row]!), clients, sessions.at(session[row]!));
-  const labels = new Map(shown.map((row) => [laneOf(row), label(row)]));
+  // In somebody else's history, successive operations of one process can belong to different sessions.
+  const laneOf = ({ process, session }: PicturedOperation): string =>
+    clients === undefined ? `${process} ${session}` : process;
+  const labelOf = ({ process, session }: PicturedOperation): string => clientName(process, clients, session);
+  const labels = new Map(operations.map((operation) => [laneOf(operation), labelOf(operation)]));
   const lanes = [...labels.keys()];
-  const width = Math.max(...places.values()) + rightMargin;
+
+  const width = Math.max(...xOfTime.values()) + rightMargin;
   const height = lanes.length * rowHeight + 2 * boxMargin.y;
   return (
     <figure class="znode">
       <figcaption>
-        {key === 0 ? "The operations involved" : <Data text={keys.at(key)} max={120} />}
+        {path === undefined ? "The operations involved" : <Data text={path} max={120} />}
         <span class="note"> in order, not to scale</span>
       </figcaption>
       <div class="scroll" ref={container}>
@@ -70,18 +66,18 @@ export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): 
               </text>
             </g>
           ))}
-          {shown.map((operation) => {
-            const left = places.get(start[operation]!)! + boxMargin.x;
-            const boxWidth = places.get(end[operation]!)! - boxMargin.x - left;
+          {operations.map((operation) => {
+            const left = xOfTime.get(operation.start)! + boxMargin.x;
+            const boxWidth = xOfTime.get(operation.end)! - boxMargin.x - left;
             const top = lanes.indexOf(laneOf(operation)) * rowHeight + boxMargin.y;
             return (
               <OperationBox
-                key={operation}
+                key={operation.row}
                 history={history}
                 operation={operation}
-                number={numbers.get(operation)}
-                text={texts.of(operation)}
-                path={keys.at(key)}
+                number={numbers.get(operation.row)}
+                text={texts.of(operation.row)}
+                path={path}
                 box={{ left, top, boxWidth }}
               />
             );
@@ -94,12 +90,12 @@ export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): 
 
 interface OperationBoxProps {
   readonly history: History;
-  readonly operation: number;
+  readonly operation: PicturedOperation;
   /** The operation's number in the proof; undefined for other writes. */
   readonly number: number | undefined;
   readonly text: string;
   /** The znode in the caption, which the label omits. */
-  readonly path: string;
+  readonly path: string | undefined;
   readonly box: { readonly left: number; readonly top: number; readonly boxWidth: number };
 }
 
@@ -110,13 +106,13 @@ function OperationBox({ history, operation, number, text, path, box }: Operation
     <a
       tabIndex={0}
       role="button"
-      onClick={() => selectOperation(history, operation, { asNewPage: true })}
-      onKeyDown={({ key }) => key === "Enter" && selectOperation(history, operation)}
+      onClick={() => selectOperation(history, operation.row, { asNewPage: true })}
+      onKeyDown={({ key }) => key === "Enter" && selectOperation(history, operation.row)}
     >
       <title>{text}</title>
       <svg x={left} y={top} width={Math.max(columnWidth.idle, boxWidth)} height={rowHeight - 2 * boxMargin.y}>
         <rect
-          class={`${kinds[history.operations.kind[operation]!]!} ${number === undefined ? "" : "involved"}`}
+          class={`${operation.kind} ${number === undefined ? "" : "involved"}`}
           width="100%"
           height="100%"
           rx="4"
@@ -137,60 +133,28 @@ function OperationBox({ history, operation, number, text, path, box }: Operation
  * The x coordinate of each start and end of these operations. The column between two such times is narrow if
  * no operation is in progress. The other columns share the rest of the width.
  */
-function layOutTimes(
-  { operations: { start, end } }: History,
-  shown: readonly number[],
-  width: number,
-): ReadonlyMap<number, number> {
-  const times = [...new Set(shown.flatMap((row) => [start[row]!, end[row]!]))].sort((a, b) => a - b);
-  const isBusy = times
-    .slice(0, -1)
-    .map((time) => shown.some((row) => start[row]! <= time && time < end[row]!));
-  const { busyMax, busyMin, idle } = columnWidth;
-  const busyColumns = isBusy.filter(Boolean).length;
-  const remaining = width - nameWidth - idle * (isBusy.length - busyColumns);
-  const busy = Math.max(busyMin, Math.min(busyMax, remaining / busyColumns));
+function layOutTimes(operations: readonly PicturedOperation[], width: number): ReadonlyMap<number, number> {
+  const times = [...new Set(operations.flatMap(({ start, end }) => [start, end]))].sort((a, b) => a - b);
+  const isBusyAfter = (time: number): boolean =>
+    operations.some(({ start, end }) => start <= time && time < end);
+
+  const busyColumns = times.filter(isBusyAfter).length;
+  const idleColumns = times.length - 1 - busyColumns;
+  const equalShare = (width - nameWidth - idleColumns * columnWidth.idle) / busyColumns;
+  const busyWidth = Math.max(columnWidth.busyMin, Math.min(columnWidth.busyMax, equalShare));
+
+  const xOfTime = new Map<number, number>();
   let x = nameWidth;
-  const places = new Map<number, number>();
-  for (const [index, time] of times.entries()) {
-    places.set(time, x);
-    x += isBusy[index] ? busy : idle;
+  for (const time of times) {
+    xOfTime.set(time, x);
+    x += isBusyAfter(time) ? busyWidth : columnWidth.idle;
   }
-  return places;
+  return xOfTime;
 }
 
-/** The znode with the most evidence; 0 for none. */
-function commonKey({ operations }: History, numbers: ReadonlyMap<number, number>): number {
-  const counts = new Map<number, number>();
-  for (const row of numbers.keys()) {
-    const key = operations.key[row]!;
-    if (key !== 0) counts.set(key, (counts.get(key) ?? 0) + 1);
-  }
-  return [...counts].toSorted(([, one], [, other]) => other - one)[0]?.[0] ?? 0;
-}
-
-/** The evidence, and the last other writes to the znode in the same period. */
-function operationsToShow(
-  history: History,
-  numbers: ReadonlyMap<number, number>,
-  key: number,
-): readonly number[] {
-  const { operations, functions } = history;
-  const involved = [...numbers.keys()];
-  const until = involved.reduce((latest, row) => Math.max(latest, operations.end[row]!), 0);
-  const from = involved.reduce((earliest, row) => Math.min(earliest, operations.start[row]!), Infinity);
-  const others: number[] = [];
-  const othersMax = key === 0 ? 0 : filledUpTo - involved.length;
-  for (let row = operations.count - 1; row >= 0 && others.length < othersMax; row--) {
-    const isNear = operations.start[row]! <= until && operations.end[row]! >= from;
-    if (operations.key[row] !== key || !isNear || numbers.has(row)) continue;
-    if (kindOf(functions.at(operations.f[row]!), "ok") === "write") others.push(row);
-  }
-  return [...involved.slice(0, involvedMax), ...others].sort((a, b) => a - b);
-}
-
-function withoutPath(text: string, path: string): string {
-  return path === "" ? text : text.replace(` ${visible(path)}`, "");
+/** Removes " /a" from "getData /a → 5", but not from "getData /ab → 5". */
+function withoutPath(text: string, path: string | undefined): string {
+  return path === undefined ? text : `${text} `.replace(` ${visible(path)} `, " ").trimEnd();
 }
 
 /** Fits a label into its box. Without a mark, a clipped "version=126" would read as "version=12". */

@@ -1,5 +1,5 @@
 import { formatZxid } from "../../../../model/zxid.ts";
-import { kinds } from "../../../columns/operation-table.ts";
+import { kinds, unknownZxid } from "../../../columns/operation-table.ts";
 import type { Band } from "../timeline/bands.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 
@@ -44,7 +44,14 @@ function laneNames(labels: readonly string[]): readonly object[] {
 
 function operationEvent(operation: SeenOperation): object {
   const { lane, start, end, f, key, kind, process, server, zxid, index, text } = operation;
-  const args = { text, key, process, server, event: index, zxid: zxid === -1 ? undefined : formatZxid(zxid) };
+  const args = {
+    text,
+    key,
+    process,
+    server,
+    event: index,
+    zxid: zxid === unknownZxid ? undefined : formatZxid(zxid),
+  };
   return {
     ph: phases.complete,
     name: f,

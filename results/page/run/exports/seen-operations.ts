@@ -1,6 +1,6 @@
 import { readPairs, textOf } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
-import type { Lanes } from "../timeline/lanes.ts";
+import { type Lanes, noLane } from "../timeline/lanes.ts";
 import type { TimeWindow } from "../timeline/time-window.ts";
 
 /** An operation as other programs get it. */
@@ -14,7 +14,7 @@ export interface SeenOperation {
   readonly kind: number;
   readonly process: string;
   readonly server: string;
-  /** -1 if unknown. */
+  /** May be `unknownZxid`. */
   readonly zxid: number;
   /** The index of its invocation in the history. */
   readonly index: number;
@@ -38,7 +38,7 @@ export async function seenOperations(
   const { start, end } = operations;
   const rows: number[] = [];
   for (let row = 0; row < operations.count; row++) {
-    if (laneOf[row] !== -1 && end[row]! >= from && start[row]! <= to) rows.push(row);
+    if (laneOf[row] !== noLane && end[row]! >= from && start[row]! <= to) rows.push(row);
   }
   const pairs = rows.length <= withTextMax ? await readPairs(history, rows) : undefined;
   return rows.map((row, at) => ({

@@ -1,6 +1,7 @@
 import { nameOfClient } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import type { SeenOperation } from "./seen-operations.ts";
+import { unknownZxid } from "../../../columns/operation-table.ts";
 
 type Clock = Map<string, number>;
 
@@ -38,7 +39,7 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
       requestClocks.set(operation, logEvent(client, `${f} ${key}`, []));
       continue;
     }
-    if (server === "" || zxid === -1) {
+    if (server === "" || zxid === unknownZxid) {
       logEvent(client, text, []);
       continue;
     }

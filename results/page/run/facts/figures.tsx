@@ -22,11 +22,8 @@ export function Figures({
   readonly history: History | undefined;
 }): ComponentChild {
   const [latencies, setLatencies] = useState<Float64Array>();
-  // After the first picture, because it sorts every operation.
+  // This sorts every operation. As an effect, it does not delay the first picture.
   useEffect(() => setLatencies(history && latenciesOf(history)), [history]);
-  const quantile = (share: number): string =>
-    lengthText(latencies![Math.ceil(share * latencies!.length) - 1]!);
-  const hasLatencies = latencies !== undefined && latencies.length > 0;
   const { lost, checked = 0 } = lossesIn(verdicts);
   const evidence = manifest?.evidence;
   const gap = evidence?.longestOutage;
@@ -54,11 +51,15 @@ export function Figures({
         >{`without writes, from ${(gap.fromMs / 1000).toFixed(1)}\u00a0s on`}</Figure>
       )}
       {evidence === undefined ? null : <FaultFigure evidence={evidence} />}
-      {hasLatencies ? (
-        <Figure name="Latency, p99" value={quantile(0.99)}>{`median ${quantile(0.5)}`}</Figure>
-      ) : null}
+      {latencies === undefined ? null : <LatencyFigure latencies={latencies} />}
     </dl>
   );
+}
+
+function LatencyFigure({ latencies }: { readonly latencies: Float64Array }): ComponentChild {
+  if (latencies.length === 0) return null;
+  const quantile = (share: number): string => lengthText(latencies[Math.ceil(share * latencies.length) - 1]!);
+  return <Figure name="Latency, p99" value={quantile(0.99)}>{`median ${quantile(0.5)}`}</Figure>;
 }
 
 const namedFamiliesMax = 4;
@@ -129,8 +130,9 @@ function latenciesOf({
   for (let row = 0; row < rows; row++) {
     // A ping is recorded only with its reply, so it has no latency.
     if (functions.at(f[row]!) === "ping") continue;
-    if (isOk[kind[row]!] && (isNumbered[process[row]!] || !hasRequests))
-      latencies[filled++] = end[row]! - start[row]!;
+    const isOfRecipe = !isNumbered[process[row]!];
+    if (isOfRecipe && hasRequests) continue;
+    if (isOk[kind[row]!]) latencies[filled++] = end[row]! - start[row]!;
   }
   return latencies.subarray(0, filled).sort();
 }

@@ -1,4 +1,4 @@
-import { firstAtLeast, firstThat } from "../../../../checkers/ascending.ts";
+import { firstAtLeast } from "../../../../checkers/ascending.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { chunksOf } from "./file-parts.ts";
 
@@ -31,7 +31,7 @@ export async function findText(
   }
   search(unfinishedLine);
 
-  const rows = lineStarts.map(rowFinder(places)).filter((row) => row !== -1);
+  const rows = lineStarts.map(rowFinder(places)).filter((row) => row !== undefined);
   return Int32Array.from(new Set(rows)).sort();
 }
 
@@ -53,22 +53,23 @@ function* matchingLines(lines: string, wanted: string): Generator<number> {
   }
 }
 
-/** True if this is within the name of a field. */
+/** True if this position is within the name of a field: the next quote ends a string, and a colon follows. */
 function isName(text: string, at: number): boolean {
   const quote = text.indexOf('"', at);
   return text[quote - 1] !== "\\" && text[quote + 1] === ":";
 }
 
-/** Finds the operation whose invocation or completion has its line at a byte; -1 if there is none. */
-function rowFinder({ count, invokedAt, completedAt }: LinePlaces): (byte: number) => number {
-  const byCompletion = Int32Array.from({ length: count }, (_, row) => row).sort(
-    (a, b) => completedAt[a]! - completedAt[b]!,
-  );
+/** Returns a function that finds the operation whose invocation or completion has its line at a byte. */
+function rowFinder({ count, invokedAt, completedAt }: LinePlaces): (byte: number) => number | undefined {
+  // The rows are in the order of their invocations. A binary search for completions needs their own order.
+  const rowsByCompletion = Int32Array.from({ length: count }, (_, row) => row);
+  rowsByCompletion.sort((a, b) => completedAt[a]! - completedAt[b]!);
+  const sortedCompletions = Float64Array.from(rowsByCompletion, (row) => completedAt[row]!);
+
   return (byte) => {
     const row = firstAtLeast(invokedAt, byte);
     if (invokedAt[row] === byte) return row;
-    const place = firstThat(count, (each) => completedAt[byCompletion[each]!]! >= byte);
-    const completed = byCompletion[place];
-    return completed !== undefined && completedAt[completed] === byte ? completed : -1;
+    const rank = firstAtLeast(sortedCompletions, byte);
+    return sortedCompletions[rank] === byte ? rowsByCompletion[rank] : undefined;
   };
 }

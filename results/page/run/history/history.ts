@@ -5,7 +5,7 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { NameList } from "../../../columns/names.ts";
-import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
+import { type OperationTable, type ReadHistory, noRow } from "../../../columns/operation-table.ts";
 
 /** Reads what the columns of a history leave out. */
 export interface HistoryDetails {
@@ -44,24 +44,24 @@ export class History {
     this.sessions = new NameList(sessions);
   }
 
-  /** The operation that this event begins or ends; -1 if there is none. */
+  /** The operation that this event begins or ends; `noRow` if there is none. */
   rowOf({ index, process, time }: Pick<Event, "index" | "process" | "time">): number {
     const { count, index: indexes, end, process: processes } = this.operations;
     const invoked = this.rowInvokedAt(index);
-    if (invoked !== -1) return invoked;
+    if (invoked !== noRow) return invoked;
     // The columns lack the indexes of completions, so find one by its time and its process.
     const at = time - this.read.originNs;
     const name = String(process);
     for (let row = 0; row < count; row++) {
       if (end[row] === at && indexes[row]! < index && this.processes.at(processes[row]!) === name) return row;
     }
-    return -1;
+    return noRow;
   }
 
-  /** The operation whose invocation has this index in the history; -1 if there is none. */
+  /** The operation whose invocation has this index in the history; `noRow` if there is none. */
   rowInvokedAt(eventIndex: number): number {
     const { index, count } = this.operations;
     const row = firstAtLeast(index, eventIndex);
-    return row < count && index[row] === eventIndex ? row : -1;
+    return row < count && index[row] === eventIndex ? row : noRow;
   }
 }

@@ -3,6 +3,7 @@ import { formatZxid, parseZxid, type Zxid } from "../../../../model/zxid.ts";
 import { setParameters } from "../../common/route.ts";
 import type { History } from "./history.ts";
 import { firstResponseTime, newestZxidAt } from "./zxid-times.ts";
+import { noRow, notCompleted } from "../../../columns/operation-table.ts";
 
 /*
  * The page of a run has one selected moment. The timeline and the server logs need it as a time, and the
@@ -32,14 +33,14 @@ interface ViolationTime {
 /** The moment in the address. The default is the violation, or the end of a run without one. */
 export function readMoment(parameters: URLSearchParams, history: History, violation?: ViolationTime): Moment {
   const { operations, read } = history;
-  const atTime = (kind: Moment["kind"], timeNs: number, row = -1): Moment => {
-    const hasOwnZxid = row !== -1 && operations.zxid[row]! > 0;
+  const atTime = (kind: Moment["kind"], timeNs: number, row = noRow): Moment => {
+    const hasOwnZxid = row !== noRow && operations.zxid[row]! > 0;
     const zxid = hasOwnZxid ? operations.zxid[row]! : newestZxidAt(operations, timeNs);
-    return { kind, timeNs, zxid, path: row === -1 ? "" : history.keys.at(operations.key[row]!) };
+    return { kind, timeNs, zxid, path: row === noRow ? "" : history.keys.at(operations.key[row]!) };
   };
 
   const row = selectedRow(parameters, history);
-  if (row !== -1) return atTime("operation", timeOfOperation(history, row), row);
+  if (row !== noRow) return atTime("operation", timeOfOperation(history, row), row);
 
   const zxid = parseZxid(parameters.get("zxid") ?? "");
   if (!Number.isNaN(zxid))
@@ -52,14 +53,14 @@ export function readMoment(parameters: URLSearchParams, history: History, violat
   return atTime("violation", violation.at, violation.event && history.rowOf(violation.event));
 }
 
-/** The row of the selected operation; -1 if none is selected. */
+/** The row of the selected operation; `noRow` if none is selected. */
 export function selectedRow(parameters: URLSearchParams, history: History): number {
   return history.rowInvokedAt(Number(parameters.get("event") ?? Number.NaN));
 }
 
 /** The time of the completion, or of the invocation if the operation never completed. */
 export function timeOfOperation({ operations }: History, row: number): number {
-  return operations.completedAt[row] === -1 ? operations.start[row]! : operations.end[row]!;
+  return operations.completedAt[row] === notCompleted ? operations.start[row]! : operations.end[row]!;
 }
 
 const noSelection = { event: undefined, zxid: undefined, at: undefined };

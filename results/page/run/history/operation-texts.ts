@@ -3,6 +3,7 @@ import { isWaiting } from "../../../../model/recipes/index.ts";
 import { brief, result } from "../../../text/event-text.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "./history.ts";
+import { notCompleted } from "../../../columns/operation-table.ts";
 
 /** An operation as recorded in its file. A line that is not valid JSON is text. */
 export interface EventPair {
@@ -18,11 +19,11 @@ export async function readPairs(
 ): Promise<readonly EventPair[]> {
   const { invokedAt, completedAt } = history.operations;
   const positions = operations.flatMap((operation) => [invokedAt[operation]!, completedAt[operation]!]);
-  const events = await history.file.events(positions.filter((position) => position !== -1));
+  const events = await history.file.events(positions.filter((position) => position !== notCompleted));
   let at = 0;
   return operations.map((operation) => ({
     invocation: events[at++]!,
-    completion: completedAt[operation] === -1 ? undefined : events[at++],
+    completion: completedAt[operation] === notCompleted ? undefined : events[at++],
   }));
 }
 

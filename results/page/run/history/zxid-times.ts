@@ -1,5 +1,5 @@
 import type { Zxid } from "../../../../model/zxid.ts";
-import type { OperationTable } from "../../../columns/operation-table.ts";
+import { type OperationTable, noName, unknownZxid } from "../../../columns/operation-table.ts";
 import type { History } from "./history.ts";
 
 /** When a client first got a response with this zxid or a later one, in ns since the run's start. */
@@ -15,14 +15,14 @@ export function firstResponseTime({ count, zxid, end }: OperationTable, wanted: 
  */
 export function appliedBy({ operations, servers }: History, moment: number): ReadonlyMap<string, Zxid> {
   const { count, server, zxid, end } = operations;
-  const greatest = new Float64Array(servers.length).fill(-1);
+  const newestByServer = new Map<string, Zxid>();
   for (let row = 0; row < count; row++) {
-    if (end[row]! <= moment) greatest[server[row]!] = Math.max(greatest[server[row]!]!, zxid[row]!);
+    if (end[row]! > moment) continue;
+    if (zxid[row] === unknownZxid || server[row] === noName) continue;
+    const name = servers.at(server[row]!);
+    newestByServer.set(name, Math.max(newestByServer.get(name) ?? 0, zxid[row]!));
   }
-  const shown = [...greatest].flatMap((zxid, number): readonly (readonly [string, Zxid])[] =>
-    zxid === -1 || servers.at(number) === "" ? [] : [[servers.at(number), zxid]],
-  );
-  return new Map(shown.toSorted(([one], [other]) => one.localeCompare(other, "en", { numeric: true })));
+  return new Map([...newestByServer].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true })));
 }
 
 /** The highest zxid in any response up to this time; 0 before the first response. */

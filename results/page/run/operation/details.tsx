@@ -12,6 +12,7 @@ import type { History } from "../history/history.ts";
 import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
 import { selectOperation, selectTime, timeOfOperation } from "../history/moment.ts";
+import { notCompleted, unknownZxid } from "../../../columns/operation-table.ts";
 
 interface OperationProps {
   readonly history: History;
@@ -25,8 +26,8 @@ export function OperationDetails({ history, operation, window }: OperationProps)
   const { start, end, completedAt, process, key } = history.operations;
   const close = (): void => selectTime(timeOfOperation(history, operation));
   useKeys({
-    n: () => selectNeighbour(history, operation, 1, process),
-    p: () => selectNeighbour(history, operation, -1, process),
+    n: () => selectNeighbour(history, operation, "next", process),
+    p: () => selectNeighbour(history, operation, "previous", process),
     Escape: close,
   });
   const box = useRef<HTMLDivElement>(null);
@@ -42,7 +43,7 @@ export function OperationDetails({ history, operation, window }: OperationProps)
         </h3>
         <span class="note">
           {timeText(start[operation]!, 1e3)},{" "}
-          {completedAt[operation] === -1 ? "never completed" : `took ${lengthText(length)}`}
+          {completedAt[operation] === notCompleted ? "never completed" : `took ${lengthText(length)}`}
         </span>
         <button type="button" class="close" aria-label="close" onClick={close}>
           ✕
@@ -60,22 +61,22 @@ function Actions({ history, operation, window }: OperationProps): ComponentChild
   const { start, end, process, key, zxid } = history.operations;
   const length = end[operation]! - start[operation]!;
   const znode = history.keys.at(key[operation]!);
-  const select = (step: 1 | -1, column: Int32Array): void =>
-    selectNeighbour(history, operation, step, column);
+  const select = (direction: Direction, column: Int32Array): void =>
+    selectNeighbour(history, operation, direction, column);
   return (
     <div class="line">
-      <button type="button" onClick={() => select(-1, process)}>
+      <button type="button" onClick={() => select("previous", process)}>
         Previous of this process
       </button>
-      <button type="button" onClick={() => select(1, process)}>
+      <button type="button" onClick={() => select("next", process)}>
         Next
       </button>
       {znode === "" ? null : (
         <>
-          <button type="button" onClick={() => select(-1, key)}>
+          <button type="button" onClick={() => select("previous", key)}>
             Previous on this znode
           </button>
-          <button type="button" onClick={() => select(1, key)}>
+          <button type="button" onClick={() => select("next", key)}>
             Next
           </button>
           <button type="button" onClick={() => setParameters({ key: znode })}>
@@ -89,7 +90,7 @@ function Actions({ history, operation, window }: OperationProps): ComponentChild
       >
         Zoom to it
       </button>
-      {zxid[operation] === -1 ? null : (
+      {zxid[operation] === unknownZxid ? null : (
         <button type="button" onClick={() => setParameters({ below: "znodes" })}>
           Show the znodes
         </button>
@@ -99,9 +100,17 @@ function Actions({ history, operation, window }: OperationProps): ComponentChild
   );
 }
 
+type Direction = "next" | "previous";
+
 /** Selects the next or previous operation that has the same value in a column, such as the same process. */
-function selectNeighbour(history: History, operation: number, step: 1 | -1, column: Int32Array): void {
+function selectNeighbour(
+  history: History,
+  operation: number,
+  direction: Direction,
+  column: Int32Array,
+): void {
   const { count } = history.operations;
+  const step = direction === "next" ? 1 : -1;
   let row = operation + step;
   while (row >= 0 && row < count && column[row] !== column[operation]) row += step;
   if (row >= 0 && row < count) selectOperation(history, row);
@@ -117,7 +126,7 @@ function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }
           <p class="note">The history ends first. The operation may or may not have taken effect.</p>
         </div>
       ) : (
-        <OneEvent title="Answer" event={completion} />
+        <OneEvent title="Response" event={completion} />
       )}
     </div>
   );

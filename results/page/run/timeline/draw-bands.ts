@@ -91,7 +91,7 @@ export function drawViolation(
   { context, width, height, colour }: Sheet,
   window: TimeWindow,
   focus: Focus | undefined,
-  top: number,
+  top = 0,
 ): void {
   if (focus === undefined || focus.at < window.from || focus.at > window.to) return;
   context.fillStyle = colour("--violated");
@@ -103,7 +103,7 @@ export function drawMoment(
   { context, width, height, colour }: Sheet,
   window: TimeWindow,
   { kind, timeNs }: Moment,
-  top: number,
+  top = 0,
 ): void {
   if (kind === "violation" || timeNs < window.from || timeNs > window.to) return;
   const x = axisOf(window, width).x(timeNs);

@@ -4,7 +4,7 @@
  */
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
 import { axisOf, drawText, gutterOf, type Sheet, withinPlot } from "./drawing.ts";
-import { firstEndingFrom, type Lanes, positionOf } from "./lanes.ts";
+import { firstEndingFrom, type Lanes, noLane, positionOf } from "./lanes.ts";
 import type { TimeWindow } from "./time-window.ts";
 
 /** The operations to draw. Each is known by its row in the operation table. */
@@ -13,7 +13,7 @@ interface Scene {
   readonly window: TimeWindow;
   /** The operations of the violation, with their numbers. */
   readonly marked: ReadonlyMap<number, number>;
-  /** -1 for none. */
+  /** `noRow` for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. All others are pale. */
   readonly found: Uint8Array | undefined;
@@ -203,9 +203,9 @@ function frameOf(
   { first, top, laneHeight }: VisibleRows,
   operation: number,
 ): Box | undefined {
-  const lane = lanes.laneOf[operation] ?? -1;
+  const lane = lanes.laneOf[operation] ?? noLane;
   const y = top + (lane - first) * laneHeight;
-  if (lane === -1 || y < -laneHeight || y > height) return undefined;
+  if (lane === noLane || y < -laneHeight || y > height) return undefined;
   const at = positionOf(lanes, operation);
   if (lanes.end[at]! < window.from || lanes.start[at]! > window.to) return undefined;
 

@@ -8,6 +8,7 @@
 import { nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import type { History } from "../history/history.ts";
+import { noName } from "../../../columns/operation-table.ts";
 
 /** What a row of the timeline stands for. */
 export const groupings = ["process", "key", "server"] as const;
@@ -20,7 +21,6 @@ interface Groups {
   groupOf(operation: number): number;
 }
 
-const noSession = 0;
 const { compare } = new Intl.Collator("en", { numeric: true });
 
 /** `clients`: how many the run had; undefined for a history that somebody else recorded. */
@@ -39,7 +39,7 @@ export function countWorkers(manifest: RunManifest | undefined): number | undefi
 /** The number of sessions that invoked an operation. */
 export function countSessions({ operations }: History): number {
   const sessions = new Set(operations.session);
-  sessions.delete(noSession);
+  sessions.delete(noName);
   return sessions.size;
 }
 
@@ -63,7 +63,7 @@ function groupBySession({ operations, processes, sessions }: History): Groups {
   ];
   return {
     labels,
-    groupOf: (row) => (session[row] === noSession ? process[row]! : processes.length + session[row]!),
+    groupOf: (row) => (session[row] === noName ? process[row]! : processes.length + session[row]!),
   };
 }
 

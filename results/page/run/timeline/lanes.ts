@@ -1,6 +1,6 @@
 import { firstThat } from "../../../../checkers/ascending.ts";
 import type { NameList } from "../../../columns/names.ts";
-import { kinds, type Kind } from "../../../columns/operation-table.ts";
+import { kinds, type Kind, noRow } from "../../../columns/operation-table.ts";
 import type { History } from "../history/history.ts";
 import { type Grouping, groupOperations } from "./groups.ts";
 
@@ -24,25 +24,30 @@ export function outcomeOf(kind: Kind): OperationEnding {
  * Operations in rows, so that none covers another one in its row. The lists hold the operations row by row,
  * and within a row in the order of time: both their starts and their ends ascend there.
  *
- * A *lane* is such a row, numbered across all groups. A *position* is an index into the lists. If lane 0 has
- * the operations 0 and 2, and lane 1 has operation 1, then `operations` is [0, 2, 1] and `begins` is [0, 2,
- * 3].
+ * A *lane* is such a row of the picture, numbered across all groups. A *position* is an index into the lists.
+ * If lane 0 has the operations 0 and 2, and lane 1 has operation 1, then
+ *
+ *     operations = [0, 2, 1]
+ *     begins     = [0, 2, 3]
  */
 export interface Lanes {
   readonly labels: readonly string[];
-  /** Where each row begins in the lists below, and the end of the last one. */
+  /** The position at which each lane begins, followed by the end of the last lane. */
   readonly begins: Int32Array;
-  /** Rows of the operation table. */
+  /** For each position: the operation's row in the operation table, and copies of three of its columns. */
   readonly operations: Int32Array;
   readonly start: Float64Array;
   readonly end: Float64Array;
   readonly kind: Uint8Array;
-  /** The lane of each operation of the table; -1 if it is filtered out. */
+  /** The lane of each operation of the table, or `noLane`. */
   readonly laneOf: Int32Array;
 }
 
-/** The maximum number of rows for one key or server. Further concurrent operations overlap. */
-const rowsOfGroupMax = 24;
+/** The lane of an operation that the filter hides. */
+export const noLane = -1;
+
+/** The maximum number of lanes for one client, znode or server. Further concurrent operations overlap. */
+const lanesOfGroupMax = 24;
 
 /** `clients`: how many the run had; undefined for a history that somebody else recorded. */
 export function arrangeLanes(
@@ -54,40 +59,48 @@ export function arrangeLanes(
   const { count, start, end } = history.operations;
   const passes = compileFilter(history, filter);
   const { groupOf, labels } = groupOperations(history, grouping, clients);
-  const laneOf = new Int32Array(count).fill(-1);
 
-  // Each operation takes the first row of its group that is free. For now, `laneOf` holds that row.
-  const freeTimes = labels.map((): number[] => []);
+  const laneEndsByGroup = labels.map((): number[] => []);
+  const laneWithinGroup = new Int32Array(count).fill(noLane);
   for (let operation = 0; operation < count; operation++) {
     if (!passes(operation)) continue;
-    const freeAt = freeTimes[groupOf(operation)]!;
-    let row = 0;
-    while (row < freeAt.length && freeAt[row]! > start[operation]!) row++;
-    row = Math.min(row, rowsOfGroupMax - 1);
-    freeAt[row] = Math.max(freeAt[row] ?? 0, end[operation]!);
-    laneOf[operation] = row;
+    const laneEnds = laneEndsByGroup[groupOf(operation)]!;
+    laneWithinGroup[operation] = occupyLane(laneEnds, start[operation]!, end[operation]!);
   }
 
-  // Now each group's number of rows is known, and the groups can be stacked. Only a first row has a label.
+  // Now each group's number of lanes is known, and the groups can be stacked. Only a first lane has a label.
   const laneLabels: string[] = [];
   const firstLanes: number[] = [];
-  for (const [group, rows] of freeTimes.entries()) {
+  for (const [group, laneEnds] of laneEndsByGroup.entries()) {
     firstLanes.push(laneLabels.length);
-    laneLabels.push(...rows.map((_, row) => (row === 0 ? labels[group]! : "")));
+    laneLabels.push(...laneEnds.map((_, lane) => (lane === 0 ? labels[group]! : "")));
   }
-  for (let operation = 0; operation < count; operation++) {
-    if (laneOf[operation] !== -1) laneOf[operation]! += firstLanes[groupOf(operation)]!;
-  }
+  const laneOf = laneWithinGroup.map((lane, operation) =>
+    lane === noLane ? noLane : firstLanes[groupOf(operation)]! + lane,
+  );
   return { labels: laneLabels, laneOf, ...sortByLane(history, laneOf, laneLabels.length) };
+}
+
+/**
+ * Puts an operation into the first lane of its group that is free, or into a new one, and returns that lane.
+ * `laneEnds` has the time until which each lane is occupied.
+ */
+function occupyLane(laneEnds: number[], start: number, end: number): number {
+  const freeLane = laneEnds.findIndex((laneEnd) => laneEnd <= start);
+  const lane = freeLane === -1 ? Math.min(laneEnds.length, lanesOfGroupMax - 1) : freeLane;
+  laneEnds[lane] = Math.max(laneEnds[lane] ?? 0, end);
+  return lane;
 }
 
 /** A counting sort of the operations by lane. Those of a lane keep their order. */
 function sortByLane(history: History, laneOf: Int32Array, lanes: number): Omit<Lanes, "labels" | "laneOf"> {
   const { start, end, kind } = history.operations;
+  const sizes = new Int32Array(lanes);
+  for (const lane of laneOf) if (lane !== noLane) sizes[lane]!++;
   const begins = new Int32Array(lanes + 1);
-  for (const lane of laneOf) if (lane !== -1) begins[lane + 1]!++;
-  for (let lane = 0; lane < lanes; lane++) begins[lane + 1]! += begins[lane]!;
-  const next = begins.slice();
+  for (const [lane, size] of sizes.entries()) begins[lane + 1] = begins[lane]! + size;
+
+  const nextPositions = begins.slice();
   const count = begins[lanes]!;
   const sorted = {
     operations: new Int32Array(count),
@@ -97,12 +110,12 @@ function sortByLane(history: History, laneOf: Int32Array, lanes: number): Omit<L
   };
   for (let operation = 0; operation < laneOf.length; operation++) {
     const lane = laneOf[operation]!;
-    if (lane === -1) continue;
-    const at = next[lane]!++;
-    sorted.operations[at] = operation;
-    sorted.start[at] = start[operation]!;
-    sorted.end[at] = end[operation]!;
-    sorted.kind[at] = kind[operation]!;
+    if (lane === noLane) continue;
+    const position = nextPositions[lane]!++;
+    sorted.operations[position] = operation;
+    sorted.start[position] = start[operation]!;
+    sorted.end[position] = end[operation]!;
+    sorted.kind[position] = kind[operation]!;
   }
   return { begins, ...sorted };
 }
@@ -140,14 +153,14 @@ export function positionOf({ begins, operations, laneOf }: Lanes, operation: num
   return begin + firstThat(begins[lane + 1]! - begin, (at) => operations[begin + at]! >= operation);
 }
 
-/** The operation of a lane at a time, or the nearest one within reach; -1 if there is none. */
+/** The operation of a lane at a time, or the nearest one within reach; `noRow` if there is none. */
 export function operationAt(lanes: Lanes, lane: number, time: number, reachNs: number): number {
-  if (lane < 0 || lane >= lanes.labels.length) return -1;
+  if (lane < 0 || lane >= lanes.labels.length) return noRow;
   const distanceTo = (position: number): number => {
     const isInLane = position >= lanes.begins[lane]! && position < lanes.begins[lane + 1]!;
     return isInLane ? Math.max(0, lanes.start[position]! - time, time - lanes.end[position]!) : Infinity;
   };
   const next = firstEndingFrom(lanes, lane, time);
   const nearest = distanceTo(next - 1) < distanceTo(next) ? next - 1 : next;
-  return distanceTo(nearest) <= reachNs ? lanes.operations[nearest]! : -1;
+  return distanceTo(nearest) <= reachNs ? lanes.operations[nearest]! : noRow;
 }

@@ -11,10 +11,11 @@ import { axisHeight, bandHeight, drawBands, drawGrid, drawMoment, drawViolation 
 import { drawOperations, lanesInView, type VisibleRows } from "./draw-operations.ts";
 import { axisOf, drawText, gutterOf, type Sheet, useDrawing } from "./drawing.ts";
 import { useGestures, type CanvasPoint, type PixelRange } from "./gestures.ts";
-import { type Lanes, operationAt } from "./lanes.ts";
+import { type Lanes, operationAt, noLane } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
 import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
 import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
+import { noRow, notCompleted, unknownZxid } from "../../../columns/operation-table.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
@@ -44,7 +45,7 @@ export interface TimelineView {
   /** When the violation happened; undefined if that is not known. */
   readonly focus: Focus | undefined;
   readonly moment: Moment;
-  /** The row of the selected operation; -1 for none. */
+  /** The row of the selected operation; `noRow` for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. */
   readonly found: Uint8Array | undefined;
@@ -133,7 +134,7 @@ function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCa
   const operationUnder = ({ x, y }: CanvasPoint): number => {
     const { first, top } = visibleRows();
     const width = canvas.current!.clientWidth;
-    if (x < gutterOf(width)) return -1;
+    if (x < gutterOf(width)) return noRow;
     const lane = first + Math.floor((y - top) / laneHeight);
     const { timeAt } = axisOf(window, width);
     return operationAt(lanes, lane, timeAt(x), timeAt(reachPixels) - timeAt(0));
@@ -143,12 +144,12 @@ function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCa
     scroll: (pixels) => scroller.current?.scrollBy(0, pixels),
     click(point) {
       const operation = operationUnder(point);
-      if (operation === -1) selectTimeAt(point, window, canvas.current!.clientWidth);
+      if (operation === noRow) selectTimeAt(point, window, canvas.current!.clientWidth);
       else selectOperation(history, operation, { asNewPage: true });
     },
     hover(point, event) {
-      const operation = point === undefined ? -1 : operationUnder(point);
-      setTip(operation === -1 ? undefined : { x: event.clientX, y: event.clientY, operation });
+      const operation = point === undefined ? noRow : operationUnder(point);
+      setTip(operation === noRow ? undefined : { x: event.clientX, y: event.clientY, operation });
     },
   });
 
@@ -179,7 +180,7 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
   const { laneHeight } = rows;
   const { context, colour } = sheet;
   drawGrid(sheet, window, shades);
-  drawViolation(sheet, window, focus, 0);
+  drawViolation(sheet, window, focus);
   context.fillStyle = colour("--soft");
   for (const { lane, y } of lanesInView(sheet, lanes, rows)) {
     // Paths differ at their ends: "/a/b/c" becomes "…/c".
@@ -187,7 +188,7 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
     drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - badgeRoom);
   }
   drawOperations(sheet, { ...view, textOf: (operation) => texts.of(operation) }, rows);
-  drawMoment(sheet, window, moment, 0);
+  drawMoment(sheet, window, moment);
 }
 
 /**
@@ -199,11 +200,12 @@ function useLaneScroller(
 ): RefObject<HTMLDivElement | null> {
   const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    const atViolation = focus === undefined ? -1 : history.operations.start.findIndex((at) => at >= focus.at);
+    const atViolation =
+      focus === undefined ? noRow : history.operations.start.findIndex((at) => at >= focus.at);
     const ofViolation = [...marked.keys()].at(-1) ?? atViolation;
-    const lane = lanes.laneOf[selected === -1 ? ofViolation : selected] ?? -1;
+    const lane = lanes.laneOf[selected === noRow ? ofViolation : selected] ?? noLane;
     const box = scroller.current;
-    if (lane === -1 || box === null) return;
+    if (lane === noLane || box === null) return;
     const y = lane * laneHeight;
     if (y < box.scrollTop || y + laneHeight > box.scrollTop + box.clientHeight)
       box.scrollTop = y - box.clientHeight / 2;
@@ -223,7 +225,7 @@ function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: T
     Enter() {
       const { start, end, index } = history.operations;
       const isSeen = (row: number): boolean =>
-        lanes.laneOf[row] !== -1 && end[row]! >= window.from && start[row]! <= window.to;
+        lanes.laneOf[row] !== noLane && end[row]! >= window.from && start[row]! <= window.to;
       selectOperation(
         history,
         index.findIndex((_, row) => row > selected && isSeen(row)),
@@ -285,11 +287,11 @@ function operationText(operation: number, history: History, texts: OperationText
   const where = history.servers.at(server[operation]!);
   const origin = [`process ${visible(history.processes.at(process[operation]!))}`];
   if (where !== "") origin.push(visible(where));
-  if (zxid[operation] !== -1) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
+  if (zxid[operation] !== unknownZxid) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
 
   return [
     texts.of(operation),
-    `${timeText(start[operation]!, 1e3)}, took ${latency}${completedAt[operation] === -1 ? " or longer" : ""}`,
+    `${timeText(start[operation]!, 1e3)}, took ${latency}${completedAt[operation] === notCompleted ? " or longer" : ""}`,
     origin.join(", "),
   ].join("\n");
 }
