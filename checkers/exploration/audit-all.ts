@@ -5,7 +5,7 @@ import { Program } from "./search/program.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { makeValueLog } from "./states/value-log.ts";
 import { dependsOnMore } from "./steps/attempt.ts";
-import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
+import { makeSharedMemory } from "./storage/shared-memory.ts";
 import { watch } from "./watch-search.ts";
 import type { Explored } from "./whole-graph.ts";
 
@@ -45,10 +45,10 @@ export async function auditAllIfCheap(
 
   const start = process.cpuUsage();
   const giveUpIfCostly = (): void => {
-    const auditedShare = search.control[word.audited]! / firstSearch.visited.distinct;
+    const auditedShare = search.control.auditedStates.value / firstSearch.visited.distinct;
     const isTooMuchWork = program.auditor.stateWork > (auditedShare + advanceShare) * workMax;
     const isSlow = process.cpuUsage(start).user / 1000 > processorMaxMs;
-    if (isSlow || isTooMuchWork) search.stop(stopReason.time);
+    if (isSlow || isTooMuchWork) search.stop("time");
   };
 
   search.begin();
@@ -61,7 +61,7 @@ export async function auditAllIfCheap(
     throw new ModelError(
       `${finding.property} is broken only in a second search, so the model ${dependsOnMore}`,
     );
-  if (search.control[word.stop] === stopReason.none) return search;
+  if (!search.control.isStopped) return search;
   program.auditor.finish();
   return undefined;
 }

@@ -21,10 +21,12 @@ import { symmetriesOf } from "./states/symmetry.ts";
 import { makeValueLog } from "./states/value-log.ts";
 import { blameModel } from "./steps/attempt.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
-import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
+import { Checkpoints } from "./storage/checkpoint.ts";
+import { ControlBlock } from "./storage/control.ts";
 import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { chunkIntsFor } from "./storage/frontier.ts";
-import { makeSharedMemory, stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
+import { CheckpointReader } from "./storage/resume.ts";
+import { makeSharedMemory, type SharedMemory } from "./storage/shared-memory.ts";
 import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
 import { checkWholeGraph, type Explored } from "./whole-graph.ts";
@@ -34,7 +36,7 @@ import { checkWholeGraph, type Explored } from "./whole-graph.ts";
  *
  * 1. `exploreWithTableDepths` builds and validates the model.
  * 2. `runSearch` turns it into a `Program`, which packs states and caches what the model's functions
- *    do. It also allocates the memory that threads share, whose counters and flags are `control[word.x]`.
+ *    do. It also allocates the memory that threads share.
  * 3. `searchBreadthFirst` or `simulate` visits the states. Meanwhile the *audit* runs the model as plain
  *    JavaScript on a sample of them, to confirm the cached results.
  * 4. `conclude` checks the properties that need the graph of all states, and builds the result.
@@ -139,7 +141,9 @@ async function runSearch(
   const identity = (): ExplorationIdentity => identityOf(model, { ...options, symmetry, view, deadlock });
 
   const values = makeValueLog();
-  if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
+  const resumed = options.resume === undefined ? undefined : new CheckpointReader(options.resume, identity());
+  resumed?.restoreValues(values);
+
   const program = new Program(model, values, {
     view,
     audit,
@@ -151,7 +155,14 @@ async function runSearch(
   const memory = makeSharedMemory(values, program.knowledge.buffer);
 
   if (options.mode === "simulation") return simulate(program, memory, options);
-  return searchBreadthFirst({ program, memory, identity, reference, spill }, options);
+
+  resumed?.restoreSearch(memory, {
+    chunkInts: chunkIntsFor(program.strideMax),
+    spillFolder: spill,
+    frontierBytesMax: frontierShare * memoryMax(options),
+  });
+  const secondsBefore = resumed?.seconds ?? 0;
+  return searchBreadthFirst({ program, memory, identity, reference, spill, secondsBefore }, options);
 }
 
 /** What a breadth-first search needs besides the user's options. */
@@ -162,32 +173,28 @@ interface SearchSetup {
   readonly identity: () => ExplorationIdentity;
   /** How workers find the model; undefined if the search runs on this thread. */
   readonly reference: ModelReference | undefined;
+  /** The folder for what does not fit into memory, if there is one. */
   readonly spill: string | null;
-}
-
-/** Loads the checkpoint of `--resume`, if there is one. Returns the seconds that were spent before it. */
-function resumeCheckpoint(
-  { program, memory, identity, spill }: SearchSetup,
-  options: ExplorationOptions,
-): number {
-  if (options.resume === undefined) return 0;
-  return readCheckpoint(options.resume, identity(), memory, chunkIntsFor(program.strideMax), {
-    folder: spill,
-    frontierBytesMax: frontierShare * memoryMax(options),
-  });
+  /** The time that a resumed search had taken up to its checkpoint. */
+  readonly secondsBefore: number;
 }
 
 async function searchBreadthFirst(
   setup: SearchSetup,
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const { program, memory, identity, reference, spill } = setup;
-  const secondsBefore = resumeCheckpoint(setup, options);
+  const { program, memory, identity, reference, spill, secondsBefore } = setup;
   const started = performance.now();
   const checkpoints =
     options.checkpoint === undefined
       ? undefined
-      : new Checkpoints(options.checkpoint, identity(), memory, spill, secondsBefore);
+      : new Checkpoints(memory, {
+          directory: options.checkpoint,
+          identity: identity(),
+          spill,
+          secondsBefore,
+        });
+
   const { deadlock, workers } = settingsOf(options);
   const searchOptions: SearchOptions = {
     deadlock,
@@ -208,7 +215,7 @@ async function searchBreadthFirst(
     findings =
       reference === undefined
         ? await searchOnThisThread(mainSearch)
-        : await searchInWorkers(mainSearch, { ...setup, reference, searchOptions, secondsBefore }, options);
+        : await searchInWorkers(mainSearch, { ...setup, reference, searchOptions }, options);
   } finally {
     stopWatching();
     mainSearch.close();
@@ -250,15 +257,15 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
   const { program, memory, visited, elapsedMs, ...searchResult } = search;
   const { view, symmetry, deadlock, workers } = settingsOf(options);
   const { mode = "breadth-first" } = options;
-  const control = new Int32Array(memory.control);
+  const control = new ControlBlock(memory.control);
   const explored: Explored = {
     program,
     visited,
     elapsedMs,
-    isComplete: control[word.stop] === stopReason.none,
-    // A run is a file of visited states that did not fit into memory.
-    isInMemory: control[word.runs] === 0,
+    isComplete: !control.isStopped,
+    isInMemory: control.runsOnDisk.value === 0,
   };
+
   const audited = await completeAudit(explored, control, options);
   const checked = await checkWholeGraph(audited, options);
   program.auditor.finish();
@@ -272,12 +279,13 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
  */
 async function completeAudit(
   explored: Explored,
-  control: Int32Array,
+  control: ControlBlock,
   options: ExplorationOptions,
 ): Promise<Explored> {
   const { isComplete, isInMemory, visited, program } = explored;
-  const hasUnauditedStates = isComplete && isInMemory && control[word.audited]! < visited.distinct;
-  if (!hasUnauditedStates || options.audit !== undefined || options.mode === "simulation") return explored;
+  if (options.audit !== undefined || options.mode === "simulation") return explored;
+  if (!isComplete || !isInMemory) return explored;
+  if (control.auditedStates.value >= visited.distinct) return explored;
   // The shipped models are the same for everybody, and their tests audit them.
   if (options.module === undefined && (await isBuiltIn(program.model.name))) return explored;
 
@@ -285,7 +293,7 @@ async function completeAudit(
   const repeated = await auditAllIfCheap(explored, options);
   const elapsedMs = explored.elapsedMs + performance.now() - startMs;
   if (repeated === undefined) return { ...explored, elapsedMs };
-  control[word.audited] = repeated.control[word.audited]!;
+  control.auditedStates.value = repeated.control.auditedStates.value;
   return { ...explored, program: repeated.program, visited: repeated.visited, elapsedMs };
 }
 
@@ -393,7 +401,6 @@ async function searchOnThisThread(search: BreadthFirst): Promise<readonly Violat
 interface WorkerSetup extends SearchSetup {
   readonly reference: ModelReference;
   readonly searchOptions: SearchOptions;
-  readonly secondsBefore: number;
 }
 
 async function searchInWorkers(
@@ -401,7 +408,8 @@ async function searchInWorkers(
   setup: WorkerSetup,
   options: ExplorationOptions,
 ): Promise<readonly ViolatingStep[]> {
-  if (mainSearch.control[word.done] !== 0) return mainSearch.findings;
+  if (mainSearch.control.isDone) return mainSearch.findings;
+
   const { workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;
   const directory = options.checkpoint;
   const orders = Array.from({ length: workers }, (_, worker) => ({

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { machineMemory } from "../machine-memory.ts";
 import { InputError } from "../../model/errors.ts";
 import type { Model, Now, Parameters } from "../../model/specification/index.ts";
-import { workersMax } from "./storage/shared-memory.ts";
+import { workersMax } from "./storage/control.ts";
 
 /** How to explore. */
 export interface ExplorationOptions {

@@ -1,7 +1,8 @@
 import type { ExplorationOptions } from "./options.ts";
 import type { BreadthFirst } from "./search/breadth-first.ts";
 import type { Sequential } from "./search/sequential.ts";
-import { stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
+import { ControlBlock } from "./storage/control.ts";
+import type { SharedMemory } from "./storage/shared-memory.ts";
 
 const progressMs = 250;
 
@@ -14,16 +15,16 @@ export function watch(
   memory: SharedMemory,
   { timeMs, signal, onProgress }: ExplorationOptions,
 ): () => void {
-  const control = new Int32Array(memory.control);
-  const timer = timeMs === undefined ? undefined : setTimeout(() => search.stop(stopReason.time), timeMs);
-  const abort = (): void => search.stop(stopReason.interrupted);
+  const control = new ControlBlock(memory.control);
+  const timer = timeMs === undefined ? undefined : setTimeout(() => search.stop("time"), timeMs);
+  const abort = (): void => search.stop("interrupted");
   if (signal?.aborted === true) abort();
   signal?.addEventListener("abort", abort);
 
   const report = (): void =>
     onProgress?.({
-      distinct: control[word.distinct]!,
-      level: control[word.level]!,
+      distinct: control.distinctStates.value,
+      level: control.level.value,
       waiting: search.waiting,
       bytes: search.bytes,
     });

@@ -1,14 +1,15 @@
 import type { Model } from "../../model/index.ts";
 import { isEnding } from "../running-calls.ts";
 import type { GraphResults, TemporalResult, Unchecked } from "./findings/ended.ts";
-import { conditionsOf, checkTemporalProperty } from "./graph/temporal-properties.ts";
+import { conditionsOf } from "./graph/fairness.ts";
+import { checkTemporalProperty } from "./graph/temporal-properties.ts";
 import { checkRecoverable } from "./graph/recoverability.ts";
 import { StateGraph, Uncheckable } from "./graph/state-graph.ts";
 import { memoryMax, type ExplorationOptions, afterSpending } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";
-import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
+import { makeSharedMemory } from "./storage/shared-memory.ts";
 import type { Visited } from "./storage/visited.ts";
 import { watch } from "./watch-search.ts";
 
@@ -181,7 +182,7 @@ async function exploreUnmerged(
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
     betweenLevels: () => {
-      if (isTooLarge()) search.stop(stopReason.depth);
+      if (isTooLarge()) search.stop("depth");
     },
   });
 
@@ -193,7 +194,7 @@ async function exploreUnmerged(
     stopWatching();
     search.close();
   }
-  if (search.control[word.stop] === stopReason.none) return { ...explored, program, visited: search.visited };
+  if (!search.control.isStopped) return { ...explored, program, visited: search.visited };
   if (isTooLarge()) return tooMany("liveness", how);
   return { why: "impossible", reason: `not all states were explored${how}; raise --time or --memory` };
 }

@@ -157,31 +157,38 @@ export class Audit {
     const expected = questions.map((question) => tryAnswer(question, originalRun, question.claim));
     const check = { state, questions, expected };
 
-    let previousRun: PlainRun | undefined;
+    const runs: PlainRun[] = [];
     for (const trial of trials) {
-      for (;;) {
-        const run = this.#run(state, trial);
-        const differing = findDifferingQuestion(check, run);
-        this.work += run.work + questions.length;
-        if (!run.isIntact) {
-          yield this.#findMutation(state, questions);
-          return check;
-        }
-        if (previousRun !== undefined) this.#constants.learn(previousRun.described, run.described);
-        previousRun = run;
+      let finding = this.#runTrial(check, trial, runs);
+      while (finding?.cause.kind === "order") {
+        for (const keys of finding.cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
+        yield finding;
+        finding = this.#runTrial(check, trial, runs);
+      }
 
-        if (differing === undefined) break;
-        const cause = this.#findCause(state, differing, trial);
-        if (cause === undefined) break;
-        if (cause.kind !== "order") {
-          yield { question: differing, cause };
-          return check;
-        }
-        for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
-        yield { question: differing, cause };
+      if (finding !== undefined) {
+        yield finding;
+        break;
       }
     }
     return check;
+  }
+
+  /** Asks the questions on one copy, and explains the first difference. It appends its run to `runs`. */
+  #runTrial(check: Check, trial: Trial, runs: PlainRun[]): AuditFinding | undefined {
+    const { state, questions } = check;
+    const run = this.#run(state, trial);
+    const question = findDifferingQuestion(check, run);
+    this.work += run.work + questions.length;
+    if (!run.isIntact) return this.#findMutation(state, questions);
+
+    const previousRun = runs.at(-1);
+    if (previousRun !== undefined) this.#constants.learn(previousRun.described, run.described);
+    runs.push(run);
+
+    if (question === undefined) return undefined;
+    const cause = this.#findCause(state, question, trial);
+    return cause === undefined ? undefined : { question, cause };
   }
 
   /**
@@ -304,16 +311,13 @@ export class Audit {
     const variedKinds = run.kinds.filter((kind) => !this.#orderSensitiveKinds.has(kind));
     // With nothing left to vary, the cause must be the objects that the copies share.
     if (variedKinds.length === 0) return { kind: "identity" };
-    const decisiveKinds = variedKinds.filter(
-      (kind) =>
-        tryAnswer(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
-    );
-    return {
-      kind: "order",
-      kinds: (decisiveKinds.length > 0 ? decisiveKinds : variedKinds).map(
-        (kind) => JSON.parse(kind) as string[],
-      ),
-    };
+
+    const decisiveKinds = variedKinds.filter((kind) => {
+      const onlyThisKind: Variation = { ...variation, reorders: (each) => each === kind };
+      return tryAnswer(question, this.#run(state, onlyThisKind)) !== plain;
+    });
+    const blamedKinds = decisiveKinds.length > 0 ? decisiveKinds : variedKinds;
+    return { kind: "order", kinds: blamedKinds.map((kind) => JSON.parse(kind) as string[]) };
   }
 }
 

@@ -9,13 +9,15 @@ import type { Row } from "../states/packing.ts";
 interface PartialPath {
   readonly actor: string | null;
   readonly switches: number;
-  /** The last step, as the number of an action with its parameters. It has no meaning in an empty path. */
-  readonly instance: number;
-  /** The path without its last step; undefined if the path is empty. */
-  readonly before: PartialPath | undefined;
+  /** The index of its initial state. */
+  readonly initial: number;
+  /**
+   * The rest of the path, and the number of an action with its parameters. An empty path has no last step.
+   */
+  readonly lastStep?: { readonly before: PartialPath; readonly instance: number };
 }
 
-interface Reached {
+interface SearchNode {
   /** The packed state. */
   readonly row: Row;
   /** The best path for each last actor. */
@@ -54,11 +56,9 @@ class Levels {
   /** The results of `#actorOf`, by instance (an action with its parameters). */
   readonly #actors: (string | null)[] = [];
   /** The states of the current level, by key. */
-  #level: Map<number, Reached> = new Map();
+  #level: Map<number, SearchNode> = new Map();
   /** Paths of the right length to a violation. */
   readonly #violatingPaths: PartialPath[] = [];
-  /** For each empty path: the index of its initial state. */
-  readonly #initial: Map<PartialPath, number> = new Map();
 
   constructor(stepper: Stepper, goal: Goal) {
     this.#goal = goal;
@@ -66,8 +66,7 @@ class Levels {
     const { program } = stepper;
     for (const [index, state] of program.model.initial.entries()) {
       const row = program.rowOf(state);
-      const path: PartialPath = { actor: null, switches: 0, instance: -1, before: undefined };
-      this.#initial.set(path, index);
+      const path: PartialPath = { actor: null, switches: 0, initial: index };
       const key = stepper.key(row);
       if (this.#seen.has(key) || !stepper.isWithinBounds(row)) continue;
       this.#seen.add(key);
@@ -83,12 +82,12 @@ class Levels {
     const candidates = this.#goal.kind === "deadlock" ? this.#deadlocked() : this.#violatingPaths;
     const [best] = candidates.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
+
     const instances: Instance[] = [];
-    let path: PartialPath = best;
-    for (; path.before !== undefined; path = path.before) {
-      instances.unshift(this.#stepper.program.transitions.instances[path.instance]!);
+    for (let step = best.lastStep; step !== undefined; step = step.before.lastStep) {
+      instances.unshift(this.#stepper.program.transitions.instances[step.instance]!);
     }
-    return { initial: this.#initial.get(path)!, instances };
+    return { initial: best.initial, instances };
   }
 
   /** Takes the last step: keeps the paths on which it breaks the property. */
@@ -104,25 +103,27 @@ class Levels {
 
   /** Replaces the current level by the next one. */
   expand(): void {
-    const stepper = this.#stepper;
-    const next = new Map<number, Reached>();
-    for (const { row, paths } of this.#level.values()) {
+    const previousLevel = this.#level;
+    this.#level = new Map();
+
+    for (const { row, paths } of previousLevel.values()) {
       if (this.size > statesMax) return;
-      for (const move of stepper.moves(row)) {
-        const { instance } = move;
-        const after = stepper.after(row, move);
-        const key = stepper.key(after);
-        let reached = next.get(key);
-        if (reached === undefined) {
-          if (this.#seen.has(key) || !stepper.isWithinBounds(after)) continue;
-          this.#seen.add(key);
-          reached = { row: after, paths: [] };
-          next.set(key, reached);
-        }
-        for (const path of paths) keepBest(reached.paths, this.#extend(path, instance));
+      for (const move of this.#stepper.moves(row)) {
+        const successor = this.#addToLevel(this.#stepper.after(row, move));
+        if (successor === undefined) continue;
+        for (const path of paths) keepBest(successor.paths, this.#extend(path, move.instance));
       }
     }
-    this.#level = next;
+  }
+
+  /** A state's entry in the current level; undefined if it is in an earlier level or out of bounds. */
+  #addToLevel(row: Row): SearchNode | undefined {
+    const key = this.#stepper.key(row);
+    if (!this.#seen.has(key) && this.#stepper.isWithinBounds(row)) {
+      this.#seen.add(key);
+      this.#level.set(key, { row, paths: [] });
+    }
+    return this.#level.get(key);
   }
 
   #deadlocked(): PartialPath[] {
@@ -132,16 +133,17 @@ class Levels {
 
   #extend(before: PartialPath, instance: number): PartialPath {
     const actor = this.#actorOf(instance);
-    const isFirstStep = before.before === undefined;
-    const isSwitch = !isFirstStep && before.actor !== actor;
-    return { actor, switches: before.switches + (isSwitch ? 1 : 0), instance, before };
+    const isSwitch = before.lastStep !== undefined && before.actor !== actor;
+    const switches = before.switches + (isSwitch ? 1 : 0);
+    return { actor, switches, initial: before.initial, lastStep: { before, instance } };
   }
 
   #actorOf(instance: number): string | null {
-    const known = this.#actors[instance];
-    if (known !== undefined) return known;
-    const { action, parameters } = this.#stepper.program.transitions.instances[instance]!;
-    return (this.#actors[instance] = actorOf(action, parameters));
+    if (this.#actors[instance] === undefined) {
+      const { action, parameters } = this.#stepper.program.transitions.instances[instance]!;
+      this.#actors[instance] = actorOf(action, parameters);
+    }
+    return this.#actors[instance];
   }
 }
 

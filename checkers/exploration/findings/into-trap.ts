@@ -1,15 +1,17 @@
 import { stateKey, successors, type Model, type Now } from "../../../model/specification/index.ts";
+import { StepGraph } from "../graph/step-graph.ts";
+import { ComponentFinder } from "../graph/strong-components.ts";
 import type { Counterexample, PathStep } from "./counterexample.ts";
 
 /** The largest number of states to look through. */
 const statesMax = 20_000;
 
-interface Visited {
+/** A state that the search has reached. States are numbered in the order in which they are found. */
+interface SearchNode {
+  readonly number: number;
   readonly state: unknown;
-  readonly step: PathStep | undefined;
-  readonly before: number;
-  /** The numbers of its successors, without its own. */
-  readonly next: number[];
+  /** How it was first reached. The first state has none. */
+  readonly origin?: { readonly parent: SearchNode; readonly step: PathStep };
 }
 
 /** How a path continues in a trap, and why it ends there. */
@@ -23,58 +25,54 @@ export interface IntoTrap {
  * new can happen. That state shows the reader what blocks.
  */
 export function intoTrap(model: Model<unknown>, trapped: unknown): IntoTrap {
-  const visited: Visited[] = [{ state: trapped, step: undefined, before: -1, next: [] }];
-  const numbers = new Map([[stateKey(trapped), 0]]);
-  for (let at = 0; at < visited.length; at++) {
-    if (visited.length > statesMax) return { steps: [], end: "cut" };
-    const { state, next } = visited[at]!;
-    for (const { action: name, parameters, state: after } of successors(model, state)) {
-      if (model.constraint?.(after as Now<unknown>) === false) continue;
-      const key = stateKey(after);
-      let number = numbers.get(key);
-      if (number === undefined) {
-        const action = model.actions.find((each) => each.name === name)!;
-        number = visited.length;
-        visited.push({ state: after, step: { action, parameters, state: after }, before: at, next: [] });
-        numbers.set(key, number);
-      }
-      if (number !== at) next.push(number);
-    }
-    if (next.length === 0) return { steps: pathTo(visited, at), end: "stuck" };
+  const nodes = new Map<string, SearchNode>([[stateKey(trapped), { number: 0, state: trapped }]]);
+  const graph = new StepGraph(statesMax);
+
+  // A Map's iterator also yields the entries that are added meanwhile, so this search is breadth-first.
+  for (const node of nodes.values()) {
+    if (nodes.size > statesMax) return { steps: [], end: "cut" };
+
+    const targets = stepsWithinBounds(model, node.state).map((step) => reach(nodes, node, step));
+    const otherTargets = targets.filter((target) => target !== node);
+    if (otherTargets.length === 0) return { steps: pathTo(node), end: "stuck" };
+
+    for (const target of otherTargets) graph.addStep(target.number);
+    graph.endState();
   }
-  return { steps: pathTo(visited, findRecurrentState(visited)), end: "repeats" };
+
+  const recurrentNode = [...nodes.values()][findRecurrentState(graph)]!;
+  return { steps: pathTo(recurrentNode), end: "repeats" };
 }
 
-function pathTo(visited: readonly Visited[], last: number): readonly PathStep[] {
+function stepsWithinBounds(model: Model<unknown>, from: unknown): PathStep[] {
   const steps: PathStep[] = [];
-  for (let at = last; at > 0; at = visited[at]!.before) steps.unshift(visited[at]!.step!);
+  for (const { action: name, parameters, state } of successors(model, from)) {
+    if (model.constraint?.(state as Now<unknown>) === false) continue;
+    const action = model.actions.find((each) => each.name === name)!;
+    steps.push({ action, parameters, state });
+  }
+  return steps;
+}
+
+/** The node to which a step leads. It is added if it is new. */
+function reach(nodes: Map<string, SearchNode>, parent: SearchNode, step: PathStep): SearchNode {
+  const key = stateKey(step.state);
+  const node = nodes.get(key) ?? { number: nodes.size, state: step.state, origin: { parent, step } };
+  nodes.set(key, node);
+  return node;
+}
+
+function pathTo(node: SearchNode): readonly PathStep[] {
+  const steps: PathStep[] = [];
+  for (let { origin } = node; origin !== undefined; origin = origin.parent.origin) steps.unshift(origin.step);
   return steps;
 }
 
 /**
- * The first state that comes again whatever happens. It lies in a strongly connected component that nothing
- * leaves, and the first component that Tarjan's algorithm completes is one (SIAM J. Comput. 1(2), 1972).
+ * A state that can always be reached again: the nearest of a strongly connected component without an exit.
  */
-function findRecurrentState(visited: readonly Visited[]): number {
-  const order = new Map<number, number>([[0, 0]]);
-  const lowLink: number[] = [0];
-  const stack: number[] = [0];
-  const calls: { readonly at: number; edge: number }[] = [{ at: 0, edge: 0 }];
-  for (;;) {
-    const call = calls.at(-1)!;
-    const { at } = call;
-    const to = visited[at]!.next[call.edge++];
-    if (to === undefined) {
-      if (lowLink[at] === order.get(at)) return Math.min(...stack.slice(stack.indexOf(at)));
-      calls.pop();
-      const { at: before } = calls.at(-1)!;
-      lowLink[before] = Math.min(lowLink[before]!, lowLink[at]!);
-    } else if (order.has(to)) lowLink[at] = Math.min(lowLink[at]!, order.get(to)!);
-    else {
-      lowLink[to] = order.size;
-      order.set(to, order.size);
-      stack.push(to);
-      calls.push({ at: to, edge: 0 });
-    }
-  }
+function findRecurrentState(graph: StepGraph): number {
+  const allStates = Int32Array.from({ length: graph.states }, (_, state) => state);
+  const [closedComponent] = new ComponentFinder(graph).componentsOf(allStates);
+  return Math.min(...closedComponent!);
 }

@@ -6,7 +6,8 @@ import {
   type Successor,
   type TemporalProperty,
 } from "../../../model/specification/index.ts";
-import { conditionsOf, type Lasso } from "../graph/temporal-properties.ts";
+import { conditionsOf, demandsStep } from "../graph/fairness.ts";
+import type { Lasso } from "../graph/temporal-properties.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import type { Counterexample, PathStep } from "./counterexample.ts";
@@ -22,26 +23,25 @@ export function loopOf(
   model: Model<unknown>,
   initial: unknown,
   path: readonly PathStep[],
-  { loopAt: at, parameters }: Omit<Lasso, "path">,
+  { loopAt, parameters }: Omit<Lasso, "path">,
 ): Loop {
-  const states = [initial, ...path.map(({ state }) => state)].slice(at);
-  // The last state is the first one again.
-  const repeated = states.length > 1 ? states.slice(1) : states;
-  const taken = new Set(path.slice(at).map(({ action, parameters }) => formatCall(action.name, parameters)));
-  const counts = new Map<string, number>();
-  for (const state of repeated) {
-    const calls = new Set(
-      nonStutteringSteps(model, state).map(({ action, parameters }) => formatCall(action, parameters)),
-    );
-    for (const call of calls) counts.set(call, (counts.get(call) ?? 0) + 1);
-  }
+  const loopSteps = path.slice(loopAt);
+  // A loop without steps stays in the last state.
+  const lastState = path.at(-1)?.state ?? initial;
+  const loopStates = loopSteps.length === 0 ? [lastState] : loopSteps.map(({ state }) => state);
 
-  const neverTaken = [...counts].filter(([call]) => !taken.has(call));
+  const takenCalls = new Set(loopSteps.map((step) => formatCall(step.action.name, step.parameters)));
+  const callsByState = loopStates.map((state) =>
+    nonStutteringSteps(model, state).map((step) => formatCall(step.action, step.parameters)),
+  );
+  const untakenCalls = [...new Set(callsByState.flat())].filter((call) => !takenCalls.has(call));
+  const isAlwaysEnabled = (call: string): boolean => callsByState.every((calls) => calls.includes(call));
+
   return {
-    at,
+    at: loopAt,
     parameters: parameters.map(encodeValue),
-    enabledAlways: neverTaken.filter(([, count]) => count === repeated.length).map(([call]) => call),
-    enabledSometimes: neverTaken.filter(([, count]) => count < repeated.length).map(([call]) => call),
+    enabledAlways: untakenCalls.filter(isAlwaysEnabled),
+    enabledSometimes: untakenCalls.filter((call) => !isAlwaysEnabled(call)),
   };
 }
 
@@ -101,13 +101,12 @@ function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
     }),
   );
   const instances = enabledSteps.map(({ instance }) => instance);
-  const { strong, ofInstance: conditionsOfStep } = conditionsOf(model.fairness ?? [], instances);
+  const { all, ofInstance: conditionsOfStep } = conditionsOf(model.fairness ?? [], instances);
 
-  return strong.every((isStrong, condition) => {
+  return all.every((condition) => {
     const steps = enabledSteps.filter((_, index) => conditionsOfStep[index]!.includes(condition));
     const enablingStates = new Set(steps.map(({ position }) => position)).size;
-    const isDemanded = isStrong ? enablingStates > 0 : enablingStates === states.length;
-    return !isDemanded || steps.some(({ isTaken }) => isTaken);
+    return !demandsStep(condition, enablingStates, states.length) || steps.some(({ isTaken }) => isTaken);
   });
 }
 
@@ -116,19 +115,23 @@ function formatCall(action: string, parameters: PathStep["parameters"]): string 
 }
 
 /** "after 4 steps, the next 3 steps repeat forever, although Enter(p1) is always possible" */
-export function describeLoop(at: number, steps: number, loop: Loop | undefined): string {
-  const before = at === 0 ? "" : `after ${at} step${at === 1 ? "" : "s"}, `;
-  const repeated = steps - at;
-  const which = at === 0 ? "the first" : "the next";
-  const repeat = repeated === 1 ? "step repeats" : `${repeated} steps repeat`;
-  const what = before + (repeated === 0 ? "nothing happens any more" : `${which} ${repeat} forever`);
+export function describeLoop(stepsBefore: number, allSteps: number, loop: Loop | undefined): string {
+  const opening = stepsBefore === 0 ? "" : `after ${stepsBefore} step${stepsBefore === 1 ? "" : "s"}, `;
+  const behaviour = opening + describeRepetition(stepsBefore, allSteps - stepsBefore);
 
   const { enabledAlways = [], enabledSometimes = [] } = loop ?? {};
   const neverTaken: string[] = [];
   if (enabledAlways.length > 0) neverTaken.push(`${listWithVerb(enabledAlways)} always possible`);
-  if (enabledSometimes.length > 0)
+  if (enabledSometimes.length > 0) {
     neverTaken.push(`${listWithVerb(enabledSometimes)} possible again and again`);
-  return neverTaken.length === 0 ? what : `${what}, although ${neverTaken.join(", and ")}`;
+  }
+  return neverTaken.length === 0 ? behaviour : `${behaviour}, although ${neverTaken.join(", and ")}`;
+}
+
+function describeRepetition(stepsBefore: number, loopSteps: number): string {
+  if (loopSteps === 0) return "nothing happens any more";
+  const article = stepsBefore === 0 ? "the first" : "the next";
+  return loopSteps === 1 ? `${article} step repeats forever` : `${article} ${loopSteps} steps repeat forever`;
 }
 
 /** What follows the last step: "back to the state after step 4". */
@@ -141,8 +144,9 @@ export function describeReturn({ at }: Loop, steps: number): string {
 const namedMax = 3;
 
 function listWithVerb(calls: readonly string[]): string {
-  const more = calls.length - namedMax;
-  const names = [...calls.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])];
+  const names = calls.slice(0, namedMax);
+  if (calls.length > namedMax) names.push(`${calls.length - namedMax} more`);
+
   const last = names.pop() ?? "";
   return names.length === 0 ? `${last} is` : `${names.join(", ")} and ${last} are`;
 }

@@ -16,21 +16,23 @@ const branchingShare = 0.7;
 const stepsMax = 1_500_000;
 
 /** A violation, and the instances on a path to it. */
-interface Found extends Goal {
+interface FailingPath extends Goal {
   readonly instances: readonly number[];
 }
 
 /** A state that a search has reached. */
-interface Reached {
+interface SearchNode {
   readonly row: Row;
-  readonly before: Reached | undefined;
-  readonly instance: number;
+  /** The number of steps on the way. */
+  readonly length: number;
+  /** The step that led here. The initial state has none. */
+  readonly lastStep?: { readonly from: SearchNode; readonly instance: number };
   /** How many steps on the way are not among the path's own. */
   readonly detours: number;
 }
 
-/** Stands in a list of instances for a step that is drawn at random. */
-const anyStep = -1;
+/** An instance to take, or a step that is drawn at random. */
+type PlannedStep = number | "random";
 
 const deadlock: Goal = { kind: "deadlock", property: deadlockName };
 
@@ -75,7 +77,7 @@ export async function shortenPath(
 
 /** One run of `shortenPath`. A path is a list of instances: the numbers of actions with their parameters. */
 class Shortening {
-  best: Found;
+  best: FailingPath;
   readonly #stepper: Stepper;
   readonly #start: Row;
   readonly #seeksDeadlock: boolean;
@@ -84,7 +86,7 @@ class Shortening {
   readonly #random: Random = new Random(0);
   #stepsTried = 0;
 
-  constructor(stepper: Stepper, start: Row, found: Found, signal: AbortSignal | undefined) {
+  constructor(stepper: Stepper, start: Row, found: FailingPath, signal: AbortSignal | undefined) {
     this.#stepper = stepper;
     this.#start = start;
     this.best = found;
@@ -103,8 +105,9 @@ class Shortening {
   async run(): Promise<void> {
     const { program } = this.#stepper;
     // `Stepper.broken` requires that the state before a step has been checked.
-    program.predicates.check(program.idsOf(this.#start, 0));
-    let found: Found | undefined = this.best;
+    program.predicates.check(program.idsOf(this.#start));
+
+    let found: FailingPath | undefined = this.best;
     while (found !== undefined) {
       this.best = this.#withoutNeedlessSteps(found);
       found = await this.#findShorter();
@@ -112,7 +115,7 @@ class Shortening {
   }
 
   /** Allows ever more detours from the best path. When that gets too expensive, it turns to random walks. */
-  async #findShorter(): Promise<Found | undefined> {
+  async #findShorter(): Promise<FailingPath | undefined> {
     for (let detours = 0; detours < this.#bestLength; detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
@@ -123,23 +126,27 @@ class Shortening {
   }
 
   /** Tries to remove runs of steps, long ones first (Zeller & Hildebrandt, IEEE TSE 28(2), 2002). */
-  #withoutNeedlessSteps(original: Found): Found {
-    let found = original;
-    for (let size = found.instances.length >> 1; size > 0; size >>= 1) {
-      for (let at = 0; at < found.instances.length && this.#mayContinue;) {
-        const shorter = this.#replay(found.instances.toSpliced(at, size));
-        if (shorter === undefined) at += size;
-        else found = shorter;
+  #withoutNeedlessSteps(original: FailingPath): FailingPath {
+    let shortest = original;
+    const halve = (count: number): number => Math.floor(count / 2);
+
+    for (let runLength = halve(original.instances.length); runLength > 0; runLength = halve(runLength)) {
+      let runStart = 0;
+      while (runStart < shortest.instances.length && this.#mayContinue) {
+        const shorter = this.#replay(shortest.instances.toSpliced(runStart, runLength));
+        // After a removal, the following steps have moved up to `runStart`, so it stays.
+        if (shorter === undefined) runStart += runLength;
+        else shortest = shorter;
       }
     }
-    return found;
+    return shortest;
   }
 
   /**
    * Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch
    * off.
    */
-  async #tryBranchingWalks(): Promise<Found | undefined> {
+  async #tryBranchingWalks(): Promise<FailingPath | undefined> {
     const random = this.#random;
     const { actions } = this.#stepper.program.model;
     const end = this.#stepsTried + walkStepsMax;
@@ -147,7 +154,7 @@ class Shortening {
     while (this.#stepsTried < end && this.#mayContinue) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
       // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
-      const drawn = Array<number>(Math.max(1, 2 * this.#bestLength - kept.length)).fill(anyStep);
+      const drawn = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength - kept.length)).fill("random");
       const walk = this.#replay([...kept, ...drawn], drawWeights(actions, random));
       if (walk !== undefined) {
         const found = this.#withoutNeedlessSteps(walk);
@@ -162,27 +169,30 @@ class Shortening {
   /**
    * Takes the steps up to the first violation; undefined if there is none. A step that is disabled or leaves
    * the model's bounds is skipped, so removing a step also removes those that depend on it. `weights` are the
-   * chances of the actions for `anyStep`.
+   * chances of the actions in random steps.
    */
-  #replay(instances: readonly number[], weights: readonly number[] = []): Found | undefined {
+  #replay(plan: readonly PlannedStep[], weights: readonly number[] = []): FailingPath | undefined {
     const stepper = this.#stepper;
-    const taken: number[] = [];
+    const takenSteps: number[] = [];
     let row = this.#start;
-    for (const wanted of instances) {
+
+    for (const step of plan) {
       this.#stepsTried++;
-      const move = wanted === anyStep ? stepper.draw(row, weights, this.#random) : stepper.move(row, wanted);
-      if (move === undefined && wanted === anyStep) break;
+      const move = step === "random" ? stepper.draw(row, weights, this.#random) : stepper.move(row, step);
+      if (move === undefined && step === "random") break;
       if (move === undefined) continue;
-      const after = stepper.after(row, move);
-      const broken = stepper.broken(row, move, after);
-      if (broken !== undefined) return { ...broken, instances: [...taken, move.instance] };
-      if (!stepper.isWithinBounds(after)) continue;
-      taken.push(move.instance);
-      row = after;
+
+      const successor = stepper.after(row, move);
+      const violation = stepper.broken(row, move, successor);
+      if (violation !== undefined) return { ...violation, instances: [...takenSteps, move.instance] };
+      if (!stepper.isWithinBounds(successor)) continue;
+
+      takenSteps.push(move.instance);
+      row = successor;
     }
-    return this.#seeksDeadlock && stepper.moves(row).length === 0
-      ? { ...deadlock, instances: taken }
-      : undefined;
+
+    const isDeadlock = this.#seeksDeadlock && stepper.moves(row).length === 0;
+    return isDeadlock ? { ...deadlock, instances: takenSteps } : undefined;
   }
 
   /**
@@ -191,42 +201,43 @@ class Shortening {
    *
    * A known state is expanded again if it is reached with fewer detours, because more are then left to spend.
    */
-  #searchNear(detoursMax: number): Found | "over budget" | undefined {
+  #searchNear(detoursMax: number): FailingPath | "over budget" | undefined {
     const stepper = this.#stepper;
     const onPath = new Set(this.best.instances);
     const fewestDetours = new Map([[stepper.key(this.#start), 0]]);
-    let level: Reached[] = [{ row: this.#start, before: undefined, instance: -1, detours: 0 }];
+    const queue: SearchNode[] = this.#bestLength === 0 ? [] : [{ row: this.#start, length: 0, detours: 0 }];
 
-    for (let length = 0; length < this.#bestLength; length++) {
-      const next: Reached[] = [];
-      for (const before of level) {
-        if (fewestDetours.size > statesMax || !this.#mayContinue) return "over budget";
-        this.#stepsTried++;
-        const moves = stepper.moves(before.row);
-        if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(before) };
-        // With one more step, the path would be as long as the best one.
-        if (length + 1 >= this.#bestLength) continue;
-        for (const move of moves) {
-          const detours = before.detours + (onPath.has(move.instance) ? 0 : 1);
-          if (detours > detoursMax) continue;
-          const reached = { row: stepper.after(before.row, move), before, instance: move.instance, detours };
-          const broken = stepper.broken(before.row, move, reached.row);
-          if (broken !== undefined) return { ...broken, instances: instancesTo(reached) };
-          const key = stepper.key(reached.row);
-          const isBestWay = detours < (fewestDetours.get(key) ?? Infinity);
-          if (!isBestWay || !stepper.isWithinBounds(reached.row)) continue;
-          fewestDetours.set(key, detours);
-          next.push(reached);
-        }
+    for (const from of queue) {
+      if (fewestDetours.size > statesMax || !this.#mayContinue) return "over budget";
+      this.#stepsTried++;
+      const moves = stepper.moves(from.row);
+      if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(from) };
+
+      const length = from.length + 1;
+      if (length >= this.#bestLength) continue;
+
+      for (const move of moves) {
+        const detours = from.detours + (onPath.has(move.instance) ? 0 : 1);
+        if (detours > detoursMax) continue;
+
+        const row = stepper.after(from.row, move);
+        const successor = { row, length, detours, lastStep: { from, instance: move.instance } };
+        const violation = stepper.broken(from.row, move, row);
+        if (violation !== undefined) return { ...violation, instances: instancesTo(successor) };
+
+        const key = stepper.key(row);
+        const hasFewestDetours = detours < (fewestDetours.get(key) ?? Infinity);
+        if (!hasFewestDetours || !stepper.isWithinBounds(row)) continue;
+        fewestDetours.set(key, detours);
+        queue.push(successor);
       }
-      level = next;
     }
     return undefined;
   }
 }
 
-function instancesTo(last: Reached): readonly number[] {
+function instancesTo({ lastStep }: SearchNode): readonly number[] {
   const instances: number[] = [];
-  for (let at = last; at.before !== undefined; at = at.before) instances.push(at.instance);
+  for (let step = lastStep; step !== undefined; step = step.from.lastStep) instances.push(step.instance);
   return instances.toReversed();
 }

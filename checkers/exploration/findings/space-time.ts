@@ -1,6 +1,6 @@
 import { nameOf, type Model, type Now } from "../../../model/specification/index.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
-import type { EntryChange, Counterexample, CounterexampleStep } from "./counterexample.ts";
+import type { Counterexample, CounterexampleStep } from "./counterexample.ts";
 
 /**
  * A message, from the step that sent it to the step that received it. Steps are numbered from 1; 0 is the
@@ -58,28 +58,35 @@ function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample)
   const arrows: MessageArrow[] = [];
   /** By entry, oldest first. */
   const inFlight = new Map<string, InFlight[]>();
-  const describeMessage = (message: EncodedValue): string =>
-    model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
+  const send = (entry: string, messages: readonly EncodedValue[], stepNumber: number): void => {
+    const queue = inFlight.get(entry) ?? [];
+    for (const message of messages) {
+      const text = model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
+      queue.push({ sent: stepNumber, text });
+    }
+    inFlight.set(entry, queue);
+  };
+
+  const initialStep = 0;
   for (const [entry, messages] of initialChannels(counterexample.initial, channel)) {
-    inFlight.set(
-      entry,
-      messages.map((message) => ({ sent: 0, text: describeMessage(message) })),
-    );
+    send(entry, messages, initialStep);
   }
 
   for (const [index, step] of counterexample.steps.entries()) {
-    for (const change of step.changes) {
-      const ends = parseChannelEnds(change.entry, channel);
-      if (ends === undefined || !Array.isArray(change.before) || !Array.isArray(change.after)) continue;
-      const queue = inFlight.get(change.entry) ?? [];
-      const removed = removedCount(change);
-      for (const { sent, text } of queue.splice(0, removed)) {
-        arrows.push({ ...ends, sent, taken: index + 1, lost: isLost(step, ends.to, removed), text });
+    const stepNumber = index + 1;
+    for (const { entry, before, after } of step.changes) {
+      const ends = parseChannelEnds(entry, channel);
+      if (ends === undefined) continue;
+      if (!Array.isArray(before) || !Array.isArray(after)) continue;
+
+      const removed = removedCount(before, after);
+      const lost = isLost(step, ends.to, removed);
+      for (const { sent, text } of inFlight.get(entry)?.splice(0, removed) ?? []) {
+        arrows.push({ ...ends, sent, taken: stepNumber, lost, text });
       }
-      const kept = (change.before as EncodedValue[]).length - removed;
-      for (const message of (change.after as EncodedValue[]).slice(kept))
-        queue.push({ sent: index + 1, text: describeMessage(message) });
-      inFlight.set(change.entry, queue);
+
+      const keptCount = before.length - removed;
+      send(entry, after.slice(keptCount), stepNumber);
     }
   }
 
@@ -126,13 +133,14 @@ function trafficOf(
  * The number of messages that were removed from the head of a channel: the smallest number that explains the
  * change. From [a, b] to [b, c], it is 1, although the step could also have removed both and sent b again.
  */
-function removedCount({ before, after }: EntryChange): number {
-  const olds = (before as EncodedValue[]).map((message) => JSON.stringify(message));
-  const news = (after as EncodedValue[]).map((message) => JSON.stringify(message));
-  for (let removed = 0; removed < olds.length; removed++) {
-    if (olds.slice(removed).every((message, i) => news[i] === message)) return removed;
+function removedCount(before: readonly EncodedValue[], after: readonly EncodedValue[]): number {
+  const oldMessages = before.map((message) => JSON.stringify(message));
+  const newMessages = after.map((message) => JSON.stringify(message));
+  for (let removed = 0; removed < before.length; removed++) {
+    const keptMessages = oldMessages.slice(removed);
+    if (keptMessages.every((message, i) => newMessages[i] === message)) return removed;
   }
-  return olds.length;
+  return before.length;
 }
 
 /** A message counts as received only if its receiver removes it alone, in a step that is not a fault. */

@@ -4,7 +4,6 @@ import { Program } from "../search/program.ts";
 import { drawStep } from "../search/swarm.ts";
 import type { Row } from "../states/packing.ts";
 import { makeValueLog } from "../states/value-log.ts";
-import { field } from "../steps/effect-record.ts";
 import { oneRow, StepFinder } from "../steps/step-finder.ts";
 
 /** What is violated. */
@@ -12,7 +11,9 @@ export type Goal = Pick<ViolatingStep, "kind" | "property">;
 
 /** An enabled step. It is valid until steps are looked for again. */
 export interface EnabledStep {
+  /** The number of the action with its parameters. */
   readonly instance: number;
+  /** Where `Effects` has stored what the step writes. */
   readonly record: number;
 }
 
@@ -36,16 +37,17 @@ export class Stepper {
 
   moves(row: Row): readonly EnabledStep[] {
     const { effects, count } = this.#finder.find(oneRow(row));
-    const { records } = this.program.transitions.effects;
-    return Array.from(effects.subarray(0, count), (record) => ({
-      record,
-      instance: records[record + field.instance]!,
-    }));
+    return Array.from(effects.subarray(0, count), (record) => this.#stepOf(record));
   }
 
+  #stepOf(record: number): EnabledStep {
+    return { record, instance: this.program.transitions.effects.instanceOf(record) };
+  }
+
+  /** The packed state to which a step leads. */
   after(row: Row, { record }: EnabledStep): Row {
     const after = row.slice();
-    this.program.transitions.effects.replay(record, after, 0);
+    this.program.transitions.effects.replay(record, after);
     return after;
   }
 
@@ -53,26 +55,26 @@ export class Stepper {
   draw(row: Row, weights: readonly number[], random: Random): EnabledStep | undefined {
     const { transitions } = this.program;
     const record = drawStep(transitions, row, weights, random);
-    return record === undefined
-      ? undefined
-      : { record, instance: transitions.effects.records[record + field.instance]! };
+    return record === undefined ? undefined : this.#stepOf(record);
   }
 
   /** The step of one instance; undefined if it is not enabled. */
   move(row: Row, instance: number): EnabledStep | undefined {
     const { transitions } = this.program;
     const { actionIndex } = transitions.instances[instance]!;
-    const record = transitions.candidatesIn(row)[actionIndex]!.includes(instance)
-      ? transitions.effectOf(instance)
-      : undefined;
+    // An action's parameter lists may depend on the state.
+    const possibleInstances = transitions.candidatesIn(row)[actionIndex]!;
+    if (!possibleInstances.includes(instance)) return undefined;
+
+    const record = transitions.effectOf(instance);
     return record === undefined ? undefined : { instance, record };
   }
 
   /** True if a step, or the state after it, breaks this property. */
   breaks({ kind, property }: Goal, row: Row, { record }: EnabledStep, after: Row): boolean {
     const { predicates, stepProperties } = this.program;
-    if (kind === "step") return stepProperties.breaks(property, record, row, 0);
-    return predicates.breaks(property, this.program.idsOf(after, 0));
+    if (kind === "step") return stepProperties.breaks(property, record, row);
+    return predicates.breaks(property, this.program.idsOf(after));
   }
 
   /**
@@ -81,19 +83,21 @@ export class Stepper {
   broken(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
     const { program } = this;
     program.catchUp();
-    const step = program.stepProperties.check(record, row, 0);
+    const step = program.stepProperties.check(record, row);
     if (step !== undefined) return { kind: "step", property: step };
-    const invariant = program.predicates.checkAfter(record, program.idsOf(after, 0));
+    const invariant = program.predicates.checkAfter(record, program.idsOf(after));
     return invariant && { kind: "invariant", property: invariant.name };
   }
 
   isWithinBounds(row: Row): boolean {
-    return this.program.predicates.constraint(this.program.idsOf(row, 0));
+    return this.program.predicates.constraint(this.program.idsOf(row));
   }
 
-  /** 53 bits of a state's fingerprint. */
+  /** As much of a state's fingerprint as a number can hold exactly: 32 bits of one half, 21 of the other. */
   key(row: Row): number {
-    const at = this.program.packing.words;
-    return (row[at]! >>> 0) * 2 ** 21 + (row[at + 1]! >>> 11);
+    const fingerprintStart = this.program.packing.words;
+    const lo = row[fingerprintStart]! >>> 0;
+    const topOfHi = row[fingerprintStart + 1]! >>> 11;
+    return lo * 2 ** 21 + topOfHi;
   }
 }

@@ -12,7 +12,9 @@ import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Coverage } from "../storage/coverage.ts";
-import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
+import { ControlBlock } from "../storage/control.ts";
+import { parentLinksIn, type ParentLinks } from "../storage/parent-links.ts";
+import type { SharedMemory } from "../storage/shared-memory.ts";
 import { loopOf } from "./liveness-violation.ts";
 import {
   replayInstances,
@@ -27,21 +29,21 @@ import type { ActionCoverage, Ending, ExplorationResult, WitnessCoverage } from 
 import { verdictsOf } from "./verdicts.ts";
 
 /*
- * The last stage of an exploration. The workers leave counters in shared memory (`control`, indexed by
- * `word`), and a link from each state to its parent. These links give a `Path`: an initial state and a list
- * of *instances*, which are actions with their parameters. A path has no other states, so the counterexample
- * is made by replaying it with the model's own functions.
+ * The last stage of an exploration. The workers leave counters in shared memory, and a link from each state
+ * to its parent. These links give a `Path`: an initial state and a list of *instances*, which are actions
+ * with their parameters. A path has no other states, so the counterexample is made by replaying it with the
+ * model's own functions.
  */
 
 /** Builds the result of an exploration from what it left in memory. */
 export function summarise(ended: EndedExploration): ExplorationResult {
   const { program, memory, seconds } = ended;
   const { model } = program;
-  const control = new Int32Array(memory.control);
+  const control = new ControlBlock(memory.control);
   const { actionsOfInstances, valuePairs } = program.census();
   const actions = actionCoverage(ended, actionsOfInstances);
   const generated = model.initial.length + actions.reduce((sum, action) => sum + action.generated, 0);
-  const distinct = control[word.distinct]!;
+  const distinct = control.distinctStates.value;
   const partial = {
     model: model.name,
     parameters: model.parameters,
@@ -50,17 +52,17 @@ export function summarise(ended: EndedExploration): ExplorationResult {
     symmetry: ended.symmetry,
     view: ended.view ? (model.ghosts ?? []) : [],
     workers: ended.workers,
-    ending: endingOf(control[word.stop]!),
+    ending: endingOf(control),
     generated,
     distinct,
-    depth: control[word.level]!,
+    depth: control.level.value,
     seconds,
     generatedPerSecond: generated / Math.max(seconds, 1e-9),
     unexpanded: ended.unexpanded,
     actions,
     witnesses: witnessCoverage(ended),
     counterexample: counterexampleOf(ended),
-    audited: control[word.audited]!,
+    audited: control.auditedStates.value,
     // TLC's estimate: each successor that was taken for a known state could collide with each stored state.
     // Any two values of a variable could collide, too.
     collisionProbability: (distinct * Math.max(1, generated - distinct) + valuePairs) / 2 ** 64,
@@ -70,9 +72,8 @@ export function summarise(ended: EndedExploration): ExplorationResult {
   return { ...partial, ...verdictsOf(ended, partial) };
 }
 
-function endingOf(stop: number): Ending {
-  const [name] = Object.entries(stopReason).find(([, reason]) => reason === stop) ?? ["none"];
-  return name === "none" ? "complete" : (name as Ending);
+function endingOf({ stopReason }: ControlBlock): Ending {
+  return stopReason === "none" ? "complete" : stopReason;
 }
 
 function actionCoverage(
@@ -87,7 +88,7 @@ function actionCoverage(
     distinct: 0,
   }));
   for (const [instance, actionIndex] of actionsOfInstances.entries()) {
-    const [generated, distinct] = coverage.of(instance);
+    const { generated, distinct } = coverage.of(instance);
     const sum = sums[actionIndex]!;
     sum.generated += generated;
     sum.distinct += distinct;
@@ -126,24 +127,27 @@ export function chosenViolation(
   const [finding] = findings.toSorted((a, b) => rank(a) - rank(b));
   if (finding === undefined) return undefined;
 
-  const found = foundPath(program, new Int32Array(memory.parents), finding);
-  const expanded = new Int32Array(memory.control)[word.distinct]! - unexpanded;
+  const originalPath = pathToViolation(program, parentLinksIn(memory.parents), finding);
+  const stateCount = originalPath.instances.length + 1;
+  const expandedStates = new ControlBlock(memory.control).distinctStates.value - unexpanded;
+
   // In a small search, an equally short path that is easier to read replaces the one that was found.
-  const isSmall = expanded <= fewestSwitchesStatesMax;
-  const simpler = isSmall ? fewestSwitches(program.model, finding, found.instances.length + 1) : undefined;
-  return { kind: finding.kind, property: finding.property, path: simpler ?? found };
+  const isSmall = expandedStates <= fewestSwitchesStatesMax;
+  const simplerPath = isSmall ? fewestSwitches(program.model, finding, stateCount) : undefined;
+  return { kind: finding.kind, property: finding.property, path: simplerPath ?? originalPath };
 }
 
-function foundPath(
-  program: Program,
-  parents: Int32Array,
-  { kind, parent, instance, state }: ViolatingStep,
-): Path {
-  if (kind === "deadlock") return pathTo(program, parents, state);
-  // An initial state has no parent, and `instance` is its index.
-  if (parent < 0) return { initial: instance, instances: [] };
-  const { initial, instances } = pathTo(program, parents, parent);
-  return { initial, instances: [...instances, program.transitions.instances[instance]!] };
+function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: ViolatingStep): Path {
+  switch (pathEnd.kind) {
+    case "initial state":
+      return { initial: pathEnd.index, instances: [] };
+    case "state":
+      return pathTo(program, parents, pathEnd.state);
+    case "step": {
+      const { initial, instances } = pathTo(program, parents, pathEnd.parent);
+      return { initial, instances: [...instances, program.transitions.instances[pathEnd.instance]!] };
+    }
+  }
 }
 
 /**

@@ -2,7 +2,7 @@ import { plural, type Model, type Property } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import { deadlockName } from "../input/check-model.ts";
-import { stepFlags } from "../properties/step-properties.ts";
+import { stepFlags } from "../properties/step-predicates.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";

@@ -1,5 +1,8 @@
-import { enables, type Conditions, type StepGraph } from "./fair-components.ts";
-import { outside } from "./state-graph.ts";
+import { BitSet } from "../states/bit-set.ts";
+import type { LoopQuery } from "./fair-components.ts";
+import type { FairnessCondition } from "./fairness.ts";
+import { SearchTree } from "./search-tree.ts";
+import { outside } from "./step-graph.ts";
 
 /*
  * Builds the loop of a liveness counterexample. A loop through a whole fair component would be fair, but far
@@ -24,158 +27,139 @@ const startsMax = 12;
 const statesToSearch = 200_000;
 
 /**
- * Finds a short path to a loop that can repeat forever, and the loop. `components`: the states of such loops
- * (see `fairComponents`). `distance`: of each state from the beginning. `needed`: the loop must contain one
- * of these states.
+ * Finds a loop in one of the fair components, such that the path to it and the loop are short together.
+ * `distanceOf` gives the length of the path to a state.
  */
 export function shortestFairLoop(
-  graph: StepGraph,
-  conditions: Conditions,
+  query: LoopQuery,
   components: readonly Int32Array[],
-  distance: Int32Array,
-  needed?: Uint8Array,
+  distanceOf: (state: number) => number,
 ): GraphLoop | undefined {
-  const builder = new LoopBuilder(graph, conditions, needed);
-  const byDistance = (a: number, b: number): number => distance[a]! - distance[b]!;
+  const byDistance = (a: number, b: number): number => distanceOf(a) - distanceOf(b);
   const nearestOf = (states: Int32Array): number => states.reduce((a, b) => (byDistance(b, a) < 0 ? b : a));
   const nearestComponents = components
     .map((component) => ({ entry: nearestOf(component), component }))
     .toSorted((a, b) => byDistance(a.entry, b.entry))
     .slice(0, startsMax);
 
-  let best: GraphLoop | undefined;
-  const lengthOf = ({ start, steps }: GraphLoop): number => distance[start]! + steps.length;
+  const tree = new SearchTree(query.graph.states);
+  let bestLoop: GraphLoop | undefined;
+  let bestLength = Infinity;
   for (const { component } of nearestComponents) {
+    const builder = new LoopBuilder(query, component, tree);
     const startCount = Math.max(1, Math.min(startsMax, Math.floor(statesToSearch / component.length)));
-    const nearest = component.toSorted(byDistance).slice(0, startCount);
+    const starts = [...component.toSorted(byDistance).slice(0, startCount)];
+
     // A behaviour that stops is the easiest to read, so a state in which fairness allows that comes first.
-    const stutteringStates = component.filter((state) => builder.unmetCondition(state, []) === undefined);
-    const nearestStuttering = stutteringStates.length === 0 ? [] : [nearestOf(stutteringStates)];
-    for (const start of [...nearestStuttering, ...nearest]) {
-      if (best !== undefined && distance[start]! >= lengthOf(best)) continue;
-      const loop = builder.from(start, component);
-      if (best === undefined || lengthOf(loop) < lengthOf(best)) best = loop;
+    const finalStates = component.filter((state) => builder.canStopIn(state));
+    if (finalStates.length > 0) starts.unshift(nearestOf(finalStates));
+
+    for (const start of starts) {
+      if (distanceOf(start) >= bestLength) continue;
+      const loop = builder.loopFrom(start);
+      const length = distanceOf(start) + loop.steps.length;
+      if (length >= bestLength) continue;
+      bestLoop = loop;
+      bestLength = length;
     }
   }
-  return best;
+  return bestLoop;
 }
 
-/** What a loop must satisfy: the fairness condition with this number, or a visit to a state of `needed`. */
-type Requirement = number | "needed-state";
+/** Something that a loop must pass: any one of certain states, or of certain steps. */
+interface Waypoint {
+  readonly hasState: (state: number) => boolean;
+  readonly hasStep?: (step: number) => boolean;
+}
 
+/** Builds fair loops within one fair component. */
 class LoopBuilder {
-  readonly #graph: StepGraph;
-  readonly #conditions: Conditions;
-  readonly #needed: Uint8Array | undefined;
-  /** The states of the component at hand are marked with its number. */
-  readonly #componentOf: Int32Array;
-  #currentComponent = 0;
-  /** By state: the number of the last search that reached it. So no array is cleared between searches. */
-  readonly #reachedIn: Int32Array;
-  /** By state: the step by which that search reached it, and the state before. */
-  readonly #reachedBy: Int32Array;
-  readonly #reachedFrom: Int32Array;
-  #searches = 0;
+  readonly #query: LoopQuery;
+  readonly #component: BitSet;
+  /** Each search overwrites it. */
+  readonly #tree: SearchTree;
 
-  constructor(graph: StepGraph, conditions: Conditions, needed: Uint8Array | undefined) {
-    this.#graph = graph;
-    this.#conditions = conditions;
-    this.#needed = needed;
-    this.#componentOf = new Int32Array(graph.states);
-    this.#reachedIn = new Int32Array(graph.states);
-    this.#reachedBy = new Int32Array(graph.states);
-    this.#reachedFrom = new Int32Array(graph.states);
+  constructor(query: LoopQuery, component: Int32Array, tree: SearchTree) {
+    this.#query = query;
+    this.#tree = tree;
+    this.#component = new BitSet(query.graph.states);
+    for (const state of component) this.#component.add(state);
   }
 
-  /** A short fair loop from a state of a component. */
-  from(start: number, component: Int32Array): GraphLoop {
-    this.#currentComponent++;
-    for (const state of component) this.#componentOf[state] = this.#currentComponent;
-    // A tour satisfies all that is wanted. So each round adds a new requirement, and the rounds end.
-    const wanted: Requirement[] = [];
+  canStopIn(state: number): boolean {
+    return this.#findMissingWaypoint({ start: state, steps: [] }) === undefined;
+  }
+
+  loopFrom(start: number): GraphLoop {
+    // A tour passes all waypoints so far. So each round adds that of another condition, and the rounds end.
+    const waypoints: Waypoint[] = [];
     for (;;) {
-      const steps = this.#tour(start, wanted);
-      const unmetCondition = this.unmetCondition(start, steps);
-      if (unmetCondition === undefined) return { start, steps };
-      wanted.push(unmetCondition);
+      const loop = this.#tour(start, waypoints);
+      const missingWaypoint = this.#findMissingWaypoint(loop);
+      if (missingWaypoint === undefined) return loop;
+      waypoints.push(missingWaypoint);
     }
   }
 
-  /** The first condition that a loop breaks. */
-  unmetCondition(start: number, steps: readonly number[]): Requirement | undefined {
-    const states = [start, ...steps.map((step) => this.#graph.targets[step]!)];
-    const needed = this.#needed;
-    if (needed !== undefined && !states.some((state) => needed[state] === 1)) return "needed-state";
-    return [...this.#conditions.strong.keys()].find((condition) => {
-      if (steps.some((step) => this.#takes(step, condition))) return false;
-      const isEnabled = (state: number): boolean => enables(this.#graph, this.#conditions, state, condition);
-      return this.#conditions.strong[condition] === true ? states.some(isEnabled) : states.every(isEnabled);
+  #findMissingWaypoint({ start, steps }: GraphLoop): Waypoint | undefined {
+    const { graph, fairness, acceptingStates } = this.#query;
+    const states = [start, ...steps.map((step) => graph.targetOf(step))];
+    const isAccepting = (state: number): boolean => acceptingStates?.has(state) ?? true;
+    if (!states.some(isAccepting)) return { hasState: isAccepting };
+
+    const brokenCondition = fairness.conditions.find((condition) => {
+      if (steps.some((step) => fairness.belongsTo(step, condition))) return false;
+      const isEnabled = (state: number): boolean => fairness.enables(state, condition);
+      return condition.isStrong ? states.some(isEnabled) : states.every(isEnabled);
     });
+    return brokenCondition === undefined ? undefined : this.#waypointFor(brokenCondition);
   }
 
-  #takes(step: number, condition: number): boolean {
-    return this.#conditions.ofInstance[this.#graph.instances[step]!]!.includes(condition);
-  }
-
-  /**
-   * Goes from a state to the nearest place that satisfies a condition, on to that of the next one, and back.
-   */
-  #tour(start: number, wanted: readonly Requirement[]): readonly number[] {
-    const steps: number[] = [];
-    let at = start;
-    const extendTo = (
-      isGoalState: (state: number) => boolean,
-      isGoalStep: (step: number) => boolean = () => false,
-    ): void => {
-      const path = this.#search(at, isGoalState, isGoalStep);
-      steps.push(...path);
-      at = path.length === 0 ? at : this.#graph.targets[path.at(-1)!]!;
+  /** Taking its step satisfies any condition. A weak one is also satisfied where it is disabled. */
+  #waypointFor(condition: FairnessCondition): Waypoint {
+    const { fairness } = this.#query;
+    return {
+      hasStep: (step) => fairness.belongsTo(step, condition),
+      hasState: (state) => !condition.isStrong && !fairness.enables(state, condition),
     };
+  }
 
-    for (const condition of wanted) {
-      if (condition === "needed-state") extendTo((state) => this.#needed![state] === 1);
-      else {
-        // Taking its step satisfies any condition. A weak one is also satisfied where it is disabled.
-        const isWeak = this.#conditions.strong[condition] !== true;
-        extendTo(
-          (state) => isWeak && !enables(this.#graph, this.#conditions, state, condition),
-          (step) => this.#takes(step, condition),
-        );
+  /** Goes from a state to each waypoint in turn, and back. */
+  #tour(start: number, waypoints: readonly Waypoint[]): GraphLoop {
+    const backToStart: Waypoint = { hasState: (state) => state === start };
+    const steps: number[] = [];
+    let state = start;
+    for (const waypoint of [...waypoints, backToStart]) {
+      for (const step of this.#shortestPath(state, waypoint)) {
+        steps.push(step);
+        state = this.#query.graph.targetOf(step);
       }
     }
-    extendTo((state) => state === start);
-    return steps;
+    return { start, steps };
   }
 
-  /** The steps of a shortest path within the component that ends in a goal state or with a goal step. */
-  #search(
-    from: number,
-    isGoalState: (state: number) => boolean,
-    isGoalStep: (step: number) => boolean,
-  ): readonly number[] {
-    this.#graph.throwIfStopped?.();
-    if (isGoalState(from)) return [];
-    const { first, targets } = this.#graph;
-    const search = ++this.#searches;
-    this.#reachedIn[from] = search;
-    const queue = [from];
-    const pathTo = (state: number): readonly number[] => {
-      const path: number[] = [];
-      for (let at = state; at !== from; at = this.#reachedFrom[at]!) path.push(this.#reachedBy[at]!);
-      return path.toReversed();
-    };
+  /** A breadth-first search within the component. Returns the steps to the waypoint. */
+  #shortestPath(start: number, waypoint: Waypoint): readonly number[] {
+    const { graph } = this.#query;
+    graph.throwIfStopped();
+    if (waypoint.hasState(start)) return [];
 
+    const reached = new BitSet(graph.states);
+    reached.add(start);
+    this.#tree.addRoot(start);
+
+    const queue = [start];
     for (const state of queue) {
-      for (let step = first[state]!; step < first[state + 1]!; step++) {
-        const to = targets[step]!;
-        if (to === outside || this.#componentOf[to] !== this.#currentComponent) continue;
-        if (isGoalStep(step)) return [...pathTo(state), step];
-        if (this.#reachedIn[to] === search) continue;
-        this.#reachedIn[to] = search;
-        this.#reachedBy[to] = step;
-        this.#reachedFrom[to] = state;
-        if (isGoalState(to)) return pathTo(to);
-        queue.push(to);
+      for (let step = graph.firstStep(state); step < graph.endStep(state); step++) {
+        const target = graph.targetOf(step);
+        if (target === outside || !this.#component.has(target)) continue;
+        if (waypoint.hasStep?.(step) === true) return [...this.#tree.pathTo(state).steps, step];
+        if (reached.has(target)) continue;
+
+        reached.add(target);
+        this.#tree.addChild(state, step, target);
+        if (waypoint.hasState(target)) return this.#tree.pathTo(target).steps;
+        queue.push(target);
       }
     }
     throw new Error("a fair component in which a condition cannot be satisfied");

@@ -1,6 +1,6 @@
 import type { Recoverable } from "../../../model/index.ts";
 import type { Path } from "../search/paths.ts";
-import { outside, type StateGraph } from "./state-graph.ts";
+import type { StateGraph } from "./state-graph.ts";
 
 /** The result for one `recoverable` property. */
 export interface Recovery {
@@ -25,33 +25,23 @@ export interface Recovery {
 export function checkRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
   const isGoal = graph.predicate(name, to);
   const isRequired = from === undefined ? () => true : graph.predicate(name, from);
-  const goals: number[] = [];
-  for (let state = 0; state < graph.states; state++) if (isGoal(state)) goals.push(state);
-  const canReach = graph.reachable(goals, "backwards");
+  const { steps } = graph;
+  const canReachGoal = steps.ancestorsOf(graph.statesWhere(isGoal).toArray());
 
   // A state that can leave the constraint might reach the goal out there, so it does not count as a trap.
-  const leaves = (state: number): boolean =>
-    graph.targets.subarray(graph.first[state], graph.first[state + 1]).includes(outside);
-  const hasConstraint = graph.program.model.constraint !== undefined;
-  const canLeave = graph.reachable(
-    hasConstraint ? [...canReach.keys()].filter((state) => canReach[state] === 0 && leaves(state)) : [],
-    "backwards",
-  );
+  const exits = graph.statesWhere((state) => !canReachGoal.has(state) && steps.hasStepOutside(state));
+  const canLeave = steps.ancestorsOf(exits.toArray());
 
-  let cutOff = 0;
-  let required = 0;
-  let trapped = -1;
-  for (let state = 0; state < graph.states; state++) {
-    if (!isRequired(state)) continue;
-    required++;
-    if (canReach[state] === 1) continue;
-    if (canLeave[state] === 1) cutOff++;
-    else if (trapped < 0) trapped = state;
-  }
+  const requiredStates = graph.statesWhere(isRequired);
+  const failingStates = requiredStates.toArray().filter((state) => !canReachGoal.has(state));
+  const cutOff = failingStates.filter((state) => canLeave.has(state)).length;
+  const firstTrap = failingStates.find((state) => !canLeave.has(state));
 
   graph.audit();
-  const reads = [...graph.readBy.get(name)!];
-  if (trapped < 0) return { name, required, cutOff, reads, trap: undefined };
-  const states = graph.reachable([trapped], "forwards").reduce((sum, marked) => sum + marked, 0);
-  return { name, required, cutOff, reads, trap: { path: graph.pathTo(trapped), states } };
+  const result = { name, required: requiredStates.size, cutOff, reads: [...graph.readBy.get(name)!] };
+  if (firstTrap === undefined) return { ...result, trap: undefined };
+  return {
+    ...result,
+    trap: { path: graph.pathTo(firstTrap), states: steps.descendantsOf([firstTrap]).size },
+  };
 }

@@ -1,15 +1,12 @@
-import {
-  canonical,
-  type Fairness,
-  type TemporalProperty,
-  type Value,
-} from "../../../model/specification/index.ts";
+import type { TemporalProperty, Value } from "../../../model/specification/index.ts";
 import type { Path } from "../search/paths.ts";
-import type { Instance } from "../steps/transitions.ts";
-import { attempt } from "../steps/attempt.ts";
-import { fairComponents, type Conditions } from "./fair-components.ts";
-import { shortestFairLoop } from "./fair-loop.ts";
-import { outside, type StateGraph } from "./state-graph.ts";
+import { BitSet } from "../states/bit-set.ts";
+import { fairComponents } from "./fair-components.ts";
+import { shortestFairLoop, type GraphLoop } from "./fair-loop.ts";
+import { GraphFairness, type Conditions } from "./fairness.ts";
+import { SearchTree } from "./search-tree.ts";
+import type { StateGraph } from "./state-graph.ts";
+import { outside } from "./step-graph.ts";
 
 /*
  * Every temporal operator is checked in one form. Some states *trigger* the property: the initial states for
@@ -59,7 +56,9 @@ export function checkTemporalProperty(
   conditions: Conditions,
   property: TemporalProperty<unknown>,
 ): TemporalOutcome {
-  const results = property.parameters.map((list) => checkForParameters(graph, conditions, property, list));
+  const fairness = new GraphFairness(graph.steps, conditions);
+  const results = property.parameters.map((list) => checkForParameters(graph, fairness, property, list));
+
   const broken = results.flatMap((result) => (result.broken === undefined ? [] : [result.broken]));
   const lengthOf = ({ path }: Lasso): number => path.instances.length;
   return {
@@ -73,35 +72,36 @@ export function checkTemporalProperty(
 
 function checkForParameters(
   graph: StateGraph,
-  conditions: Conditions,
-  { name, operator, from, to }: TemporalProperty<unknown>,
-  list: readonly Value[],
+  fairness: GraphFairness,
+  property: TemporalProperty<unknown>,
+  parameters: readonly Value[],
 ): Omit<TemporalOutcome, "name"> {
-  const condition = (holds: NonNullable<typeof from>): ((state: number) => boolean) =>
-    graph.predicate(name, holds, list);
-  const isFulfilled = condition(to);
-  let isTriggered: (state: number) => boolean = () => true;
-  if (from !== undefined) isTriggered = condition(from);
-  else if (operator === "eventually") isTriggered = isInitial(graph);
+  const isFulfilled = graph.predicate(property.name, property.to, parameters);
+  const mustStayTrue = property.operator === "eventually always";
+  const triggers = findTriggers(graph, property, parameters);
+  const pending = new PendingRegion(graph, triggers, (state) => mustStayTrue || !isFulfilled(state));
 
-  const mustStayTrue = operator === "eventually always";
-  const triggered: number[] = [];
-  for (let state = 0; state < graph.states; state++) if (isTriggered(state)) triggered.push(state);
-  const pending = new PendingRegion(graph, triggered, (state) => mustStayTrue || !isFulfilled(state));
   // A loop breaks `<>[]P` only if it passes one of these states.
-  const needed = mustStayTrue
-    ? Uint8Array.from({ length: graph.states }, (_, s) => (isFulfilled(s) ? 0 : 1))
-    : undefined;
+  const acceptingStates = mustStayTrue ? graph.statesWhere((state) => !isFulfilled(state)) : undefined;
+  const query = { graph: graph.steps, fairness, acceptingStates };
+  const components = fairComponents(query, pending.states);
+  const loop = shortestFairLoop(query, components, (state) => pending.distanceOf(state));
 
-  const components = fairComponents(graph, conditions, pending.region, needed);
-  const loop = shortestFairLoop(graph, conditions, components, pending.distance, needed);
-  const { leaving } = pending;
-  return {
-    triggered: triggered.length,
-    leaving: leaving.length,
-    cutOff: loop === undefined ? countCutOff(graph, conditions, leaving) : 0,
-    broken: loop === undefined ? undefined : { ...pending.lasso(loop.start, loop.steps), parameters: list },
-  };
+  const exits = pending.states.toArray().filter((state) => graph.steps.hasStepOutside(state));
+  const counts = { triggered: triggers.size, leaving: exits.length };
+  if (loop === undefined)
+    return { ...counts, cutOff: countCutOff(graph, fairness, exits), broken: undefined };
+  return { ...counts, cutOff: 0, broken: { ...pending.lassoWith(loop), parameters } };
+}
+
+function findTriggers(
+  graph: StateGraph,
+  { name, operator, from }: TemporalProperty<unknown>,
+  parameters: readonly Value[],
+): BitSet {
+  if (from !== undefined) return graph.statesWhere(graph.predicate(name, from, parameters));
+  if (operator === "eventually") return graph.statesWhere((state) => graph.parents.isInitial(state));
+  return graph.statesWhere(() => true);
 }
 
 /**
@@ -109,139 +109,98 @@ function checkForParameters(
  * with a step out of the bounds: if the temporal property is pending in such a state and can be neither
  * fulfilled nor broken, the state leads to one of them.
  */
-function countCutOff(graph: StateGraph, conditions: Conditions, leaving: readonly number[]): number {
-  if (leaving.length === 0) return 0;
-  const loops = fairComponents(graph, conditions, new Uint8Array(graph.states).fill(1));
-  const staysWithin = graph.reachable(
-    loops.map((component) => component[0]!),
-    "backwards",
-  );
-  return leaving.filter((state) => staysWithin[state] === 0).length;
+function countCutOff(graph: StateGraph, fairness: GraphFairness, exits: Int32Array): number {
+  if (exits.length === 0) return 0;
+
+  const allStates = graph.statesWhere(() => true);
+  const components = fairComponents({ graph: graph.steps, fairness }, allStates);
+  const canReachFairLoop = graph.steps.ancestorsOf(components.map((component) => component[0]!));
+  return exits.filter((state) => !canReachFairLoop.has(state)).length;
 }
 
-/** `parents` has the pair [state before, instance] for each state. Before an initial state comes -1. */
-function isInitial({ parents }: StateGraph): (state: number) => boolean {
-  return (state) => parents[2 * state]! < 0;
+/**
+ * The states in which a temporal property is pending, found by a breadth-first search from the triggering
+ * states. The counterexample should be short as a whole, so distances count from the initial states: a
+ * trigger at depth 5 joins the search when all states at a distance below 5 have been expanded.
+ */
+class PendingRegion {
+  readonly states: BitSet;
+  readonly #graph: StateGraph;
+  readonly #isPending: (state: number) => boolean;
+  readonly #distances: Int32Array;
+  readonly #tree: SearchTree;
+  readonly #queue: Int32Array;
+  #expandedCount = 0;
+
+  constructor(graph: StateGraph, triggers: BitSet, isPending: (state: number) => boolean) {
+    this.states = new BitSet(graph.states);
+    this.#graph = graph;
+    this.#isPending = isPending;
+    this.#distances = new Int32Array(graph.states);
+    this.#tree = new SearchTree(graph.states);
+    this.#queue = new Int32Array(graph.states);
+
+    // States are numbered breadth-first, so the triggers come in the order of their depths.
+    const depths = depthsOf(graph);
+    for (const trigger of triggers.toArray()) {
+      const depth = depths[trigger]!;
+      this.#expandNearerThan(depth);
+      if (this.#tryAdd(trigger, depth)) this.#tree.addRoot(trigger);
+    }
+    this.#expandNearerThan(Infinity);
+  }
+
+  /** The length of the shortest path from an initial state that ends here with the property pending. */
+  distanceOf(state: number): number {
+    return this.#distances[state]!;
+  }
+
+  #expandNearerThan(distanceLimit: number): void {
+    const { steps } = this.#graph;
+    while (this.#expandedCount < this.states.size) {
+      const state = this.#queue[this.#expandedCount]!;
+      const distance = this.distanceOf(state);
+      if (distance >= distanceLimit) return;
+
+      for (let step = steps.firstStep(state); step < steps.endStep(state); step++) {
+        const target = steps.targetOf(step);
+        if (target !== outside && this.#tryAdd(target, distance + 1))
+          this.#tree.addChild(state, step, target);
+      }
+      this.#expandedCount++;
+    }
+  }
+
+  /** Returns false if the state is known, or the property is not pending there. */
+  #tryAdd(state: number, distance: number): boolean {
+    if (this.states.has(state) || !this.#isPending(state)) return false;
+    this.#queue[this.states.size] = state;
+    this.#distances[state] = distance;
+    this.states.add(state);
+    return true;
+  }
+
+  /** Joins the path to a trigger, the path from there to the loop, and the loop. */
+  lassoWith(loop: GraphLoop): Omit<Lasso, "parameters"> {
+    const graph = this.#graph;
+    const toLoop = this.#tree.pathTo(loop.start);
+    const toTrigger = graph.pathTo(toLoop.root);
+    const afterTrigger = [...toLoop.steps, ...loop.steps].map(
+      (step) => graph.program.transitions.instances[graph.steps.instanceOf(step)]!,
+    );
+
+    return {
+      path: { initial: toTrigger.initial, instances: [...toTrigger.instances, ...afterTrigger] },
+      loopAt: toTrigger.instances.length + toLoop.steps.length,
+    };
+  }
 }
 
 /** Each state's distance from an initial state. A state has a greater number than its parent. */
 function depthsOf({ states, parents }: StateGraph): Int32Array {
-  const depth = new Int32Array(states);
+  const depths = new Int32Array(states);
   for (let state = 0; state < states; state++) {
-    const parent = parents[2 * state]!;
-    depth[state] = parent < 0 ? 0 : depth[parent]! + 1;
+    depths[state] = parents.isInitial(state) ? 0 : depths[parents.parentOf(state)]! + 1;
   }
-  return depth;
-}
-
-/** Stands for the step and the state before a state in which the property was triggered. */
-const none = -1;
-
-/**
- * The states in which a temporal property is pending, found by a breadth-first search from the triggering
- * states. The counterexample should be short as a whole, so a triggering state starts with its depth in the
- * graph, and not with 0. One at depth 5 joins the queue when the search has got to distance 5, or has run
- * dry.
- */
-class PendingRegion {
-  /** For each state: 1 if the property is pending there. */
-  readonly region: Uint8Array;
-  /**
-   * The length of the shortest path on which the temporal property stays pending, in steps from an initial
-   * state.
-   */
-  readonly distance: Int32Array;
-  /** The states from which a step leads out of the bounds. */
-  readonly leaving: number[] = [];
-  readonly #graph: StateGraph;
-  /** For each state: the step and the state from which the search reached it, or `none`. */
-  readonly #reachedBy: Int32Array;
-  readonly #reachedFrom: Int32Array;
-
-  /** `triggered` must be in the order of the states' numbers. */
-  constructor(graph: StateGraph, triggered: readonly number[], isPending: (state: number) => boolean) {
-    this.#graph = graph;
-    const { states, first: firstStep, targets } = graph;
-    this.region = new Uint8Array(states);
-    this.distance = new Int32Array(states);
-    this.#reachedBy = new Int32Array(states).fill(none);
-    this.#reachedFrom = new Int32Array(states);
-
-    const depth = depthsOf(graph);
-    const queue: number[] = [];
-    const reach = (state: number, distance: number, step: number, from: number): void => {
-      if (this.region[state] === 1 || !isPending(state)) return;
-      this.region[state] = 1;
-      this.distance[state] = distance;
-      this.#reachedBy[state] = step;
-      this.#reachedFrom[state] = from;
-      queue.push(state);
-    };
-
-    let nextTriggered = 0;
-    let head = 0;
-    const isDue = (start: number): boolean =>
-      head === queue.length || depth[start]! <= this.distance[queue[head]!]!;
-    while (head < queue.length || nextTriggered < triggered.length) {
-      const start = triggered[nextTriggered];
-      if (start !== undefined && isDue(start)) {
-        nextTriggered++;
-        reach(start, depth[start]!, none, none);
-        continue;
-      }
-      const state = queue[head++]!;
-      let leaves = false;
-      for (let step = firstStep[state]!; step < firstStep[state + 1]!; step++) {
-        const to = targets[step]!;
-        if (to === outside) leaves = true;
-        else reach(to, this.distance[state]! + 1, step, state);
-      }
-      if (leaves) this.leaving.push(state);
-    }
-  }
-
-  /** A path to the loop, and the loop. */
-  lasso(start: number, loop: readonly number[]): Omit<Lasso, "parameters"> {
-    const { program, instances } = this.#graph;
-    const pendingSteps: number[] = [];
-    let at = start;
-    while (this.#reachedBy[at] !== none) {
-      pendingSteps.push(this.#reachedBy[at]!);
-      at = this.#reachedFrom[at]!;
-    }
-    const { initial, instances: before } = this.#graph.pathTo(at);
-    const steps = [...pendingSteps.toReversed(), ...loop].map(
-      (step) => program.transitions.instances[instances[step]!]!,
-    );
-    return {
-      path: { initial, instances: [...before, ...steps] },
-      loopAt: before.length + pendingSteps.length,
-    };
-  }
-}
-
-/**
- * Numbers the fairness conditions of a model. A declaration is one condition, unless its function `each`
- * divides the instances: then those with equal results share one, and those with undefined have none.
- */
-export function conditionsOf(fairness: readonly Fairness[], instances: readonly Instance[]): Conditions {
-  const strong: boolean[] = [];
-  const numbers = new Map<string, number>();
-  const ofInstance = instances.map(({ action, parameters }) =>
-    fairness.flatMap(({ kind, actions, each }, index) => {
-      if (!actions.includes(action.name)) return [];
-      const part =
-        each === undefined
-          ? null
-          : attempt(`the fairness of ${action.name}`, each, () => each(...parameters), parameters);
-      if (part === undefined) return [];
-      const key = `${index} ${canonical(part)}`;
-      if (!numbers.has(key)) {
-        numbers.set(key, strong.length);
-        strong.push(kind === "strong");
-      }
-      return [numbers.get(key)!];
-    }),
-  );
-  return { strong, ofInstance };
+  return depths;
 }

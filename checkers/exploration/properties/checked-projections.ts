@@ -1,6 +1,7 @@
+import type { Packing } from "../states/packing.ts";
+import type { NewStates } from "../steps/step-loops.ts";
+import type { EffectLists } from "./effect-lists.ts";
 import { HashCache } from "./hash-cache.ts";
-import { field } from "../steps/effect-record.ts";
-import type { Packing, Row } from "../states/packing.ts";
 
 /**
  * Finds new states that need not be checked, because they agree with an earlier state in everything that
@@ -35,60 +36,38 @@ export class Projections {
   reset(version: number, packing: Packing, components: readonly number[]): void {
     const masks = new Map<number, number>();
     for (const component of components) {
-      const word = packing.word[component]!;
+      const word = packing.wordOf(component);
       masks.set(word, (masks.get(word) ?? 0) | packing.fieldMask(component));
     }
-    this.#isWhole = components.length === packing.word.length;
+
+    this.#isWhole = components.length === packing.componentCount;
     this.#words = Int32Array.from(masks.keys());
     this.#masks = Int32Array.from(masks.values());
     this.#seed = [version, ...packing.bits].reduce((seed, part) => Math.imul(seed ^ part, 0x9e3779b1), 0);
   }
 
   /**
-   * Adds the projections of new states, and returns how many of these states must be checked.
-   *
-   * - `fresh`, from `begin` to `end`: the steps that led to the new states, as indices into `effects`.
-   * - `effects`: for each step, where the record of its effect begins in `records`.
-   * - `rows`: the new states, from the offset `to` on, `stride` ints apart.
-   * - `emptyList`: a record with this list of predicates affects none, so its state is skipped.
-   * - `unseen`: receives the positions in `fresh` of the states to check.
-   *
-   * The arrays are passed singly for speed (see steps/step-loops.ts).
+   * Adds the projections of new states. Writes the indices of the rows that must be checked into
+   * `rowsToCheck`, and returns their number.
    */
   addAll(
-    rows: Row,
-    to: number,
-    stride: number,
-    effects: Int32Array,
-    fresh: Int32Array,
-    begin: number,
-    end: number,
-    records: Int32Array,
-    emptyList: number,
-    unseen: Int32Array,
+    newStates: NewStates,
+    affectedPredicates: Pick<EffectLists<unknown>, "isKnownEmpty">,
+    rowsToCheck: Int32Array,
   ): number {
-    this.#reserve(end - begin);
-    const lo = this.#lo;
-    const hi = this.#hi;
-    const selected = hashProjections(
-      rows,
-      to,
-      stride,
-      effects,
-      fresh,
-      begin,
-      end,
-      records,
-      field.predicates,
-      emptyList,
-      this.#words,
-      this.#masks,
-      this.#seed,
-      unseen,
-      lo,
-      hi,
-    );
-    return this.#isWhole ? selected : this.#seen.add(lo, hi, selected, unseen);
+    const { target, steps, stepOfRow } = newStates;
+
+    // If a step affects no predicate, its state has the same results as its parent.
+    let count = 0;
+    for (let row = 0; row < target.count; row++) {
+      const step = stepOfRow[row]!;
+      if (!affectedPredicates.isKnownEmpty(steps.effects[step]!)) rowsToCheck[count++] = row;
+    }
+    if (this.#isWhole) return count;
+
+    this.#reserve(count);
+    this.#hashRows(target, rowsToCheck, count);
+    return this.#seen.add(this.#lo, this.#hi, count, rowsToCheck);
   }
 
   #reserve(rows: number): void {
@@ -96,50 +75,28 @@ export class Projections {
     this.#lo = new Int32Array(2 * rows);
     this.#hi = new Int32Array(2 * rows);
   }
-}
 
-/**
- * Hashes the masked `words` of the new rows `begin` to `end` of `fresh`, which start at `to`. Skips rows
- * whose effect has the list number `emptyList`. Writes the hashes into `los` and `his` and the positions in
- * `fresh` into `selected`. Returns how many there are.
- */
-function hashProjections(
-  rows: Int32Array,
-  to: number,
-  stride: number,
-  effects: Int32Array,
-  fresh: Int32Array,
-  begin: number,
-  end: number,
-  records: Int32Array,
-  listField: number,
-  emptyList: number,
-  words: Int32Array,
-  masks: Int32Array,
-  seed: number,
-  selected: Int32Array,
-  los: Int32Array,
-  his: Int32Array,
-): number {
-  let count = 0;
-  let at = to;
-  for (let f = begin; f < end; f++, at += stride) {
-    if (records[effects[fresh[f]!]! + listField] === emptyList) continue;
-    // The constants only scramble bits. The multipliers are those of MurmurHash3.
-    let lo = seed;
-    let hi = seed ^ 0x297a2d39;
-    for (let w = 0; w < masks.length; w++) {
-      const bits = rows[at + words[w]!]! & masks[w]!;
-      lo = Math.imul(lo ^ bits, 0x85ebca6b);
-      lo ^= lo >>> 15;
-      hi = Math.imul(hi + bits, 0xcc9e2d51) ^ (hi >>> 13);
+  /** Fills `#lo` and `#hi`. The constants only scramble bits; the multipliers are those of MurmurHash3. */
+  #hashRows({ rows, first, stride }: NewStates["target"], rowIndices: Int32Array, count: number): void {
+    const words = this.#words;
+    const masks = this.#masks;
+
+    for (let i = 0; i < count; i++) {
+      const rowStart = first + rowIndices[i]! * stride;
+      let lo = this.#seed;
+      let hi = this.#seed ^ 0x297a2d39;
+      for (let w = 0; w < words.length; w++) {
+        const bits = rows[rowStart + words[w]!]! & masks[w]!;
+        lo = Math.imul(lo ^ bits, 0x85ebca6b);
+        lo ^= lo >>> 15;
+        hi = Math.imul(hi + bits, 0xcc9e2d51) ^ (hi >>> 13);
+      }
+      lo = Math.imul(lo ^ (hi >>> 16), 0xc2b2ae35);
+      lo ^= lo >>> 13;
+
+      // In the cache, 0 marks a free slot.
+      this.#lo[i] = lo === 0 ? 1 : lo;
+      this.#hi[i] = hi;
     }
-    lo = Math.imul(lo ^ (hi >>> 16), 0xc2b2ae35);
-    lo ^= lo >>> 13;
-    selected[count] = f;
-    // In the cache, 0 marks a free slot.
-    los[count] = lo === 0 ? 1 : lo;
-    his[count++] = hi;
   }
-  return count;
 }

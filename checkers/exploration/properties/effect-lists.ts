@@ -1,4 +1,4 @@
-import type { Effects } from "../steps/effects.ts";
+import { cachedList, type EffectRecords } from "../steps/effect-record.ts";
 
 /**
  * Caches a list for each effect, such as the predicates that it affects. One field of the effect's record
@@ -11,22 +11,31 @@ export class EffectLists<T> {
   /** The number of the empty list, which loops over many effects can skip. */
   emptyList = 1;
   readonly #field: number;
-  readonly #effects: Effects;
+  readonly #records: EffectRecords;
   readonly #keyOf: (list: readonly T[]) => unknown;
   #lists: (readonly T[])[] = [[]];
   #byKey: Map<unknown, number> = new Map();
 
   /** Lists with the same key are stored once. */
-  constructor(effects: Effects, field: number, keyOf: (list: readonly T[]) => unknown) {
-    this.#field = field;
-    this.#effects = effects;
+  constructor(
+    records: EffectRecords,
+    field: keyof typeof cachedList,
+    keyOf: (list: readonly T[]) => unknown,
+  ) {
+    this.#field = cachedList[field];
+    this.#records = records;
     this.#keyOf = keyOf;
+  }
+
+  /** True if an effect has an empty list that is not outdated. */
+  isKnownEmpty(record: number): boolean {
+    return this.#records.listNumber(record, this.#field) === this.emptyList;
   }
 
   /** The list of an effect, from the position of its record; undefined if it has to be made. */
   get(record: number): readonly T[] | undefined {
     // Numbers of outdated lists are below `emptyList`.
-    const index = this.#effects.records[record + this.#field]! - this.emptyList;
+    const index = this.#records.listNumber(record, this.#field) - this.emptyList;
     return index < 0 ? undefined : this.#lists[index];
   }
 
@@ -37,7 +46,7 @@ export class EffectLists<T> {
       index = this.#lists.push(list) - 1;
       this.#byKey.set(key, index);
     }
-    this.#effects.records[record + this.#field] = this.emptyList + index;
+    this.#records.setListNumber(record, this.#field, this.emptyList + index);
     return list;
   }
 

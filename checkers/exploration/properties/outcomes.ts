@@ -12,6 +12,11 @@ import { missing, type Trie } from "../steps/trie.ts";
 /** The results of a condition, as leaves of its trie. */
 export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
 
+/** Numbers the results from 1 to 3, for `Firsts.note`. */
+export function resultNumber(leaf: number): number {
+  return -leaf;
+}
+
 /** A condition becomes direct if at least this share of its lookups have a new combination of values. */
 const directShare = 1 / 3;
 /** The choice is made after this many evaluations, and again whenever their number has doubled. */

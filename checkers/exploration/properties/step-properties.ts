@@ -1,27 +1,15 @@
-import {
-  fixedLists,
-  toPropertyResult,
-  parameterFunctions,
-  vacuous,
-  type PropertyResult,
-  type Model,
-  type Now,
-  type StepProperty,
-  type Taken,
-  type Value,
-} from "../../../model/specification/index.ts";
-import type { Effects } from "../steps/effects.ts";
+import type { Taken } from "../../../model/specification/index.ts";
+import type { Packing, Row } from "../states/packing.ts";
+import { attempt } from "../steps/attempt.ts";
+import type { Effects, WriteSet } from "../steps/effects.ts";
 import { Firsts } from "../steps/firsts.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
-import { field } from "../steps/effect-record.ts";
-import type { Knowledge } from "./property-knowledge.ts";
-import { EffectLists } from "./effect-lists.ts";
-import type { Packing, Row } from "../states/packing.ts";
-import { outcome, Outcomes } from "./outcomes.ts";
-import type { Predicate } from "./predicates.ts";
-import { attempt } from "../steps/attempt.ts";
 import type { Transitions } from "../steps/transitions.ts";
-import { missing, Trie } from "../steps/trie.ts";
+import { isNode, missing, Trie } from "../steps/trie.ts";
+import { EffectLists } from "./effect-lists.ts";
+import { outcome, Outcomes, resultNumber } from "./outcomes.ts";
+import type { Knowledge } from "./property-knowledge.ts";
+import { trackedTaken, type StepPredicate } from "./step-predicates.ts";
 
 /*
  * The engine's terms in this file:
@@ -34,46 +22,32 @@ import { missing, Trie } from "../steps/trie.ts";
 /** Stands for an id that differs between the steps of one effect. */
 const unknownId = -1;
 
-/** A step property with one of its parameter lists. */
-interface Part {
-  readonly name: string;
-  readonly evaluate: (before: Now<unknown>, after: Now<unknown>, taken: Taken) => PropertyResult;
-  /** The function that the model's author wrote. */
-  readonly author: unknown;
-  /** True if the property takes the action as an argument. */
-  readonly namesAction: boolean;
-  /**
-   * Its predicate, which checks steps that change nothing that the property reads. It also holds what the
-   * property has read.
-   */
-  readonly predicate: number;
-  /** True if that predicate cannot tell, so that all steps must be checked. */
-  readonly needsAllSteps: boolean;
-  /** The flag in `Knowledge` that says that a step has exercised the property. */
-  readonly exercised: number;
-  /** The flags that say that a step which changes nothing might exercise the property, or violate it. */
-  readonly mayExercise: number;
-  readonly mayBreak: number;
-  /** Its remembered results, in the trie. */
+/** A step predicate with its remembered results. */
+interface CachedPredicate extends StepPredicate {
   readonly outcomes: Outcomes;
-  readonly firsts: Firsts;
 }
 
-/**
- * A lookup in a part's trie that the effect alone does not decide, so each of its steps must finish it.
- * `reference` is the node at which to continue, `outcome.false`, or `missing`.
- */
+/** A lookup in a predicate's trie that the effect alone does not decide, so each step must finish it. */
 interface PendingLookup {
-  readonly part: number;
+  readonly predicate: CachedPredicate;
+  /** The node at which to continue, `outcome.false`, or `missing`. */
   readonly reference: number;
+}
+
+/** The parts of a `Program` that step properties use. */
+interface StepContext {
+  readonly recorder: Recorder;
+  readonly transitions: Transitions;
+  readonly knowledge: Knowledge;
+  readonly packing: Packing;
 }
 
 /**
  * Checks the properties of steps. A step is a row (the packed state before it) and the record of an effect
  * (what an action has read and written). Many steps have the same effect.
  *
- * Results are remembered in a trie over the ids of the values that a property has read. A positive reference
- * is a node, and a negative one is an `outcome`. With n components in a state, a node asks for a position:
+ * Results are remembered in a trie over the ids of the values that a property has read. Its leaves are
+ * `outcome`s. With n components in a state, a node asks for the id at one *position* of the step:
  *
  *     0 to n - 1     a component of the state before
  *     n to 2n - 1    a component of the state after
@@ -82,58 +56,51 @@ interface PendingLookup {
  * Most results are decided once for each effect. If it has read epoch 1 and written epoch 2, then
  * `after.epoch >= before.epoch` holds in all its steps. Otherwise each step continues the lookup in its row.
  *
- * If a step writes nothing that a property has ever read, the states before and after look the same to the
- * property. Such steps are not checked one by one. Instead, each new state is checked as if it followed
- * itself. Only if that could violate or exercise the property, all steps are checked.
+ * A step that writes nothing that a property has ever read *stutters* for that property. It is skipped,
+ * unless the property's flags say that stuttering could matter.
  */
 export class StepProperties {
-  readonly parts: readonly Part[];
   readonly effectLists: EffectLists<PendingLookup>;
+  readonly #predicates: readonly CachedPredicate[];
+  readonly #context: StepContext;
   readonly #effects: Effects;
-  readonly #components: number;
-  /** The position of the instance in a step: 2n. */
-  readonly #instancePosition: number;
   readonly #trie: Trie = new Trie();
-  readonly #knowledge: Knowledge;
-  /** The current step: ids before, ids after, the instance. */
-  readonly #step: Int32Array;
-  readonly #recorder: Recorder;
-  readonly #transitions: Transitions;
-  readonly #taken: Taken;
-  /** Like `#step`, with only the ids that the current effect read and wrote. The others are `unknownId`. */
-  readonly #known: Int32Array;
-  #packing: Packing;
-  /** The version of `#knowledge` at the last `catchUp`. */
-  #version = -1;
-  /** For each set of changed components: the parts that it affects. */
-  #affectedBy: (readonly number[])[] = [];
+  /** By the name of a property: what decides whether a call deserves an audit. */
+  readonly #firsts: ReadonlyMap<string, Firsts>;
+  readonly #affectedPredicates: Map<WriteSet, readonly CachedPredicate[]> = new Map();
 
-  /** `firstPredicate` and `firstFlag` are the first numbers that belong to step properties in `knowledge`. */
-  constructor(
-    model: Model<unknown>,
-    recorder: Recorder,
-    transitions: Transitions,
-    knowledge: Knowledge,
-    packing: Packing,
-    firstPredicate: number,
-    firstFlag: number,
-  ) {
-    const { effects, instances } = transitions;
-    this.#effects = effects;
-    this.#recorder = recorder;
-    this.#transitions = transitions;
-    this.#knowledge = knowledge;
+  readonly #componentCount: number;
+  readonly #instancePosition: number;
+  /** The id at each position of the step that is being evaluated. */
+  readonly #stepIds: Int32Array;
+  /** Like `#stepIds`, with only the ids that an effect has read and written. The others are `unknownId`. */
+  readonly #effectIds: Int32Array;
+  /** The action of that step, as a property gets it. Looking at it counts as a read. */
+  readonly #taken: Taken;
+
+  #packing: Packing;
+  /** The version of `Knowledge` at the last `catchUp`. */
+  #version: number | undefined;
+
+  constructor(predicates: readonly StepPredicate[], context: StepContext) {
+    const { recorder, transitions, packing } = context;
+    this.#context = context;
+    this.#effects = transitions.effects;
     this.#packing = packing;
-    this.#components = packing.word.length;
-    this.#instancePosition = 2 * this.#components;
-    this.#step = new Int32Array(this.#instancePosition + 1);
-    this.#known = new Int32Array(this.#instancePosition + 1);
-    this.effectLists = new EffectLists(effects, field.steps, keyOf);
+
+    this.#componentCount = packing.componentCount;
+    this.#instancePosition = 2 * packing.componentCount;
+    const positionCount = this.#instancePosition + 1;
+    this.#stepIds = new Int32Array(positionCount);
+    this.#effectIds = new Int32Array(positionCount);
     this.#taken = trackedTaken(() => {
-      const { action, parameters } = instances[recorder.readId(this.#instancePosition)]!;
+      const { action, parameters } = transitions.instances[recorder.readId(this.#instancePosition)]!;
       return { action: action.name, parameters };
     });
-    this.parts = partsOf(model, this.#trie, this.#step.length, firstPredicate, firstFlag);
+
+    this.#predicates = predicates.map((predicate) => ({ ...predicate, outcomes: new Outcomes(this.#trie) }));
+    this.#firsts = new Map(predicates.map(({ name, author }) => [name, new Firsts(positionCount, author)]));
+    this.effectLists = new EffectLists(this.#effects.records, "stepProperties", keyOf);
   }
 
   get bytes(): number {
@@ -142,271 +109,167 @@ export class StepProperties {
 
   /** True if there are step properties. */
   get any(): boolean {
-    return this.parts.length > 0;
+    return this.#predicates.length > 0;
   }
 
   /** Adopts what other workers have learnt, and a new packing. Call it before expanding rows. */
   catchUp(packing: Packing = this.#packing): void {
-    const { version } = this.#knowledge;
+    const { version } = this.#context.knowledge;
     if (version === this.#version && packing === this.#packing) return;
     this.#version = version;
     this.#packing = packing;
+
     this.effectLists.forget();
-    this.#affectedBy = [];
+    this.#affectedPredicates.clear();
   }
 
-  /** The name of the first property that a step violates. `record` is the record of its effect. */
-  check(record: number, row: Row, rowOffset: number): string | undefined {
+  /** The name of the first property that a step violates. */
+  check(record: number, rows: Row, rowStart: number = 0): string | undefined {
     const lookups =
       this.effectLists.get(record) ??
-      this.effectLists.set(record, this.#findPendingLookups(record, row, rowOffset));
-    let broken: string | undefined;
-    for (const { part, reference } of lookups) {
-      let leaf = reference;
-      while (leaf > 0)
-        leaf = this.#trie.child(leaf, this.#idIn(this.#trie.component(leaf), record, row, rowOffset));
-      if (leaf === missing) leaf = this.#learn(part, record, row, rowOffset);
-      else this.parts[part]!.outcomes.noteFound();
-      this.#noteExercised(part, leaf);
-      if (leaf === outcome.false) broken ??= this.parts[part]!.name;
+      this.effectLists.set(record, this.#findPendingLookups(record, rows, rowStart));
+
+    let violated: string | undefined;
+    for (const lookup of lookups) {
+      const result = this.#finishLookup(lookup, record, rows, rowStart);
+      if (result !== outcome.vacuous) this.#noteExercised(lookup.predicate);
+      if (result === outcome.false) violated ??= lookup.predicate.name;
     }
-    return broken;
+    return violated;
   }
 
   /** True if a step violates the property with this name. */
-  breaks(name: string, record: number, row: Row, rowOffset: number): boolean {
-    return this.parts.some(
-      (part, index) => part.name === name && this.#learn(index, record, row, rowOffset) === outcome.false,
-    );
+  breaks(name: string, record: number, row: Row): boolean {
+    const predicates = this.#predicates.filter((predicate) => predicate.name === name);
+    return predicates.some((predicate) => this.#evaluate(predicate, record, row) === outcome.false);
   }
 
-  /**
-   * Follows each affected part's trie as far as the effect's own reads and writes lead, and returns what is
-   * undecided.
-   */
-  #findPendingLookups(record: number, row: Row, rowOffset: number): PendingLookup[] {
+  /** Decides what the effect's own reads and writes can decide, and returns the rest. */
+  #findPendingLookups(record: number, rows: Row, rowStart: number): PendingLookup[] {
     this.catchUp();
-    const effect = this.#effects.records[record + field.effect]!;
-    const set = this.#effects.changedSet(effect);
-    let affected = this.#affectedBy[set];
-    if (affected === undefined) {
-      const changed = this.#effects.changedSets[set]!;
-      affected = [...this.parts.keys()].filter((part) => this.#isAffected(part, changed));
-      this.#affectedBy[set] = affected;
-    }
+    const affected = this.#findAffected(this.#effects.writeSetOf(record));
     if (affected.length === 0) return [];
 
-    this.#loadKnownIds(effect, record);
-    return affected.flatMap((part) => {
-      const reference = this.#followKnownIds(part, record, row, rowOffset);
-      if (reference === outcome.true) this.#noteExercised(part, reference);
-      const holdsInAllSteps = reference === outcome.true || reference === outcome.vacuous;
-      return holdsInAllSteps ? [] : [{ part, reference }];
-    });
+    this.#loadEffectIds(record);
+    const lookups: PendingLookup[] = [];
+    for (const predicate of affected) {
+      const reference = this.#followEffectIds(predicate, record, rows, rowStart);
+      if (reference === outcome.true) this.#noteExercised(predicate);
+      else if (reference !== outcome.vacuous) lookups.push({ predicate, reference });
+    }
+    return lookups;
   }
 
-  /** Follows a part's trie until it ends or asks for an id that `#known` lacks. Returns that reference. */
-  #followKnownIds(part: number, record: number, row: Row, rowOffset: number): number {
-    const { outcomes } = this.parts[part]!;
-    if (outcomes.root === missing) this.#learn(part, record, row, rowOffset);
+  /** The predicates that must be checked in steps that write these components. */
+  #findAffected(writeSet: WriteSet): readonly CachedPredicate[] {
+    let affected = this.#affectedPredicates.get(writeSet);
+    if (affected === undefined) {
+      affected = this.#predicates.filter((predicate) => this.#isAffected(predicate, writeSet));
+      this.#affectedPredicates.set(writeSet, affected);
+    }
+    return affected;
+  }
+
+  #isAffected({ index, needsAllSteps, flags }: StepPredicate, { components }: WriteSet): boolean {
+    const { knowledge } = this.#context;
+    if (needsAllSteps || knowledge.flag(flags.stutteringViolates)) return true;
+    if (knowledge.flag(flags.stutteringExercises) && !knowledge.flag(flags.exercised)) return true;
+    return components.some((component) => knowledge.reads(index, component));
+  }
+
+  #loadEffectIds(record: number): void {
+    const ids = this.#effectIds.fill(unknownId);
+    this.#effects.forEachRead(record, (component, id) => {
+      ids[component] = id;
+    });
+    this.#completeStep(ids, record);
+  }
+
+  /** Given the ids of the state before, fills in those of the state after and the instance. */
+  #completeStep(ids: Int32Array, record: number): void {
+    const afterStart = this.#componentCount;
+    ids.copyWithin(afterStart, 0, afterStart);
+    this.#effects.forEachWrite(record, (component, id) => {
+      ids[afterStart + component] = id;
+    });
+    ids[this.#instancePosition] = this.#effects.instanceOf(record);
+  }
+
+  /** Follows a predicate's trie until it ends or asks for an id that `#effectIds` lacks. */
+  #followEffectIds(predicate: CachedPredicate, record: number, rows: Row, rowStart: number): number {
+    const { outcomes } = predicate;
+    if (outcomes.root === missing) this.#evaluate(predicate, record, rows, rowStart);
+
     let reference = outcomes.root;
-    while (reference > 0) {
-      const id = this.#known[this.#trie.component(reference)]!;
+    while (isNode(reference)) {
+      const id = this.#effectIds[this.#trie.component(reference)]!;
       if (id === unknownId) break;
-      let next = this.#trie.child(reference, id);
-      if (next === missing && !outcomes.isDirect) {
-        // Learns the path for this step. Then the trie is known at least as far as this effect decides it.
-        this.#learn(part, record, row, rowOffset);
-        next = this.#trie.child(reference, id);
-      }
-      reference = next;
+
+      // Evaluating one step of the effect adds the child, unless the predicate has stopped caching results.
+      const lacksChild = this.#trie.child(reference, id) === missing;
+      if (lacksChild && !outcomes.isDirect) this.#evaluate(predicate, record, rows, rowStart);
+      reference = this.#trie.child(reference, id);
     }
     return reference;
   }
 
-  /** True if a part must be checked in steps that change these components. */
-  #isAffected(part: number, changed: readonly number[]): boolean {
-    const { predicate, needsAllSteps, exercised, mayExercise, mayBreak } = this.parts[part]!;
-    const knowledge = this.#knowledge;
-    if (needsAllSteps || knowledge.flag(mayBreak)) return true;
-    if (knowledge.flag(mayExercise) && !knowledge.flag(exercised)) return true;
-    return changed.some((component) => knowledge.reads(predicate, component));
-  }
+  #finishLookup(lookup: PendingLookup, record: number, rows: Row, rowStart: number): number {
+    let { reference } = lookup;
+    while (isNode(reference)) {
+      const id = this.#idAt(this.#trie.component(reference), record, rows, rowStart);
+      reference = this.#trie.child(reference, id);
+    }
+    if (reference === missing) return this.#evaluate(lookup.predicate, record, rows, rowStart);
 
-  /** Fills `#known` with what an effect determines for all its steps. */
-  #loadKnownIds(effect: number, record: number): void {
-    const known = this.#known.fill(unknownId);
-    const components = this.#components;
-    this.#effects.forEachRead(effect, (component, id) => {
-      // What the effect has read stays the same, unless a write below replaces it.
-      known[component] = known[components + component] = id;
-    });
-    this.#effects.forEachWrite(effect, (component, id) => {
-      known[components + component] = id;
-    });
-    known[this.#instancePosition] = this.#effects.records[record + field.instance]!;
+    lookup.predicate.outcomes.noteFound();
+    return reference;
   }
 
   /** The id at one position of a step, without unpacking the others. */
-  #idIn(position: number, record: number, row: Row, rowOffset: number): number {
-    const components = this.#components;
-    if (position < components) return this.#packing.idAt(position, row, rowOffset);
-    if (position === this.#instancePosition) return this.#effects.records[record + field.instance]!;
-    return this.#effects.idAfter(record, position - components, row, rowOffset);
+  #idAt(position: number, record: number, rows: Row, rowStart: number): number {
+    if (position < this.#componentCount) return this.#packing.idAt(position, rows, rowStart);
+    if (position === this.#instancePosition) return this.#effects.instanceOf(record);
+    return this.#effects.idAfter(record, position - this.#componentCount, rows, rowStart);
   }
 
-  /** A part's outcome in one step. It runs the author's function unless the outcome is remembered. */
-  #learn(index: number, record: number, row: Row, rowOffset: number): number {
-    const part = this.parts[index]!;
-    this.#loadStep(record, row, rowOffset);
-    const known = part.outcomes.find(this.#step);
-    if (known !== missing) return known;
-    const recorder = this.#recorder;
-    const components = this.#components;
+  /** A predicate's outcome in one step. It runs the author's function unless the outcome is remembered. */
+  #evaluate(predicate: CachedPredicate, record: number, rows: Row, rowStart: number = 0): number {
+    const { name, author, evaluate, outcomes } = predicate;
+    const { recorder } = this.#context;
+    this.#packing.unpack(rows, rowStart, this.#stepIds);
+    this.#completeStep(this.#stepIds, record);
+
+    const cachedResult = outcomes.find(this.#stepIds);
+    if (cachedResult !== missing) return cachedResult;
+
     const seesGhosts = true;
-    const leaf = attempt(part.name, part.author, () =>
-      part.outcomes.learn(recorder, this.#step, seesGhosts, (before) =>
-        part.evaluate(before, recorder.trackState(components), this.#taken),
+    const result = attempt(name, author, () =>
+      outcomes.learn(recorder, this.#stepIds, seesGhosts, (before) =>
+        evaluate(before, recorder.trackState(this.#componentCount), this.#taken),
       ),
     );
-    this.#publishReads(part, leaf);
-    return leaf;
+    this.#publishReads(predicate, record, result);
+    return result;
   }
 
-  /** Reports what a part has just read: to the workers for `#isAffected`, and to the audit's suspects. */
-  #publishReads(part: Part, leaf: number): void {
-    const reads = this.#recorder.reads
-      .filter((position) => position < this.#instancePosition)
-      .map((position) => position % this.#components);
-    for (const component of reads) this.#knowledge.noteRead(part.predicate, component);
-    const { instances, suspects } = this.#transitions;
-    const { actionIndex } = instances[this.#step[this.#instancePosition]!]!;
-    // Leaves are negative, but `Firsts` counts results from 0 to 3.
-    const urgency = part.firsts.note(this.#recorder, -leaf);
-    suspects.add(actionIndex, urgency, reads);
+  /** Reports what a predicate has just read: to the workers for `#isAffected`, and to the audit. */
+  #publishReads({ name, index }: StepPredicate, record: number, result: number): void {
+    const { recorder, knowledge, transitions } = this.#context;
+    const components = recorder.reads
+      .filter((position) => position !== this.#instancePosition)
+      .map((position) => position % this.#componentCount);
+    for (const component of components) knowledge.noteRead(index, component);
+
+    const { actionIndex } = transitions.instances[this.#effects.instanceOf(record)]!;
+    const urgency = this.#firsts.get(name)!.note(recorder, resultNumber(result));
+    transitions.suspects.add(actionIndex, urgency, components);
   }
 
-  #loadStep(record: number, row: Row, rowOffset: number): void {
-    const step = this.#step;
-    const components = this.#components;
-    this.#packing.unpack(row, rowOffset, step);
-    step.copyWithin(components, 0, components);
-    const effect = this.#effects.records[record + field.effect]!;
-    this.#effects.forEachWrite(effect, (component, id) => {
-      step[components + component] = id;
-    });
-    step[this.#instancePosition] = this.#effects.records[record + field.instance]!;
+  #noteExercised({ flags }: StepPredicate): void {
+    this.#context.knowledge.setFlag(flags.exercised);
   }
-
-  #noteExercised(part: number, leaf: number): void {
-    if (leaf !== outcome.vacuous) this.#knowledge.setFlag(this.parts[part]!.exercised);
-  }
-}
-
-/** The number of flags for each step property. The first one means "exercised". */
-export const stepFlags = 3;
-
-function partsOf(
-  model: Model<unknown>,
-  trie: Trie,
-  positions: number,
-  firstPredicate: number,
-  firstFlag: number,
-): Part[] {
-  const areFixed = model.actions.every((action) => parameterFunctions(action) === undefined);
-  let predicate = firstPredicate;
-  return (model.stepProperties ?? []).flatMap((property, index) => {
-    const namesAction = takesActionArgument(property);
-    const firsts = new Firsts(positions, property.holds);
-    const flag = firstFlag + stepFlags * index;
-    return property.parameters.map((list): Part => ({
-      name: property.name,
-      evaluate: (before, after, taken) => property.holds(before, after, ...list, taken),
-      author: property.holds,
-      namesAction,
-      predicate: predicate++,
-      needsAllSteps: namesAction && !areFixed,
-      exercised: flag,
-      mayExercise: flag + 1,
-      mayBreak: flag + 2,
-      outcomes: new Outcomes(trie),
-      firsts,
-    }));
-  });
-}
-
-/**
- * The properties as predicates on states, for steps that change nothing. They are checked for every action.
- */
-export function stutteringPredicates(
-  model: Model<unknown>,
-  parts: readonly Part[],
-  recorder: Recorder,
-): Predicate[] {
-  const all: readonly Taken[] = model.actions.flatMap((action) =>
-    fixedLists(action).map((parameters) => ({ action: action.name, parameters })),
-  );
-  return parts.map((part) => ({
-    name: part.name,
-    kind: "stuttering",
-    evaluate: part.needsAllSteps ? () => false : stutteringOf(part, all, recorder),
-    author: part.author,
-    trueFlag: part.mayExercise,
-    falseFlag: part.mayBreak,
-  }));
-}
-
-/**
- * Checks a property on a step that changes nothing, for each of these actions. False means that all real
- * steps must be checked. An error also gives false, because the model may never take such a step.
- */
-function stutteringOf(
-  { evaluate, namesAction }: Part,
-  all: readonly Taken[],
-  recorder: Recorder,
-): Predicate["evaluate"] {
-  // A property can look at the action without naming it: `(...all) => ...`.
-  let hasReadAction = false;
-  const unnamed = trackedTaken(() => {
-    hasReadAction = true;
-    return { action: "", parameters: [] };
-  });
-  const actions = namesAction ? all : [unnamed];
-  return (now) => {
-    hasReadAction = false;
-    // With one object on both sides, `equal(before.votes, after.votes)` would read nothing.
-    const after = recorder.trackState(0);
-    try {
-      const evaluation = conjunction(actions.map((taken) => toPropertyResult(evaluate(now, after, taken))));
-      return !hasReadAction && evaluation;
-    } catch {
-      return false;
-    }
-  };
-}
-
-/** An action with its parameters that calls `onRead` whenever a property looks at it. */
-function trackedTaken(onRead: () => Taken): Taken {
-  return {
-    get action(): string {
-      return onRead().action;
-    },
-    get parameters(): readonly Value[] {
-      return onRead().parameters;
-    },
-  };
-}
-
-function conjunction(evaluations: readonly PropertyResult[]): PropertyResult {
-  if (evaluations.includes(false)) return false;
-  return evaluations.includes(true) ? true : vacuous;
-}
-
-/** True if a property takes one more argument than the states and its parameters: the action of the step. */
-function takesActionArgument({ parameters, holds }: StepProperty<unknown>): boolean {
-  return holds.length > 2 + (parameters[0]?.length ?? 0);
 }
 
 function keyOf(lookups: readonly PendingLookup[]): string {
-  return lookups.map(({ part, reference }) => `${part}:${reference}`).join();
+  return lookups.map(({ predicate, reference }) => `${predicate.index}:${reference}`).join();
 }

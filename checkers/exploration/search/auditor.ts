@@ -18,11 +18,10 @@ import type { Fingerprints } from "../states/fingerprints.ts";
 import { tableDepthsOf, type Layout } from "../states/layout.ts";
 import type { Ids, Packing } from "../states/packing.ts";
 import { changesInPlace, dependsOnMore, failureOf } from "../steps/attempt.ts";
-import { field } from "../steps/effect-record.ts";
 import type { Urgency } from "../steps/firsts.ts";
 import { placeOfError, placeOfFunction } from "../steps/source-place.ts";
 import type { Rows, Steps } from "../steps/step-finder.ts";
-import type { Transitions } from "../steps/transitions.ts";
+import type { Instance, Transitions } from "../steps/transitions.ts";
 import { Revisits } from "./revisits.ts";
 
 /**
@@ -89,24 +88,24 @@ export class Auditor {
   readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
   readonly #firstFlag: number;
   /** What the running audit has asked. `#tryAudit` may ask it again in a wide check. */
-  readonly #asked: (readonly [state: unknown, questions: readonly AuditQuestion[]])[] = [];
+  readonly #recentChecks: { readonly state: unknown; readonly questions: readonly AuditQuestion[] }[] = [];
   /** For each number of a pair whose order matters: the pair, and the function that showed it. */
-  readonly #orderSensitivePairs: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
+  readonly #orderSensitivePairs: Map<number, { pair: FieldPair; question: AuditQuestion }> = new Map();
 
   /** `firstFlag`: where its `orderFlags` begin in `Knowledge`, the memory in which workers share facts. */
-  constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
+  constructor(program: Audited, options: { scope: AuditScope; hasSymmetry: boolean; firstFlag: number }) {
     this.#program = program;
-    this.#scope = scope;
-    this.#audit = new Audit(program.model, symmetry, tableDepthsOf(program.model));
-    this.#revisits = symmetry ? new Revisits(program.layout) : undefined;
-    this.#firstFlag = firstFlag;
+    this.#scope = options.scope;
+    this.#audit = new Audit(program.model, options.hasSymmetry, tableDepthsOf(program.model));
+    this.#revisits = options.hasSymmetry ? new Revisits(program.layout) : undefined;
+    this.#firstFlag = options.firstFlag;
   }
 
   /**
    * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must
    * find all their steps. Only states that are expanded for the first time are audited as a whole.
    */
-  expanded(rows: Rows, steps: () => Steps, areNew: boolean): number {
+  expanded(rows: Rows, steps: () => Steps, { areNew }: { areNew: boolean }): number {
     const count = areNew ? this.#auditWholeStates(rows, steps) : 0;
     this.revisit(rows, steps);
     // The other audits may run functions for the first time, so the suspects come last.
@@ -128,17 +127,21 @@ export class Auditor {
     }
   }
 
+  /** Audits consecutive rows, from a random one on, until the budget is used up. Returns their number. */
   #auditWholeStates(rows: Rows, steps: () => Steps): number {
-    const start = this.#random.below(Math.max(1, rows.count));
-    let count = 0;
-    const before = this.#audit.work;
-    for (; count < rows.count; count++) {
-      const row = (start + count) % rows.count;
+    const firstRow = this.#random.below(Math.max(1, rows.count));
+    const workBefore = this.#audit.work;
+
+    let auditedCount = 0;
+    while (auditedCount < rows.count) {
+      const row = (firstRow + auditedCount) % rows.count;
       const wasAudited = this.#tryAudit("state", () => this.#auditRow(rows, row, steps, "whole state"));
       if (!wasAudited) break;
+      auditedCount++;
     }
-    this.stateWork += this.#audit.work - before;
-    return count;
+
+    this.stateWork += this.#audit.work - workBefore;
+    return auditedCount;
   }
 
   /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
@@ -188,7 +191,8 @@ export class Auditor {
       const isHarmful =
         knowledge.flag(this.#flagOf("varies", number)) && knowledge.flag(this.#flagOf("matters", number));
       if (!isHarmful) continue;
-      const [pair, question] = this.#orderSensitivePairs.get(number) ?? [];
+
+      const { pair, question } = this.#orderSensitivePairs.get(number) ?? {};
       const culprit = question === undefined ? "a function" : `${question.name}:`;
       const varies = pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`;
       throw new ModelError(
@@ -208,16 +212,21 @@ export class Auditor {
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
   #tryAudit(account: Exclude<Account, "wide">, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
-    // The account "first" has no limit.
-    if (!this.#charge(this.#scope === "all" ? "first" : account, audit, work)) return false;
+    // If everything must be audited, the account "first" pays, because it has no limit.
+    const payingAccount = this.#scope === "all" ? "first" : account;
+    if (!this.#charge(payingAccount, audit, work)) return false;
 
-    const asked = this.#asked.splice(0);
-    const deservesWideCheck =
-      account === "first" || account === "near" || (account === "new" && this.#scope === "all");
-    if (deservesWideCheck)
-      for (const [state, questions] of asked)
-        this.#charge("wide", () => this.#report(this.#audit.checkWidely(state, questions)));
+    const checks = this.#recentChecks.splice(0);
+    if (!this.#deservesWideCheck(account)) return true;
+    for (const { state, questions } of checks) {
+      this.#charge("wide", () => this.#report(this.#audit.checkWidely(state, questions)));
+    }
     return true;
+  }
+
+  #deservesWideCheck(account: Account): boolean {
+    if (account === "new") return this.#scope === "all";
+    return account === "first" || account === "near";
   }
 
   /** Runs an audit at an account's expense. Returns false if the account is used up. */
@@ -244,63 +253,74 @@ export class Auditor {
     const isWhole = target === "whole state";
     const actions = isWhole ? model.actions : [target];
     const steps = findSteps();
-    this.row = this.#program.transitions.suspects.row = row;
-    const at = first + row * stride;
-    const ids = this.#idsOf(rows, at);
+    this.row = row;
+    this.#program.transitions.suspects.row = row;
 
-    const claimed: ClaimedStep[] = [];
-    for (let i = 0; i < steps.count; i++)
-      if (steps.offsets[i] === at)
-        claimed.push(...this.#claimedStep(steps.effects[i]!, rows.slice(at, at + stride), actions));
-    const conditions = isWhole
-      ? predicates.claims(ids).map(([condition, result]) => aboutCondition(condition, result))
-      : [];
-    this.#ask(this.#program.stateOf(ids), [...aboutSteps(model, actions, claimed), ...conditions]);
-    this.#checkFingerprint(ids, rows, at);
+    const rowStart = first + row * stride;
+    const ownRow = rows.subarray(rowStart, rowStart + stride);
+    const claimedSteps: ClaimedStep[] = [];
+    for (let step = 0; step < steps.count; step++) {
+      if (steps.offsets[step] !== rowStart) continue;
+      const record = steps.effects[step]!;
+      if (actions.includes(this.#instanceOf(record).action))
+        claimedSteps.push(this.#claimedStep(record, ownRow));
+    }
+
+    const ids = this.#idsOf(ownRow);
+    const claims = isWhole ? predicates.claims(ids) : [];
+    const aboutConditions = claims.map(([condition, result]) => aboutCondition(condition, result));
+    this.#ask(this.#program.stateOf(ids), [...aboutSteps(model, actions, claimedSteps), ...aboutConditions]);
+    this.#checkFingerprint(ids, ownRow);
   }
 
-  /** The row that begins at `at` has its fingerprint after its packed ids. */
-  #checkFingerprint(ids: Ids, rows: Int32Array, at: number): void {
+  /** Compares the fingerprints at the end of a row, which were updated step by step, with fresh ones. */
+  #checkFingerprint(ids: Ids, row: Int32Array): void {
     const { model, packing, fingerprints } = this.#program;
-    const recomputed = new Int32Array(fingerprints.width);
-    fingerprints.write(ids, recomputed, 0);
-    if (recomputed.some((half, i) => half !== rows[at + packing.words + i]))
+    const recomputedRow = row.slice();
+    fingerprints.write(ids, recomputedRow, packing.words);
+    if (recomputedRow.some((int, i) => int !== row[i])) {
       throw engineError(model, "a state has the wrong fingerprint");
+    }
   }
 
-  /** Replays an effect on `row`, in place, and returns the step; nothing if it is of another action. */
-  #claimedStep(record: number, row: Int32Array, actions: Model<unknown>["actions"]): ClaimedStep[] {
+  #instanceOf(record: number): Instance {
+    const { instances, effects } = this.#program.transitions;
+    return instances[effects.instanceOf(record)]!;
+  }
+
+  /** What the engine says about a step from a row. `record` is the step's cached effect. */
+  #claimedStep(record: number, row: Int32Array): ClaimedStep {
     const { transitions, predicates, stepProperties } = this.#program;
-    const { action, parameters } =
-      transitions.instances[transitions.effects.records[record + field.instance]!]!;
-    if (!actions.includes(action)) return [];
-    const breaks = stepProperties.check(record, row, 0);
-    transitions.effects.replay(record, row, 0);
-    const ids = this.#idsOf(row, 0);
+    const { action, parameters } = this.#instanceOf(record);
+    const breaks = stepProperties.check(record, row);
+
+    const successor = row.slice();
+    transitions.effects.replay(record, successor);
+    const ids = this.#idsOf(successor);
     const after = this.#program.stateOf(ids) as Now<unknown>;
-    return [{ action, parameters, after, breaks, isWithinBounds: predicates.constraint(ids) }];
+    return { action, parameters, after, breaks, isWithinBounds: predicates.constraint(ids) };
   }
 
   #idsOfRow({ rows, first, stride }: Rows, row: number): Ids {
     return this.#idsOf(rows, first + row * stride);
   }
 
-  #idsOf(row: Int32Array, at: number): Ids {
+  #idsOf(rows: Int32Array, rowStart: number = 0): Ids {
     const ids = new Int32Array(this.#program.layout.components.length);
-    this.#program.packing.unpack(row, at, ids);
+    this.#program.packing.unpack(rows, rowStart, ids);
     return ids;
   }
 
   #ask(state: unknown, questions: readonly AuditQuestion[]): void {
     this.#report(this.#audit.check(state, questions));
-    this.#asked.push([state, questions]);
+    this.#recentChecks.push({ state, questions });
   }
 
   #report(differences: Iterable<AuditFinding>): void {
     for (const { question, cause } of differences) {
       if (cause.kind !== "order") throw toError(this.#program.model, question, cause);
       for (const pair of cause.kinds.flatMap(pairsOf)) {
-        this.#orderSensitivePairs.set(numberOfPair(pair), [pair, question]);
+        this.#orderSensitivePairs.set(numberOfPair(pair), { pair, question });
         this.#program.knowledge.setFlag(this.#flagOf("matters", numberOfPair(pair)));
       }
       this.#checkOrders(this.#orderSensitivePairs.keys());

@@ -6,9 +6,10 @@ import { chunkIntsFor, Frontier } from "../storage/frontier.ts";
 import { Heaps } from "../storage/heap-limit.ts";
 import { locateError, pathTo } from "./paths.ts";
 import type { Program } from "./program.ts";
-import { lock, unlock } from "../states/growable-memory.ts";
-import { removeDuplicates, writeOut, type SpillState } from "../storage/delayed-duplicates.ts";
-import { pauseReason, stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
+import { ControlBlock, type SearchPauseReason, type SearchStopReason } from "../storage/control.ts";
+import { removeDuplicates, spillTable, type SpillState } from "../storage/delayed-duplicates.ts";
+import { linkBytes, parentLinksIn } from "../storage/parent-links.ts";
+import type { SharedMemory } from "../storage/shared-memory.ts";
 import { Visited } from "../storage/visited.ts";
 
 export interface SearchOptions {
@@ -35,17 +36,17 @@ const spilledStatesMin = 20_000;
 const workerBytes = 2 ** 25;
 
 /**
- * One worker's part of a breadth-first search. All workers share `memory`, and coordinate through the ints
- * of `control`, which `word` names.
+ * One worker's part of a breadth-first search. All workers share the table of visited states, the frontier,
+ * and the counters and flags of `control`.
  *
- * A worker takes chunks of the current level from the frontier and expands them, until none is left. Then it
- * waits at a barrier, where the last one to arrive starts the next level. A worker that finds the table of
- * visited states full sets `word.pause`. That brings all workers to the barrier in the middle of a level, and
- * the last one grows the table or writes it to disk.
+ * A worker takes chunks (blocks of states) of the current level from the frontier and expands them, until
+ * none is left. Then it waits at a barrier, where the last one to arrive starts the next level. A worker that
+ * finds the table full requests a pause. That brings all workers to the barrier in the middle of a level, and
+ * the last one grows the table or *spills* it: writes it to disk and empties it.
  */
 export class BreadthFirst {
   readonly program: Program;
-  readonly control: Int32Array;
+  readonly control: ControlBlock;
   readonly visited: Visited;
   readonly frontier: Frontier;
   readonly coverage: Coverage;
@@ -61,39 +62,46 @@ export class BreadthFirst {
     this.program = program;
     this.#options = options;
     this.#memory = memory;
-    this.control = new Int32Array(memory.control);
-    this.#heaps = new Heaps(this.control, options.worker);
-    this.visited = new Visited(this.control, memory.visited);
+    this.control = new ControlBlock(memory.control);
+    this.#heaps = new Heaps(this.control, options);
+    this.visited = new Visited(this.control, memory.visited, options);
+
     const { spill, memoryBytesMax } = options;
     this.frontier = new Frontier(memory, {
       worker: options.worker,
       workers: options.workers,
       chunkInts: chunkIntsFor(program.strideMax),
-      hasMemory: () => this.#hasMemory(0),
+      hasMemory: () => this.#isWithinMemoryLimit,
       spill: spill === null ? undefined : { folder: spill, frontierBytesMax: frontierShare * memoryBytesMax },
     });
     this.coverage = new Coverage(memory.coverage);
-    const hooks = {
-      makeRoom: (states: number): boolean => this.#makeRoom(states),
-      found: (finding: ViolatingStep): void => this.#recordViolation(finding),
-    };
-    this.#expansion = new Expansion(program, this.visited, this.frontier, memory.parents, hooks, options);
+
+    this.#expansion = new Expansion(program, {
+      control: this.control,
+      visited: this.visited,
+      frontier: this.frontier,
+      parents: memory.parents,
+      checksDeadlock: options.deadlock,
+      makeRoom: (states) => this.#makeRoom(states),
+      reportViolation: (violation) => this.#recordViolation(violation),
+    });
   }
 
   /** Adds the initial states as the first level. One worker does this before the others start. */
   begin(): void {
     const { initial } = this.program.model;
-    // Packs all of them once before the first one is stored, because each can need wider fields.
+    // Packing a state can widen the format of rows. So all are packed once before the first one is stored.
     for (const state of initial) this.program.rowOf(state);
+
     for (const [index, state] of initial.entries()) {
       const row = this.program.rowOf(state);
       try {
-        if (!this.#expansion.addInitial(row, index)) this.stop(stopReason.memory);
+        if (!this.#expansion.addInitial(row, index)) this.stop("memory");
       } catch (error) {
         throw locateError(error, this.program, () => ({ initial: index, instances: [] }));
       }
     }
-    this.#publishCounts();
+
     this.#publishCoverage();
     this.#expansion.finish();
     this.#endLevel();
@@ -102,7 +110,7 @@ export class BreadthFirst {
   /** Explores on the calling thread, and lets other code run now and then. For one worker. */
   async run(afterChunk?: () => void): Promise<void> {
     const yieldIfDue = makeYielder();
-    while (this.control[word.done] === 0) {
+    while (!this.control.isDone) {
       this.#step();
       afterChunk?.();
       await yieldIfDue();
@@ -111,7 +119,7 @@ export class BreadthFirst {
 
   /** Explores until all workers are done. */
   runInWorker(): void {
-    while (Atomics.load(this.control, word.done) === 0) this.#step();
+    while (!this.control.isDone) this.#step();
   }
 
   /** Closes its files. */
@@ -120,26 +128,26 @@ export class BreadthFirst {
   }
 
   /** Ends the search at the next chunk. The first reason counts. */
-  stop(reason: number): void {
-    Atomics.compareExchange(this.control, word.stop, stopReason.none, reason);
+  stop(reason: SearchStopReason): void {
+    this.control.stop(reason);
   }
 
   /** Expands one chunk, or waits for the other workers. */
   #step(): void {
-    const { control } = this;
-    if (Atomics.load(control, word.pause) !== pauseReason.none) return this.#synchronize();
-    const chunk = Atomics.load(control, word.stop) === stopReason.none ? this.frontier.take() : undefined;
+    if (this.control.pauseReason !== "none") return this.#synchronize();
+
+    const chunk = this.control.isStopped ? undefined : this.frontier.take();
     if (chunk === undefined) {
       this.#expansion.finish();
       return this.#synchronize();
     }
+
     this.program.catchUp();
     this.#heaps.sample();
     const hasMemory = !this.#heaps.isFull && !this.program.store.isFull;
     const wasExpanded = hasMemory && this.#expand(chunk);
-    if (!wasExpanded) this.stop(stopReason.memory);
-    this.#publishCounts();
-    this.frontier.release(chunk);
+    if (!wasExpanded) this.stop("memory");
+    this.frontier.pool.release(chunk);
   }
 
   /** Returns false if there is no memory. */
@@ -149,116 +157,102 @@ export class BreadthFirst {
       this.#publishCoverage();
       this.program.transitions.reconsider(this.#expanded);
     }
-    this.#expanded += this.frontier.rowCount(chunk);
+    this.#expanded += this.frontier.pool.headers.get(chunk).rowCount;
+
     try {
       return this.#expansion.expand(chunk);
     } catch (error) {
       const { currentState } = this.#expansion;
       throw locateError(error, this.program, () =>
-        pathTo(this.program, new Int32Array(this.#memory.parents), currentState),
+        pathTo(this.program, parentLinksIn(this.#memory.parents), currentState),
       );
     }
   }
 
   /** Waits for all workers, at the end of a level or because one needs a larger table. */
   #synchronize(): void {
-    this.#publishCounts();
     this.#publishCoverage();
-    // Duplicates are removed before the table is written to disk. For that, all chunks must have been handed
-    // over.
-    if (Atomics.load(this.control, word.pause) === pauseReason.writeOut) this.#expansion.finish();
+    // Spilling removes duplicates from the frontier, so the frontier must have all of this worker's states.
+    if (this.control.pauseReason === "spill table") this.#expansion.finish();
     awaitBarrier(this.control, this.#options.workers, () => this.#actAtBarrier());
     this.visited.refresh();
   }
 
-  /** The last worker to arrive runs this while the others wait, so it needs no atomic operations. */
+  /** The last worker to arrive runs this while the others wait. */
   #actAtBarrier(): void {
-    const reason = this.control[word.pause]!;
-    this.control[word.pause] = pauseReason.none;
-    if (reason === pauseReason.none) return this.#endLevel();
-    if (reason === pauseReason.writeOut) return writeOut(this.#spillState());
-    const hasGrown = this.visited.grow();
-    if (!hasGrown) this.stop(stopReason.memory);
+    const { pauseReason } = this.control;
+    this.control.endPause();
+    switch (pauseReason) {
+      case "none":
+        return this.#endLevel();
+      case "spill table":
+        return spillTable(this.#spillState());
+      case "grow table":
+        if (!this.visited.grow()) this.stop("memory");
+    }
+  }
+
+  /** Starts the next level, or ends the search. */
+  #endLevel(): void {
+    const { control } = this;
+    // The table has forgotten the states that were written to disk, so it may have taken some of them as new.
+    if (control.runsOnDisk.value > 0) removeDuplicates(this.#spillState());
+    if (control.isStopped) return control.markDone();
+
+    const nextLevelStates = this.frontier.advance();
+    if (control.violations.value > 0) this.stop("violation");
+    if (nextLevelStates === 0) return control.markDone();
+
+    control.level.add(1);
+    if (control.level.value >= this.#options.depthMax) this.stop("depth");
+    if (control.isStopped) return control.markDone();
+
+    this.#options.betweenLevels?.(this.frontier);
   }
 
   #recordViolation(finding: ViolatingStep): void {
     // One finding for each property is enough: all findings of a level are equally deep.
     if (this.findings.some(({ property }) => property === finding.property)) return;
     this.findings.push(finding);
-    Atomics.add(this.control, word.findings, 1);
-  }
-
-  /** Adds this worker's counts to the shared ones. */
-  #publishCounts(): void {
-    const expansion = this.#expansion;
-    Atomics.add(this.control, word.distinct, expansion.added);
-    Atomics.add(this.control, word.inTable, expansion.added);
-    Atomics.add(this.control, word.audited, expansion.audited);
-    expansion.added = expansion.audited = 0;
+    this.control.violations.add(1);
   }
 
   /** Adds this worker's counts for each instance (an action with its parameters) to the shared ones. */
   #publishCoverage(): void {
-    const { generated, distinct } = this.#expansion;
-    lock(this.control, word.lock);
-    try {
-      for (let instance = 0; instance < generated.length; instance++) {
-        if (generated[instance] === 0 && distinct[instance] === 0) continue;
-        this.coverage.add(instance, generated[instance]!, distinct[instance]!);
-        this.program.transitions.noteSteps(instance, generated[instance]!);
-        generated[instance] = distinct[instance] = 0;
+    this.control.withLock(() => {
+      for (const { instance, generated, distinct } of this.#expansion.counts.drain()) {
+        this.coverage.add(instance, { generated, distinct });
+        this.program.transitions.noteSteps(instance, generated);
       }
-    } finally {
-      unlock(this.control, word.lock);
-    }
+    });
   }
 
-  /** Starts the next level, or ends the search. One worker runs this while the others wait. */
-  #endLevel(): void {
-    const { control } = this;
-    // The table has forgotten the states that were written to disk, so it may have taken some of them as new.
-    const hasStatesOnDisk = control[word.runs]! > 0;
-    if (hasStatesOnDisk) removeDuplicates(this.#spillState());
-    if (control[word.stop] !== stopReason.none) {
-      control[word.done] = 1;
-      return;
-    }
-    const states = this.frontier.advance();
-    if (states > 0) control[word.level] = control[word.level]! + 1;
-    if (control[word.findings]! > 0) this.stop(stopReason.violation);
-    else if (states > 0 && control[word.level]! >= this.#options.depthMax) this.stop(stopReason.depth);
-    if (states === 0 || control[word.stop] !== stopReason.none) control[word.done] = 1;
-    else this.#options.betweenLevels?.(this.frontier);
-  }
-
-  /**
-   * Grows the table, or writes it to disk, until this many states fit. Returns false if neither is possible.
-   */
+  /** Grows or spills the table until this many states fit. Returns false if neither is possible. */
   #makeRoom(states: number): boolean {
-    this.#publishCounts();
     // Every other worker may be adding a batch, too.
-    const atOnce = states + (this.#options.workers - 1) * batchMax;
-    while (!this.visited.hasRoom(atOnce)) {
-      if (Atomics.load(this.control, word.stop) === stopReason.memory) return false;
+    const statesOfAllWorkers = states + (this.#options.workers - 1) * batchMax;
+    while (!this.visited.hasRoom(statesOfAllWorkers)) {
+      if (this.control.stopReason === "memory") return false;
       const remedy = this.#remedyForFullTable();
-      if (remedy === undefined) return false;
-      // If another worker has asked for a pause already, its reason stands.
-      Atomics.compareExchange(this.control, word.pause, pauseReason.none, remedy);
+      if (remedy === "none") return false;
+
+      this.control.requestPause(remedy);
       this.#synchronize();
     }
     return true;
   }
 
-  /** The `pauseReason` that makes room in the table of visited states; undefined if none can. */
-  #remedyForFullTable(): number | undefined {
+  #remedyForFullTable(): SearchPauseReason {
     const { spill, memoryBytesMax } = this.#options;
     const { bytes, bytesGrown } = this.visited;
-    // The table can go to disk, but the states' links to their parents cannot. So it leaves them half.
-    const mayGrow = spill === null || bytesGrown <= memoryBytesMax / 2;
-    if (mayGrow && this.#hasMemory(bytesGrown - bytes)) return pauseReason.grow;
+    const canGrow = this.bytes - bytes + bytesGrown <= memoryBytesMax;
+    if (spill === null) return canGrow ? "grow table" : "none";
 
-    const isWorthWriting = this.control[word.inTable]! >= spilledStatesMin;
-    return spill !== null && this.#hasMemory(0) && isWorthWriting ? pauseReason.writeOut : undefined;
+    // The states' links to their parents cannot go to disk, so the table leaves half of the memory to them.
+    if (canGrow && bytesGrown <= memoryBytesMax / 2) return "grow table";
+
+    const isWorthSpilling = this.control.statesInTable.value >= spilledStatesMin;
+    return isWorthSpilling && this.#isWithinMemoryLimit ? "spill table" : "none";
   }
 
   #spillState(): SpillState {
@@ -268,16 +262,15 @@ export class BreadthFirst {
       visited,
       frontier,
       coverage,
-      parents: new Int32Array(this.#memory.parents, 0, this.#memory.parents.byteLength >>> 2),
+      parents: parentLinksIn(this.#memory.parents),
       strides: program.allStrides(),
       width: program.fingerprints.width,
       folder: this.#options.spill ?? "",
     };
   }
 
-  /** True if the search may take this many more bytes. */
-  #hasMemory(more: number): boolean {
-    return this.bytes + more <= this.#options.memoryBytesMax;
+  get #isWithinMemoryLimit(): boolean {
+    return this.bytes <= this.#options.memoryBytesMax;
   }
 
   /** The memory that all workers take together, in bytes. */
@@ -297,8 +290,7 @@ export class BreadthFirst {
     return this.frontier.unexpanded;
   }
 
-  /** Each state has two Int32s: its parent and its instance. */
   get parentBytes(): number {
-    return 8 * this.control[word.numbers]!;
+    return linkBytes * this.control.reservedStateNumbers.value;
   }
 }

@@ -1,73 +1,86 @@
-import type { Row } from "../states/packing.ts";
+import type { Rows } from "../steps/step-finder.ts";
 import type { Frontier } from "../storage/frontier.ts";
+import { linkInts, ParentLinks } from "../storage/parent-links.ts";
 import { GrowingInts } from "../storage/shared-memory.ts";
 import type { Program } from "./program.ts";
 
-/** Fills chunks of the next level. Call `ensureRoom`, write up to `room` rows at `offset`, then `add`. */
+/** Rows (packed states) whose states have consecutive numbers. */
+export interface NumberedRows extends Rows {
+  readonly firstNumber: number;
+}
+
+/** The chunk that a worker is filling. */
+interface OpenChunk {
+  readonly chunk: number;
+  /** The number of its rows' format. */
+  readonly packing: number;
+  readonly firstNumber: number;
+  readonly rowsMax: number;
+  rowCount: number;
+}
+
+/** Gives a worker room for new states in the frontier, one *chunk* (a block of rows) after the other. */
 export class NextLevel {
-  /** For each state by number: [number of the state before, instance]. */
-  parents: Int32Array = new Int32Array(0);
+  /** Has room for the links of all states that were reserved here. */
+  parents: ParentLinks = new ParentLinks(new Int32Array(0));
   readonly #program: Program;
   readonly #frontier: Frontier;
-  readonly #allParents: GrowingInts;
-  /** The chunk that is being filled, and the number of its rows' packing. The chunk is -1 if none is open. */
-  #chunk = -1;
-  #packing = -1;
-  #rowCount = 0;
-  #rowsMax = 0;
+  readonly #parentBuffer: GrowingInts;
+  #openChunk: OpenChunk | undefined;
 
   constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer) {
     this.#program = program;
     this.#frontier = frontier;
-    this.#allParents = new GrowingInts(parents);
+    this.#parentBuffer = new GrowingInts(parents);
   }
 
-  /** Makes sure that another row can be added. Returns false if there is no memory. */
-  ensureRoom(): boolean {
-    const { stride, packings } = this.#program;
-    const packing = packings.length - 1;
-    if (this.#chunk >= 0 && packing === this.#packing && this.room > 0) return true;
-    this.finish();
-    const rowsMax = this.#frontier.rowsMax(stride);
-    const chunk = this.#frontier.allocate(packing, rowsMax);
-    if (chunk === undefined) return false;
-    this.#chunk = chunk;
-    this.#packing = packing;
-    this.#rowsMax = rowsMax;
-    const parents = this.#allParents.ensureLength(2 * (this.number + rowsMax));
-    if (parents === undefined) return false;
-    this.parents = parents;
-    return true;
+  /** Reserves between 1 and `countMax` rows, which the caller must fill. Undefined if there is no memory. */
+  reserveRows(countMax: number): NumberedRows | undefined {
+    const openChunk = this.#chunkWithRoom();
+    if (openChunk === undefined) return undefined;
+
+    const { pool } = this.#frontier;
+    const { stride } = this.#program;
+    const { chunk, firstNumber, rowCount, rowsMax } = openChunk;
+    const count = Math.min(countMax, rowsMax - rowCount);
+    openChunk.rowCount += count;
+
+    const first = pool.offsetOf(chunk) + rowCount * stride;
+    return { rows: pool.rows, first, stride, count, firstNumber: firstNumber + rowCount };
   }
 
-  /** The number of rows that still fit into the chunk. */
-  get room(): number {
-    return this.#rowsMax - this.#rowCount;
-  }
-
-  /** The memory that holds the rows, and the position of the next one. */
-  get rows(): Row {
-    return this.#frontier.rows;
-  }
-  get offset(): number {
-    return this.#frontier.offset(this.#chunk) + this.#rowCount * this.#program.stride;
-  }
-
-  /** The number of the next state. */
-  get number(): number {
-    return this.#frontier.firstNumber(this.#chunk) + this.#rowCount;
-  }
-
-  /** Counts rows that have been written. */
-  add(rows: number): void {
-    this.#rowCount += rows;
-  }
-
-  /** Hands over the current chunk. */
+  /** Hands over the open chunk to the frontier. */
   finish(): void {
-    if (this.#chunk >= 0 && this.#rowCount > 0) this.#frontier.publish(this.#chunk, this.#rowCount);
-    else if (this.#chunk >= 0) this.#frontier.release(this.#chunk);
-    this.#chunk = -1;
-    this.#rowCount = 0;
+    if (this.#openChunk === undefined) return;
+    this.#frontier.publish(this.#openChunk.chunk, this.#openChunk.rowCount);
+    this.#openChunk = undefined;
+  }
+
+  /** All rows of a chunk have one packing, so a new packing needs a new chunk. */
+  #chunkWithRoom(): OpenChunk | undefined {
+    const packing = this.#program.packings.length - 1;
+    const current = this.#openChunk;
+    if (current?.packing === packing && current.rowCount < current.rowsMax) return current;
+
+    this.finish();
+    this.#openChunk = this.#allocateChunk(packing);
+    return this.#openChunk;
+  }
+
+  #allocateChunk(packing: number): OpenChunk | undefined {
+    const frontier = this.#frontier;
+    const rowsMax = frontier.rowsMax(this.#program.stride);
+    const chunk = frontier.allocate(packing, rowsMax);
+    if (chunk === undefined) return undefined;
+
+    const { firstNumber } = frontier.pool.headers.get(chunk);
+    const links = this.#parentBuffer.ensureLength(linkInts * (firstNumber + rowsMax));
+    if (links === undefined) {
+      frontier.pool.release(chunk);
+      return undefined;
+    }
+
+    this.parents = new ParentLinks(links);
+    return { chunk, packing, firstNumber, rowsMax, rowCount: 0 };
   }
 }

@@ -4,6 +4,7 @@ import { showCall, showValue } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import type { Program } from "./program.ts";
 import type { Instance } from "../steps/transitions.ts";
+import type { ParentLinks } from "../storage/parent-links.ts";
 
 /** A path: the number of its initial state, and its steps. */
 export interface Path {
@@ -11,17 +12,15 @@ export interface Path {
   readonly instances: readonly Instance[];
 }
 
-/** The path on which a state was found. `parents` holds [state before, instance] for each state. */
-export function pathTo(program: Program, parents: Int32Array, state: number): Path {
+/** The path on which a state was found. */
+export function pathTo(program: Program, parents: ParentLinks, lastState: number): Path {
   const instances: Instance[] = [];
-  let at = state;
-  for (;;) {
-    const before = parents[2 * at]!;
-    const instance = parents[2 * at + 1]!;
-    if (before < 0) return { initial: instance, instances: instances.reverse() };
-    instances.push(program.transitions.instances[instance]!);
-    at = before;
+  let state = lastState;
+  while (!parents.isInitial(state)) {
+    instances.push(program.transitions.instances[parents.instanceOf(state)]!);
+    state = parents.parentOf(state);
   }
+  return { initial: parents.initialIndexOf(state), instances: instances.reverse() };
 }
 
 /** Adds to a model's error the state in which it occurred, and the last steps of the path to it. */

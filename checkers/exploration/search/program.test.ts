@@ -23,7 +23,7 @@ it("counts the values and instances of other workers", () => {
   const worker = (): Program =>
     new Program(model, log, { view: false, permutations: [], isShared: true, audit: "none" });
   const [one, other] = [worker(), worker()];
-  one.transitions.forEachEnabled(one.rowOf({ n: 0 }), 0, false, () => {});
+  one.transitions.forEachRememberedEffect(one.rowOf({ n: 0 }), 0, () => {});
   // Four instances make six pairs.
   expect(other.census()).toEqual({ actionsOfInstances: [0, 0, 1, 1], valuePairs: 6 });
   expect(one.census()).toEqual(other.census());

@@ -12,7 +12,8 @@ import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
 import { layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
-import { shapeMask } from "../steps/effect-record.ts";
+import { componentsMax } from "../steps/effect-record.ts";
+import type { Rows } from "../steps/step-finder.ts";
 import {
   fieldBitsMax,
   firstPacking,
@@ -25,7 +26,8 @@ import {
 import { observerPredicate, Predicates, statePredicates } from "../properties/predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
-import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
+import { stepFlags, stepPredicatesOf, stutteringPredicates } from "../properties/step-predicates.ts";
+import { StepProperties } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
 import { firstInteger } from "../states/value-bodies.ts";
 import { ValueStore } from "../states/value-store.ts";
@@ -72,6 +74,8 @@ export class Program {
   readonly auditor: Auditor;
   /** All packings so far. New rows have the last one. */
   readonly packings: Packing[] = [];
+  /** The store numbers values separately for each *kind*: each variable, then instances, then packings. */
+  readonly #instanceKind: number;
   readonly #packingKind: number;
   /** Packings that were read from the log but are not used yet. */
   #announced: Packing[] = [];
@@ -82,12 +86,13 @@ export class Program {
     const layout = layoutOf(model, options.view);
     this.layout = layout;
     const components = layout.components.length;
-    if (components > shapeMask)
-      throw new ModelError(`its state has more than ${shapeMask} entries, which is the limit`);
+    if (components > componentsMax) {
+      throw new ModelError(`its state has more than ${componentsMax} entries, which is the limit`);
+    }
     this.#ids = new Int32Array(components);
 
-    // The kinds of values: one for each variable, one for instances of actions, one for packings.
-    this.#packingKind = layout.variables.length + 1;
+    this.#instanceKind = layout.variables.length;
+    this.#packingKind = this.#instanceKind + 1;
     const reordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
     const listener = { added: this.#onValueAdded.bind(this), reordered };
     const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
@@ -98,41 +103,29 @@ export class Program {
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
 
     this.fingerprints = new Fingerprints(layout, options.permutations);
-    const first = options.unpacked === true ? widestPacking(layout) : new Packing(layout, this.#firstBits());
-    const effects = new Effects(this.fingerprints, first);
-    this.transitions = new Transitions(model, layout, store, recorder, effects, first);
+    const isUnpacked = options.unpacked === true;
+    const packing = isUnpacked ? widestPacking(layout) : new Packing(layout, this.#firstBits());
+    const effects = new Effects(this.fingerprints, packing);
+    const transitions = new Transitions(model, { layout, store, recorder, effects, packing });
+    this.transitions = transitions;
 
     const stateChecks = statePredicates(model);
     if (options.observe !== undefined) stateChecks.push(observerPredicate(options.observe));
-    const { knowledge, firstStepFlag, firstOrderFlag } = makeKnowledge(
-      model,
-      stateChecks.length,
-      components,
-      options.knowledge,
-    );
+    const { firstStepFlag, firstOrderFlag, flagCount } = flagLayoutOf(model);
+    const stepChecks = stepPredicatesOf(model, { firstIndex: stateChecks.length, firstFlag: firstStepFlag });
+    const predicates = [...stateChecks, ...stutteringPredicates(model, stepChecks, recorder)];
+    // The constraint needs one more predicate.
+    const knowledge = new Knowledge(predicates.length + 1, components, flagCount, options.knowledge);
     this.knowledge = knowledge;
-    this.auditor = new Auditor(this, options.audit, options.permutations.length > 0, firstOrderFlag);
-    this.stepProperties = new StepProperties(
-      model,
-      recorder,
-      this.transitions,
-      knowledge,
-      first,
-      stateChecks.length,
-      firstStepFlag,
-    );
-    const predicates = [...stateChecks, ...stutteringPredicates(model, this.stepProperties.parts, recorder)];
+
+    const hasSymmetry = options.permutations.length > 0;
+    this.auditor = new Auditor(this, { scope: options.audit, hasSymmetry, firstFlag: firstOrderFlag });
     const audit = this.auditor.condition.bind(this.auditor);
-    this.predicates = new Predicates(
-      predicates,
-      model.constraint,
-      recorder,
-      effects,
-      knowledge,
-      first,
-      audit,
-    );
-    this.#adoptFirstPacking(first, options.unpacked === true);
+    const context = { recorder, transitions, effects, knowledge, packing, audit };
+    this.stepProperties = new StepProperties(stepChecks, context);
+    this.predicates = new Predicates(predicates, model.constraint, context);
+
+    this.#adoptFirstPacking(packing, isUnpacked);
   }
 
   /** Announces the first packing, unless another worker or a checkpoint has announced one. */
@@ -175,7 +168,7 @@ export class Program {
   get bytes(): number {
     return (
       this.store.bytes +
-      this.fingerprints.hashes.byteLength +
+      this.fingerprints.bytes +
       this.transitions.bytes +
       this.predicates.bytes +
       this.stepProperties.bytes
@@ -190,10 +183,10 @@ export class Program {
     const counts = [...this.store.counts];
     const actionsOfInstances = this.transitions.instances.map(({ actionIndex }) => actionIndex);
     // Catching up would index all values and compute their fingerprints, which takes much longer.
-    this.store.peek((kind, ints, place) => {
+    this.store.peek((kind, ints, bodyStart) => {
       counts[kind]!++;
-      const isInstance = kind === this.layout.variables.length;
-      if (isInstance) actionsOfInstances.push(firstInteger(ints, place));
+      // An instance is stored as [index of its action, ...parameters].
+      if (kind === this.#instanceKind) actionsOfInstances.push(firstInteger(ints, bodyStart));
     });
     return {
       actionsOfInstances,
@@ -229,15 +222,16 @@ export class Program {
     this.auditor.noteReordered(swappedEntries(this.layout.shape, state as Value));
     this.#ids.set(ids);
     while (ids.some((id, component) => !this.packing.fits(component, id))) this.repack();
+
     const row = new Int32Array(this.stride);
-    this.packing.pack(this.#ids, row, 0);
+    this.packing.pack(this.#ids, row);
     this.fingerprints.write(this.#ids, row, this.packing.words);
     return row;
   }
 
   /** The ids of a row's components. They are valid until the next call. */
-  idsOf(row: Row, at: number): Ids {
-    this.packing.unpack(row, at, this.#ids);
+  idsOf(rows: Row, rowStart: number = 0): Ids {
+    this.packing.unpack(rows, rowStart, this.#ids);
     return this.#ids;
   }
 
@@ -250,15 +244,21 @@ export class Program {
   }
 
   /** Converts rows from an earlier packing to the present one. */
-  convert(from: Packing, rows: Row, first: number, count: number, to: Row): void {
+  convert({ rows, first, count }: Omit<Rows, "stride">, oldPacking: Packing, target: Row): void {
     const { width } = this.fingerprints;
     const { packing, stride } = this;
-    const oldStride = from.words + width;
+    const oldStride = oldPacking.words + width;
+
     for (let row = 0; row < count; row++) {
-      const at = first + row * oldStride;
-      from.unpack(rows, at, this.#ids);
-      packing.pack(this.#ids, to, row * stride);
-      for (let i = 0; i < width; i++) to[row * stride + packing.words + i] = rows[at + from.words + i]!;
+      const oldStart = first + row * oldStride;
+      const newStart = row * stride;
+      oldPacking.unpack(rows, oldStart, this.#ids);
+      packing.pack(this.#ids, target, newStart);
+
+      // Fingerprints do not depend on the packing.
+      const oldPrints = oldStart + oldPacking.words;
+      const newPrints = newStart + packing.words;
+      for (let i = 0; i < width; i++) target[newPrints + i] = rows[oldPrints + i]!;
     }
   }
 
@@ -268,10 +268,9 @@ export class Program {
 
   #onValueAdded(kind: number, id: number, hash: Hash): void {
     const value = (): Value => this.store.value(kind, id);
-    if (kind < this.layout.variables.length) this.fingerprints.add(kind, id, hash, value);
-    else if (kind < this.#packingKind) this.transitions.addInstance(value());
-    // Not used immediately, because this can happen in the middle of a chunk.
-    else this.#announce(value() as readonly number[]);
+    if (kind === this.#packingKind) this.#announce(value() as readonly number[]);
+    else if (kind === this.#instanceKind) this.transitions.addInstance(value());
+    else this.fingerprints.add(kind, id, hash, value);
   }
 
   #announce(announced: readonly number[]): void {
@@ -290,19 +289,14 @@ export class Program {
   }
 }
 
-/** Its flags are in this order: invariants, witnesses, step properties, and the auditor's field orders. */
-function makeKnowledge(
-  model: Model<unknown>,
-  statePredicateCount: number,
-  components: number,
-  buffer: SharedArrayBuffer | undefined,
-): { knowledge: Knowledge; firstStepFlag: number; firstOrderFlag: number } {
+/** The flags of `Knowledge` are in this order: invariants, witnesses, step properties, orders of fields. */
+function flagLayoutOf(model: Model<unknown>): {
+  firstStepFlag: number;
+  firstOrderFlag: number;
+  flagCount: number;
+} {
   const { invariants = [], witnesses = [], stepProperties = [] } = model;
   const firstStepFlag = invariants.length + witnesses.length;
   const firstOrderFlag = firstStepFlag + stepFlags * stepProperties.length;
-  const stepPredicateCount = stepProperties.reduce((sum, { parameters }) => sum + parameters.length, 0);
-  // The constraint needs one more predicate.
-  const predicateCount = statePredicateCount + stepPredicateCount + 1;
-  const knowledge = new Knowledge(predicateCount, components, firstOrderFlag + orderFlags, buffer);
-  return { knowledge, firstStepFlag, firstOrderFlag };
+  return { firstStepFlag, firstOrderFlag, flagCount: firstOrderFlag + orderFlags };
 }

@@ -5,8 +5,8 @@ import { leastFingerprint } from "../states/fingerprints.ts";
 import { Heaps } from "../storage/heap-limit.ts";
 import { locateError, type Path } from "./paths.ts";
 import type { Program } from "./program.ts";
-import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
-import { field } from "../steps/effect-record.ts";
+import { ControlBlock, type SearchStopReason } from "../storage/control.ts";
+import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { Visited } from "../storage/visited.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
@@ -20,7 +20,7 @@ export interface SequentialOptions {
 }
 
 /** A violation with a path to it. The path is not always a shortest one. */
-export interface PathFinding extends ViolatingStep {
+export interface PathFinding extends Pick<ViolatingStep, "kind" | "property"> {
   readonly path: Path;
 }
 
@@ -31,9 +31,8 @@ export interface PathNode {
   readonly depth: number;
   /** The index of the path's initial state. */
   readonly initial: number;
-  /** The node before, and the instance that led from there; undefined and -1 in an initial state. */
-  readonly before: PathNode | undefined;
-  readonly instance: number;
+  /** The step that led here. An initial state has none. */
+  readonly lastStep?: { readonly from: PathNode; readonly instance: number };
 }
 
 /**
@@ -47,8 +46,7 @@ export interface PathNode {
  * `record` is the position of that effect in `transitions.effects`. A *row* is a packed state.
  */
 export abstract class Sequential {
-  /** The search's counters and its reason to stop, at the positions that `word` names. */
-  readonly control: Int32Array;
+  readonly control: ControlBlock;
   readonly visited: Visited;
   readonly heaps: Heaps;
   readonly program: Program;
@@ -63,9 +61,9 @@ export abstract class Sequential {
   constructor(program: Program, memory: SharedMemory, options: SequentialOptions) {
     this.program = program;
     this.options = options;
-    this.control = new Int32Array(memory.control);
-    this.heaps = new Heaps(this.control, 0);
-    this.visited = new Visited(this.control, memory.visited);
+    this.control = new ControlBlock(memory.control);
+    this.heaps = new Heaps(this.control, { worker: 0 });
+    this.visited = new Visited(this.control, memory.visited, { workers: 1 });
     this.#coverage = new Coverage(memory.coverage);
     this.#finder = new StepFinder(program.transitions);
   }
@@ -78,21 +76,21 @@ export abstract class Sequential {
     return this.visited.bytes + this.heaps.bytes + this.program.bytes;
   }
 
-  /** Takes a `stopReason`. The first one wins. */
-  stop(reason: number): void {
-    Atomics.compareExchange(this.control, word.stop, stopReason.none, reason);
+  stop(reason: SearchStopReason): void {
+    this.control.stop(reason);
   }
 
   get stopped(): boolean {
-    return this.control[word.stop] !== stopReason.none;
+    return this.control.isStopped;
   }
 
   /** Checks an initial state, and returns its node; undefined if it is outside the constraint. */
   protected initial(index: number): PathNode | undefined {
     const row = this.program.rowOf(this.program.model.initial[index]);
-    const node: PathNode = { row, depth: 1, initial: index, before: undefined, instance: -1 };
+    const node: PathNode = { row, depth: 1, initial: index };
+
     const { predicates } = this.program;
-    const ids = this.program.idsOf(row, 0);
+    const ids = this.program.idsOf(row);
     const broken = this.locateError(node, () => predicates.check(ids));
     if (broken !== undefined) this.#reportViolation("invariant", broken.name, node);
     return this.locateError(node, () => predicates.constraint(ids)) ? node : undefined;
@@ -111,11 +109,13 @@ export abstract class Sequential {
   /** Audits a node after its steps were taken. */
   protected audit(node: PathNode, isNew: boolean): void {
     const rows = oneRow(node.row);
+    // A walk has tried only some steps. All of them are found only if the auditor asks for them.
     let steps: Steps | undefined;
-    const find = (): Steps => (steps ??= this.#finder.find(rows));
-    this.control[word.audited]! += this.locateError(node, () =>
-      this.program.auditor.expanded(rows, find, isNew),
-    );
+    const findSteps = (): Steps => (steps ??= this.#finder.find(rows));
+
+    const { auditor } = this.program;
+    const auditedStates = this.locateError(node, () => auditor.expanded(rows, findSteps, { areNew: isNew }));
+    this.control.auditedStates.add(auditedStates);
   }
 
   /** Takes a step, checks it, and returns the next node; undefined if the constraint ends the path. */
@@ -123,16 +123,18 @@ export abstract class Sequential {
     const { program } = this;
     const { effects } = program.transitions;
     const row = node.row.slice();
-    effects.replay(record, row, 0);
-    const instance = this.instanceOf(record);
-    const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, before: node, instance };
+    effects.replay(record, row);
+    const lastStep = { from: node, instance: this.instanceOf(record) };
+    const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, lastStep };
 
     program.catchUp();
-    const brokenStep = this.locateError(node, () => program.stepProperties.check(record, node.row, 0));
+    const brokenStep = this.locateError(node, () => program.stepProperties.check(record, node.row));
     if (brokenStep !== undefined) this.#reportViolation("step", brokenStep, next);
-    const ids = program.idsOf(row, 0);
-    const broken = this.locateError(next, () => program.predicates.checkAfter(record, ids));
-    if (broken !== undefined) this.#reportViolation("invariant", broken.name, next);
+
+    const ids = program.idsOf(row);
+    const brokenInvariant = this.locateError(next, () => program.predicates.checkAfter(record, ids));
+    if (brokenInvariant !== undefined) this.#reportViolation("invariant", brokenInvariant.name, next);
+
     const isWithinBounds = this.locateError(next, () => program.predicates.constraint(ids));
     return isWithinBounds ? next : undefined;
   }
@@ -142,11 +144,11 @@ export abstract class Sequential {
     const { visited, heaps } = this;
     const { memoryBytesMax } = this.options;
     const hasNewSample = heaps.sample();
-    if (hasNewSample && (heaps.isFull || this.bytes > memoryBytesMax)) this.stop(stopReason.memory);
+    if (hasNewSample && (heaps.isFull || this.bytes > memoryBytesMax)) this.stop("memory");
     while (!visited.hasRoom(1) && !this.stopped) {
       const bytesAfterGrowth = this.bytes + visited.bytesGrown - visited.bytes;
       const hasGrown = bytesAfterGrowth <= memoryBytesMax && visited.grow();
-      if (!hasGrown) this.stop(stopReason.memory);
+      if (!hasGrown) this.stop("memory");
     }
   }
 
@@ -158,35 +160,36 @@ export abstract class Sequential {
 
     const { lo, hi } = leastFingerprint(node.row, program.packing.words, program.fingerprints.width);
     if (!visited.add(lo, hi)) return false;
-    this.control[word.distinct]! += 1;
-    this.control[word.inTable]! += 1;
+
+    this.control.distinctStates.add(1);
+    this.control.statesInTable.add(1);
     if (node.depth > this.depth) {
       this.depth = node.depth;
-      this.control[word.level] = node.depth;
+      this.control.level.value = node.depth;
     }
     return true;
   }
 
   protected count(instance: number, isNew: boolean): void {
-    this.#coverage.add(instance, 1, isNew ? 1 : 0);
-    this.program.transitions.noteSteps(instance, 1);
+    const counts = { generated: 1, distinct: isNew ? 1 : 0 };
+    this.#coverage.add(instance, counts);
+    this.program.transitions.noteSteps(instance, counts.generated);
   }
 
   protected instanceOf(record: number): number {
-    return this.program.transitions.effects.records[record + field.instance]!;
+    return this.program.transitions.effects.instanceOf(record);
   }
 
   #reportViolation(kind: ViolatingStep["kind"], property: string, node: PathNode): void {
     if (this.finding !== undefined) return;
-    // The states of a walk have no numbers. The path takes their place.
-    this.finding = { kind, property, parent: -1, instance: -1, state: -1, path: this.#pathTo(node) };
-    this.stop(stopReason.violation);
+    this.finding = { kind, property, path: this.#pathTo(node) };
+    this.stop("violation");
   }
 
   #pathTo(node: PathNode): Path {
     const instances: Instance[] = [];
-    for (let at: PathNode = node; at.before !== undefined; at = at.before) {
-      instances.push(this.program.transitions.instances[at.instance]!);
+    for (let step = node.lastStep; step !== undefined; step = step.from.lastStep) {
+      instances.push(this.program.transitions.instances[step.instance]!);
     }
     return { initial: node.initial, instances: instances.reverse() };
   }

@@ -7,7 +7,6 @@ import { buildModel, explore } from "../explore.ts";
 import { shortenPath } from "../findings/shorten.ts";
 import { replay, traceOf } from "../findings/trace.ts";
 import { makeValueLog } from "../states/value-log.ts";
-import { field } from "../steps/effect-record.ts";
 import { allFaults } from "../testing/all-faults.ts";
 import { Program } from "./program.ts";
 import { drawStep } from "./swarm.ts";
@@ -59,7 +58,7 @@ it("draws enabled steps in proportion to the weights of their actions", () => {
   const [row, random, counts] = [program.rowOf({ height: 0, noise: 0 }), new Random(1), [0, 0, 0, 0]];
   for (let i = 0; i < 6000; i++) {
     const record = drawStep(transitions, row, [4, 64, 64, 1], random)!;
-    counts[transitions.instances[transitions.effects.records[record + field.instance]!]!.actionIndex]!++;
+    counts[transitions.instances[transitions.effects.instanceOf(record)]!.actionIndex]!++;
   }
   expect(counts.map((count) => Math.round(count / 500))).toEqual([8, 0, 0, 4]);
   expect(drawStep(transitions, row, [0, 1, 1, 0], random)).toBeUndefined();

@@ -1,5 +1,4 @@
 import { Random } from "../../../model/random.ts";
-import { stopReason } from "../storage/shared-memory.ts";
 import { Sequential } from "./sequential.ts";
 import { drawStep, drawWeights } from "./swarm.ts";
 
@@ -14,7 +13,7 @@ export class Simulation extends Sequential {
       this.#walk(random);
       await this.yieldIfDue();
     }
-    this.stop(stopReason.depth);
+    this.stop("depth");
   }
 
   #walk(random: Random): void {

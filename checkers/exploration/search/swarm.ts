@@ -34,28 +34,42 @@ export function drawStep(
   weights: readonly number[],
   random: Random,
 ): number | undefined {
-  const candidates = transitions.candidatesIn(row);
-  const untried: (number[] | undefined)[] = [];
-  const shares = Float64Array.from(weights);
-  let total = 0;
-  for (let action = 0; action < shares.length; action++) {
-    shares[action]! *= candidates[action]!.length;
-    total += shares[action]!;
-  }
+  // Each action has a list of *instances*, one for each of its parameter lists. Its share of the draw is its
+  // weight times the number of its untried instances.
+  const instancesByAction = transitions.candidatesIn(row);
+  const shares = weights.map((weight, action) => weight * instancesByAction[action]!.length);
+  let totalShare = shares.reduce((sum, share) => sum + share, 0);
+  // A list is copied only when its action is drawn.
+  const untriedByAction: (number[] | undefined)[] = [];
 
-  while (total > 0) {
-    let action = 0;
-    for (let rest = random.fraction() * total; rest >= shares[action]!; action++) rest -= shares[action]!;
-    const instances = (untried[action] ??= candidates[action]!.slice());
-    const at = random.below(instances.length);
-    const effect = transitions.effectOf(instances[at]!);
-    if (effect !== undefined) return effect;
+  while (totalShare > 0) {
+    const action = shareContaining(shares, random.fraction() * totalShare);
+    untriedByAction[action] ??= instancesByAction[action]!.slice();
+    const record = transitions.effectOf(removeRandom(untriedByAction[action], random));
+    if (record !== undefined) return record;
 
-    // The instance is disabled, so it leaves the draw.
-    instances[at] = instances[instances.length - 1]!;
-    instances.pop();
-    shares[action]! -= weights[action]!;
-    total -= weights[action]!;
+    // The instance is disabled, so its weight leaves the draw.
+    const weight = weights[action]!;
+    shares[action]! -= weight;
+    totalShare -= weight;
   }
   return undefined;
+}
+
+/** Lays the shares end to end, and finds the one that contains a point: in [2, 3], 2.5 lies in share 1. */
+function shareContaining(shares: readonly number[], point: number): number {
+  let end = 0;
+  return shares.findIndex((share) => {
+    end += share;
+    return point < end;
+  });
+}
+
+/** The last item fills the gap. */
+function removeRandom(items: number[], random: Random): number {
+  const index = random.below(items.length);
+  const item = items[index]!;
+  items[index] = items[items.length - 1]!;
+  items.pop();
+  return item;
 }

@@ -54,15 +54,7 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
   const { checkpoint } = order;
   const started = performance.now();
   const checkpoints =
-    checkpoint === null
-      ? undefined
-      : new Checkpoints(
-          checkpoint.directory,
-          checkpoint.identity,
-          order.memory,
-          order.spill,
-          checkpoint.secondsBefore,
-        );
+    checkpoint === null ? undefined : new Checkpoints(order.memory, { ...checkpoint, spill: order.spill });
   const betweenLevels = (frontier: Frontier): void =>
     checkpoints?.consider(frontier, (performance.now() - started) / 1000);
   const search = new BreadthFirst(program, order.memory, { ...order, betweenLevels });

@@ -1,50 +1,70 @@
 import type { Hash } from "../../../model/specification/index.ts";
 
+// The ints of a slot: the two halves of a hash, and its id.
+const loField = 0;
+const hiField = 1;
+const idField = 2;
 const slotInts = 3;
 
-/** Finds ids by hash: a table with linear probing whose slots are [lo, hi, id + 1]. */
+/** The id in a free slot. */
+const noId = -1;
+
+/** Numbers hashes from 0, in the order in which they are added. It is a hash table with linear probing. */
 export class IdTable {
-  #slots = new Int32Array(slotInts * 16);
-  #mask = 15;
-  #count = 0;
+  /** A power of two, so that a mask can turn a hash into a slot. */
+  #slotCount = 16;
+  #table = emptyTable(this.#slotCount);
+  #idCount = 0;
 
   get bytes(): number {
-    return this.#slots.byteLength;
+    return this.#table.byteLength;
   }
 
-  /** The id of a hash; -1 if it has none. */
-  find({ lo, hi }: Hash): number {
-    return this.#slots[this.#findSlot(lo, hi) + 2]! - 1;
+  find({ lo, hi }: Hash): number | undefined {
+    const id = this.#table[this.#findSlot(lo, hi) + idField]!;
+    return id === noId ? undefined : id;
   }
 
   /** Gives a new hash the next id, and returns it. */
   add({ lo, hi }: Hash): number {
-    if (2 * this.#count > this.#mask) this.#grow();
-    this.#insert(lo, hi, ++this.#count);
-    return this.#count - 1;
+    const isHalfFull = 2 * this.#idCount >= this.#slotCount;
+    if (isHalfFull) this.#grow();
+
+    const id = this.#idCount++;
+    this.#insert(lo, hi, id);
+    return id;
   }
 
+  /** The start of the slot that has a hash, or else of the free slot where it belongs. */
   #findSlot(lo: number, hi: number): number {
-    const slots = this.#slots;
-    for (let slot = lo & this.#mask; ; slot = (slot + 1) & this.#mask) {
-      const at = slotInts * slot;
-      if (slots[at + 2] === 0 || (slots[at] === lo && slots[at + 1] === hi)) return at;
+    const table = this.#table;
+    const mask = this.#slotCount - 1;
+    for (let slot = lo & mask; ; slot = (slot + 1) & mask) {
+      const start = slotInts * slot;
+      if (table[start + idField] === noId) return start;
+      if (table[start + loField] === lo && table[start + hiField] === hi) return start;
     }
   }
 
-  #insert(lo: number, hi: number, entry: number): void {
-    const at = this.#findSlot(lo, hi);
-    this.#slots[at] = lo;
-    this.#slots[at + 1] = hi;
-    this.#slots[at + 2] = entry;
+  #insert(lo: number, hi: number, id: number): void {
+    const start = this.#findSlot(lo, hi);
+    this.#table[start + loField] = lo;
+    this.#table[start + hiField] = hi;
+    this.#table[start + idField] = id;
   }
 
   #grow(): void {
-    const old = this.#slots;
-    this.#slots = new Int32Array(2 * old.length);
-    this.#mask = 2 * this.#mask + 1;
-    for (let at = 0; at < old.length; at += slotInts) {
-      if (old[at + 2] !== 0) this.#insert(old[at]!, old[at + 1]!, old[at + 2]!);
+    const oldTable = this.#table;
+    this.#slotCount *= 2;
+    this.#table = emptyTable(this.#slotCount);
+
+    for (let start = 0; start < oldTable.length; start += slotInts) {
+      const id = oldTable[start + idField]!;
+      if (id !== noId) this.#insert(oldTable[start + loField]!, oldTable[start + hiField]!, id);
     }
   }
+}
+
+function emptyTable(slotCount: number): Int32Array {
+  return new Int32Array(slotInts * slotCount).fill(noId);
 }

@@ -1,5 +1,10 @@
 import type { Component, Layout } from "./layout.ts";
 
+/*
+ * A state consists of *components*: its variables, and the entries of its tables, such as `role[s1]`. Each
+ * value of a variable has a small number, its *id*. This file packs the ids of a state into bit fields.
+ */
+
 /** A packed state: the ids of its components in bit fields of 32-bit words, then its fingerprints. */
 export type Row = Int32Array;
 
@@ -45,23 +50,28 @@ export class Packing {
     this.word = new Int32Array(components.length);
     this.shift = new Int32Array(components.length);
     this.mask = new Int32Array(components.length);
-    let word = -1;
+
+    let wordCount = 0;
     for (const group of wordGroups(components)) {
       // Each group begins a new word.
-      let used = wordBits;
-      for (const { index, variable } of group.toSorted((a, b) => bitsOf(bits, a) - bitsOf(bits, b))) {
-        const width = bits[variable.index]!;
-        if (used + width > wordBits) {
-          word++;
-          used = 0;
+      let freeBits = 0;
+      for (const component of group.toSorted((a, b) => bitsOf(bits, a) - bitsOf(bits, b))) {
+        const width = bitsOf(bits, component);
+        if (width > freeBits) {
+          wordCount++;
+          freeBits = wordBits;
         }
-        this.word[index] = word;
-        this.shift[index] = used;
-        this.mask[index] = 2 ** width - 1;
-        used += width;
+        this.word[component.index] = wordCount - 1;
+        this.shift[component.index] = wordBits - freeBits;
+        this.mask[component.index] = 2 ** width - 1;
+        freeBits -= width;
       }
     }
-    this.words = word + 1;
+    this.words = wordCount;
+  }
+
+  get componentCount(): number {
+    return this.word.length;
   }
 
   /** True if an id fits into a component's field. */
@@ -69,31 +79,41 @@ export class Packing {
     return id <= this.mask[component]!;
   }
 
-  /** The id of one component of a row. */
-  idAt(component: number, row: Row, at: number): number {
-    const word = row[at + this.word[component]!]!;
-    return (word >>> this.shift[component]!) & this.mask[component]!;
+  /** Which word of a row has a component's field. */
+  wordOf(component: number): number {
+    return this.word[component]!;
+  }
+
+  /** An id, shifted into a component's field. */
+  fieldBits(component: number, id: number): number {
+    return id << this.shift[component]!;
   }
 
   /** A mask for a component's field within its word. */
   fieldMask(component: number): number {
-    return this.mask[component]! << this.shift[component]!;
+    return this.fieldBits(component, this.mask[component]!);
   }
 
-  unpack(row: Row, at: number, ids: Ids): void {
-    const { word, shift, mask } = this;
-    for (let component = 0; component < word.length; component++) {
-      const bits = row[at + word[component]!]!;
-      ids[component] = (bits >>> shift[component]!) & mask[component]!;
+  /** Extracts a component's id from the bits of its word. */
+  idInWord(component: number, bits: number): number {
+    return (bits >>> this.shift[component]!) & this.mask[component]!;
+  }
+
+  /** The id of one component of a row. */
+  idAt(component: number, rows: Row, rowStart: number): number {
+    return this.idInWord(component, rows[rowStart + this.wordOf(component)]!);
+  }
+
+  unpack(rows: Row, rowStart: number, ids: Ids): void {
+    for (let component = 0; component < this.componentCount; component++) {
+      ids[component] = this.idAt(component, rows, rowStart);
     }
   }
 
-  pack(ids: Ids, row: Row, at: number): void {
-    const { word, shift } = this;
-    row.fill(0, at, at + this.words);
-    for (let component = 0; component < word.length; component++) {
-      const to = at + word[component]!;
-      row[to]! |= ids[component]! << shift[component]!;
+  pack(ids: Ids, rows: Row, rowStart: number = 0): void {
+    rows.fill(0, rowStart, rowStart + this.words);
+    for (let component = 0; component < this.componentCount; component++) {
+      rows[rowStart + this.wordOf(component)]! |= this.fieldBits(component, ids[component]!);
     }
   }
 }
@@ -119,7 +139,10 @@ export function widestPacking(layout: Layout): Packing {
 export function widened(bits: readonly number[], valueCounts: readonly number[]): number[] {
   return bits.map((width, variable) => {
     const count = valueCounts[variable]!;
-    return count <= 2 ** firstBits ? width : Math.min(fieldBitsMax, Math.max(width, bitsFor(growth * count)));
+    if (count <= 2 ** firstBits) return width;
+
+    const wantedWidth = Math.max(width, bitsFor(growth * count));
+    return Math.min(fieldBitsMax, wantedWidth);
   });
 }
 
@@ -139,6 +162,7 @@ function bitsOf(bits: readonly number[], { variable }: Component): number {
 function wordGroups(components: readonly Component[]): Component[][] {
   const groups = new Map<unknown, Component[]>();
   for (const component of components) {
+    // The path of `msgs[s1][s2]` is [s1, s2], and that of a plain variable is empty.
     const { path } = component;
     const key = path.length === 1 ? path[0] : path.length;
     const group = groups.get(key);

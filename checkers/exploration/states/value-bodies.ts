@@ -39,53 +39,70 @@ function formOf(value: object): number {
   return value instanceof Map ? forms.map : forms.record;
 }
 
-/**
- * Appends a value to a body, and returns the body. `idOf` returns the id of a part; -1 if it must be written
- * out.
- */
-export function writeBody(value: Value, idOf: (part: Value) => number, body: number[] = []): number[] {
-  if (fitsIntoHead(value)) body.push(head(forms.integer, value));
-  else if (typeof value === "object" && value !== null) {
-    const form = formOf(value);
-    const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
-    body.push(head(form, parts.length));
-    for (let i = 0; i < parts.length; i++) {
-      const id = fitsIntoHead(parts[i]!) ? -1 : idOf(parts[i]!);
-      if (id >= 0) body.push(head(forms.part, id));
-      else writeBody(parts[i]!, idOf, body);
-    }
-  } else {
-    const text = literalOf(value as Atom);
-    body.push(head(forms.atom, text.length));
-    for (let i = 0; i < text.length; i++) body.push(text.charCodeAt(i));
+/** Appends a value to a body, and returns the body. A part for which `idOf` has no id is written out. */
+export function writeBody(
+  value: Value,
+  idOf: (part: Value) => number | undefined,
+  body: number[] = [],
+): number[] {
+  if (fitsIntoHead(value)) {
+    body.push(head(forms.integer, value));
+    return body;
+  }
+
+  if (typeof value !== "object" || value === null) {
+    const literal = literalOf(value as Atom);
+    body.push(head(forms.atom, literal.length));
+    for (let i = 0; i < literal.length; i++) body.push(literal.charCodeAt(i));
+    return body;
+  }
+
+  const form = formOf(value);
+  const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
+  body.push(head(form, parts.length));
+  for (const part of parts) {
+    const id = fitsIntoHead(part) ? undefined : idOf(part);
+    if (id === undefined) writeBody(part, idOf, body);
+    else body.push(head(forms.part, id));
   }
   return body;
 }
 
 /** Builds the value whose body begins at the cursor, and moves the cursor past it. */
-export function readBody(ints: Int32Array, cursor: { at: number }, partOf: (id: number) => Value): Value {
-  const first = ints[cursor.at++]!;
+export function readBody(
+  ints: Int32Array,
+  cursor: { position: number },
+  partOf: (id: number) => Value,
+): Value {
+  const first = ints[cursor.position++]!;
   const form = first & (2 ** formBits - 1);
   const number = first >> formBits;
+
   if (form === forms.integer) return number;
   if (form === forms.part) return partOf(number);
   if (form === forms.atom) {
-    const units = ints.subarray(cursor.at, cursor.at + number);
-    cursor.at += number;
+    const units = ints.subarray(cursor.position, cursor.position + number);
+    cursor.position += number;
     return parseLiteral(Array.from(units, (unit) => String.fromCharCode(unit)).join(""));
   }
+
   const parts: Value[] = [];
   for (let i = 0; i < number; i++) parts.push(readBody(ints, cursor, partOf));
+  return assemble(form, parts);
+}
+
+function assemble(form: number, parts: readonly Value[]): Value {
   // A copy takes less memory than an array that has grown.
   if (form === forms.list) return parts.slice();
   if (form === forms.set) return setInOrder(parts.slice());
   if (form === forms.nativeSet) return new Set(parts);
-  const keys = parts.splice(0, number / 2);
-  const entries = keys.map((key, i) => [key, parts[i]] as const);
+
+  const keys = parts.slice(0, parts.length / 2);
+  const entries = keys.map((key, i) => [key, parts[keys.length + i]] as const);
   return form === forms.map ? new Map(entries) : (Object.fromEntries(entries) as Value);
 }
 
-/** The first element of a list that begins with a small integer, from the place of its body. */
-export function firstInteger(ints: Int32Array, place: number): number {
-  return ints[place + 1]! >> formBits;
+/** The first element of a list that begins with a small integer. It follows the list's own head. */
+export function firstInteger(ints: Int32Array, bodyStart: number): number {
+  return ints[bodyStart + 1]! >> formBits;
 }

@@ -12,46 +12,51 @@ export interface StoreListener {
   reordered(pairs: readonly FieldPair[]): void;
 }
 
+/** The values of one kind. */
+interface KindTable {
+  readonly ids: IdTable;
+  /** By id. A value from another worker is undefined here until it is needed. */
+  readonly values: Value[];
+  /** By id: where the value is encoded in the log, through which workers exchange values. */
+  readonly bodyStarts: number[];
+}
+
 /**
  * Gives equal values of one kind the same small id, and one object in each worker (hash-consing). A kind is a
  * variable, or the instances of actions. Like states, values count as equal if their 64-bit hashes are.
  */
 export class ValueStore {
   readonly #log: ValueLog;
-  /**
-   * By kind and id. A value from another worker is undefined until it is needed. `#places` has its position
-   * in the log, through which workers exchange values.
-   */
-  readonly #values: Value[][];
-  readonly #places: number[][];
-  readonly #ids: IdTable[];
+  readonly #tables: readonly KindTable[];
   /** One more kind, for atoms (values without parts, such as strings). The log refers to them by id. */
   readonly #atomKind: number;
-  readonly #atomOf = (id: number): Value => this.value(this.#atomKind, id);
-  readonly #atomId = (part: Value): number =>
-    typeof part === "object" && part !== null ? -1 : this.id(this.#atomKind, part);
   readonly #listener: StoreListener;
   readonly #isShared: boolean;
 
   /** A store that is not shared only reads the log. */
   constructor(log: SharedArrayBuffer, kinds: number, isShared: boolean, listener: StoreListener) {
     this.#isShared = isShared;
-    this.#log = new ValueLog(log, (kind, hash, place) => this.#add(kind, hash, place, undefined));
     this.#listener = listener;
     this.#atomKind = kinds;
-    this.#values = Array.from({ length: kinds + 1 }, () => []);
-    this.#places = this.#values.map(() => []);
-    this.#ids = this.#values.map(() => new IdTable());
+    this.#tables = Array.from({ length: kinds + 1 }, () => ({
+      ids: new IdTable(),
+      values: [],
+      bodyStarts: [],
+    }));
+    this.#log = new ValueLog(log, (kind, hash, bodyStart) => {
+      this.#tables[kind]!.bodyStarts.push(bodyStart);
+      this.#assignId(kind, hash);
+    });
   }
 
   /** The memory that it takes besides the heap and the log. */
   get bytes(): number {
-    return this.#ids.reduce((sum, { bytes }) => sum + bytes, 0);
+    return this.#tables.reduce((sum, { ids }) => sum + ids.bytes, 0);
   }
 
   /** The number of values of each kind, followed by the number of atoms. */
   get counts(): readonly number[] {
-    return this.#values.map(({ length }) => length);
+    return this.#tables.map(({ values }) => values.length);
   }
 
   /** True if the log has hardly any room for more values. */
@@ -60,29 +65,33 @@ export class ValueStore {
   }
 
   count(kind: number): number {
-    return this.#values[kind]!.length;
+    return this.#tables[kind]!.values.length;
   }
 
   /** The frozen value of an id; the same object each time. */
   value(kind: number, id: number): Value {
-    const value = this.#values[kind]![id];
-    if (value !== undefined) return value;
-    const at = this.#places[kind]![id];
-    // A value that is not in the log cannot be missing, so it is `undefined` itself.
-    if (at === undefined) return undefined;
-    const built = readBody(this.#log.ints, { at }, this.#atomOf);
-    return (this.#values[kind]![id] = freeze(built));
+    const { values, bodyStarts } = this.#tables[kind]!;
+    if (values[id] !== undefined) return values[id];
+
+    // Only values from the log wait to be decoded. So any other value really is `undefined`.
+    const position = bodyStarts[id];
+    if (position === undefined) return undefined;
+
+    values[id] = freeze(readBody(this.#log.ints, { position }, this.#atomWithId));
+    return values[id];
   }
 
   /** The id of a value. A new value is frozen. Throws ModelError if it is not a valid value. */
   id(kind: number, value: Value): number {
     const hash = hashOf(value);
-    const known = this.#ids[kind]!.find(hash);
-    const id = known < 0 ? this.#append(kind, hash, freeze(value)) : known;
+    const id = this.#tables[kind]!.ids.find(hash) ?? this.#add(kind, hash, freeze(value));
+
     // Equal records may differ in the order of their fields. The audit must know if such records were merged.
-    const order = fieldOrderOf(value);
-    if (order !== 0 && order !== fieldOrderOf(this.value(kind, id)))
+    const fieldOrder = fieldOrderOf(value);
+    const hasFieldOrder = fieldOrder !== 0;
+    if (hasFieldOrder && fieldOrder !== fieldOrderOf(this.value(kind, id))) {
       this.#listener.reordered(swappedFields(value, this.value(kind, id)));
+    }
     return id;
   }
 
@@ -96,22 +105,30 @@ export class ValueStore {
     this.#log.peek(visit);
   }
 
-  #append(kind: number, hash: Hash, value: Value): number {
-    if (!this.#isShared) return this.#add(kind, hash, -1, value);
-    // As much as possible happens outside of the lock.
-    const body = writeBody(value, this.#atomId);
+  #add(kind: number, hash: Hash, value: Value): number {
+    if (!this.#isShared) return this.#assignId(kind, hash, value);
+
+    // `append` locks the log, so as much as possible is done before it.
+    const body = writeBody(value, this.#idIfAtom);
     this.catchUp();
-    const ids = this.#ids[kind]!;
-    const place = this.#log.append(kind, hash, body, () => ids.find(hash) >= 0);
-    return place < 0 ? ids.find(hash) : this.#add(kind, hash, place, value);
+
+    const { ids, bodyStarts } = this.#tables[kind]!;
+    const bodyStart = this.#log.append(kind, hash, body, () => ids.find(hash) !== undefined);
+    if (bodyStart === "known") return ids.find(hash)!;
+    bodyStarts.push(bodyStart);
+    return this.#assignId(kind, hash, value);
   }
 
-  /** `place` is -1 for a value that is not in the log. */
-  #add(kind: number, hash: Hash, place: number, value: Value): number {
-    const id = this.#ids[kind]!.add(hash);
-    this.#values[kind]!.push(value);
-    if (place >= 0) this.#places[kind]!.push(place);
+  #assignId(kind: number, hash: Hash, value?: Value): number {
+    const { ids, values } = this.#tables[kind]!;
+    const id = ids.add(hash);
+    values.push(value);
     if (kind !== this.#atomKind) this.#listener.added(kind, id, hash);
     return id;
   }
+
+  readonly #atomWithId = (id: number): Value => this.value(this.#atomKind, id);
+
+  readonly #idIfAtom = (part: Value): number | undefined =>
+    typeof part === "object" && part !== null ? undefined : this.id(this.#atomKind, part);
 }

@@ -11,8 +11,6 @@ const nearCalls = 32;
 /** A function's later calls are not `new` any more, so that busy functions leave time for rare ones. */
 const newCallsMax = 10_000;
 
-const access = { read: 1, written: 2 } as const;
-
 /** True if exactly one bit is set, at an even position. */
 function isPowerOfFour(count: number): boolean {
   return (count & (count - 1)) === 0 && (count & 0x55555555) !== 0;
@@ -23,15 +21,14 @@ function isPowerOfFour(count: number): boolean {
  * in this way.
  */
 export class Firsts {
-  /** For each position: the bits of `access`. */
-  readonly #touched: Uint8Array;
-  /** How often each result has occurred. */
-  readonly #results: Float64Array = new Float64Array(4);
-  #calls = 0;
+  /** For each position of a state: true if any call has read it, or written it. */
+  readonly #wasRead: boolean[];
+  readonly #wasWritten: boolean[];
+  readonly #countByResult: Float64Array = new Float64Array(4);
+  readonly #catchesErrors: boolean;
+  #callCount = 0;
   /** The number of the last call that had a new result or a new access. */
-  #lastFirst = 0;
-
-  readonly #catches: boolean;
+  #lastNovelCall = 0;
 
   /**
    * `positions`: the number of ids that a call can read. `author`: the function that the model's author
@@ -39,8 +36,9 @@ export class Firsts {
    */
   constructor(positions: number, author: unknown) {
     // A function that catches errors may hide that it changes a value in place. Only the audit can see that.
-    this.#catches = /\b(?:catch|finally)\b/.test(String(author));
-    this.#touched = new Uint8Array(positions);
+    this.#catchesErrors = /\b(?:catch|finally)\b/.test(String(author));
+    this.#wasRead = Array<boolean>(positions).fill(false);
+    this.#wasWritten = Array<boolean>(positions).fill(false);
   }
 
   /**
@@ -51,26 +49,30 @@ export class Firsts {
     { reads, written }: { readonly reads: readonly number[]; readonly written: readonly number[] },
     result: number,
   ): Urgency {
-    const count = ++this.#results[result]!;
-    const isRare = isPowerOfFour(count);
-    const newAccesses = this.#touch(reads, access.read) + this.#touch(written, access.written);
-    this.#calls++;
-    if (count === 1 || newAccesses > 0) this.#lastFirst = this.#calls;
-    if (isRare || newAccesses > 0) return "first";
-    if (this.#catches) return "caught";
-    if (this.#calls <= this.#lastFirst + nearCalls) return "near";
-    return this.#calls < newCallsMax ? "new" : "none";
-  }
+    this.#callCount++;
+    const resultCount = ++this.#countByResult[result]!;
+    const hasNewRead = markAll(this.#wasRead, reads);
+    const hasNewWrite = markAll(this.#wasWritten, written);
 
-  /** Marks the positions, and returns how many were not marked before. */
-  #touch(positions: readonly number[], bit: number): number {
-    let newAccesses = 0;
-    for (let i = 0; i < positions.length; i++) {
-      if ((this.#touched[positions[i]!]! & bit) === 0) newAccesses++;
-      this.#touched[positions[i]!]! |= bit;
+    if (resultCount === 1 || hasNewRead || hasNewWrite) {
+      this.#lastNovelCall = this.#callCount;
+      return "first";
     }
-    return newAccesses;
+    if (isPowerOfFour(resultCount)) return "first";
+    if (this.#catchesErrors) return "caught";
+    if (this.#callCount <= this.#lastNovelCall + nearCalls) return "near";
+    return this.#callCount < newCallsMax ? "new" : "none";
   }
+}
+
+/** Returns true if some position was not marked before. */
+function markAll(isMarked: boolean[], positions: readonly number[]): boolean {
+  let hasNewPosition = false;
+  for (const position of positions) {
+    hasNewPosition ||= !isMarked[position];
+    isMarked[position] = true;
+  }
+  return hasNewPosition;
 }
 
 /** An action whose steps from one row deserve an audit. */

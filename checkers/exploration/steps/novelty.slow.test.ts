@@ -69,7 +69,7 @@ it("keeps no effects of a direct action, and checks temporal properties with it"
   expect(verdicts).toMatchObject([{ name: "Ends", verdict: "holds" }]);
   const { effects } = choices.mock.contexts[0] as Transitions;
   expect(effects.count).toBeLessThan(places / 2);
-  expect(effects.records.findLastIndex((int) => int !== 0)).toBeLessThan(
+  expect(effects.records.ints.findLastIndex((int) => int !== 0)).toBeLessThan(
     effects.recordOf(effects.count - 1) + 100,
   );
   // Any two places could have the same hash.

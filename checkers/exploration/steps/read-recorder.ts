@@ -10,10 +10,6 @@ import type { Ids } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { Tracked, type Tracker } from "./tracked-state.ts";
 
-/** Values of `#readableGhost` besides the number of a variable. */
-const noGhost = -1;
-const allGhosts = -2;
-
 /**
  * Runs a model's functions on states and records which components (variables, or entries of tables) they read
  * and write. A state is given as the ids of its components' values. The function gets `Tracked` objects,
@@ -47,8 +43,8 @@ export class Recorder implements Tracker {
   /** For each position: the call that last read it. The number can pass 2^31. */
   readonly #readIn: Float64Array;
   #state: Ids = new Int32Array(0);
-  /** Ghosts are variables for properties only. But an `update` may read the one that it changes. */
-  #readableGhost = noGhost;
+  /** Properties may read all ghosts, and actions none. An `update` may read the variable with this number. */
+  #readableGhost: "all" | "none" | number = "none";
   /** For each variable: the call that last updated it. */
   readonly #updatedIn: Float64Array;
   /** The first refusal in the running call. It is thrown again at the end, in case the model caught it. */
@@ -74,17 +70,20 @@ export class Recorder implements Tracker {
    */
   evaluate<T>(state: Ids, seesGhosts: boolean, run: (now: Now<unknown>) => T): T {
     this.#state = state;
-    this.#readableGhost = seesGhosts ? allGhosts : noGhost;
+    this.#readableGhost = seesGhosts ? "all" : "none";
     this.#refusal = undefined;
     this.call++;
     for (const list of [this.reads, this.ids, this.written, this.writtenIds]) empty(list);
+
     try {
-      const result = run(this.trackState(0));
+      const result = run(this.trackState());
       if (this.#refusal !== undefined) throw this.#refusal;
       return result;
     } catch (error) {
       if (this.#refusal !== undefined) throw this.#refusal;
-      if (this.isClonable || (error as Error | undefined)?.name !== "DataCloneError") throw error;
+      const isCloneError = (error as Error | undefined)?.name === "DataCloneError";
+      if (!isCloneError || this.isClonable) throw error;
+
       // `structuredClone` refuses proxies. The call is repeated with objects that it can copy.
       this.isClonable = true;
       return this.evaluate(state, seesGhosts, run);
@@ -98,8 +97,9 @@ export class Recorder implements Tracker {
    * changed.
    */
   take(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
-    return this.evaluate(state, false, (now) => {
-      const next = new Tracked(this.#layout.shape, this, 0, true);
+    const seesGhosts = false;
+    return this.evaluate(state, seesGhosts, (now) => {
+      const next = new Tracked(this.#layout.shape, this, "draft");
       const result: unknown = action.effect(now, next.object, ...parameters);
       empty(this.#tables);
       // An action that takes a step returns nothing.
@@ -134,8 +134,8 @@ export class Recorder implements Tracker {
   }
 
   /** One more state for the running call. Its ids begin at `offset`. */
-  trackState(offset: number): Now<unknown> {
-    return new Tracked(this.#layout.shape, this, offset, false).object;
+  trackState(offset: number = 0): Now<unknown> {
+    return new Tracked(this.#layout.shape, this, "read-only", offset).object;
   }
 
   /** The id at a position, which counts as read. */
@@ -194,7 +194,7 @@ export class Recorder implements Tracker {
   }
 
   #checkGhost(variable: number): void {
-    if (this.#readableGhost === allGhosts || this.#readableGhost === variable) return;
+    if (this.#readableGhost === "all" || this.#readableGhost === variable) return;
     this.refuse(
       `reads ${this.#layout.variables[variable]!.name}, which the model declares a ghost: only properties may read it (an action may write it, or change it with update)`,
     );

@@ -29,7 +29,8 @@ export class StepFinder implements Steps {
   offsets: Int32Array = new Int32Array(1 << 12);
   count = 0;
   readonly #transitions: Transitions;
-  #at = 0;
+  /** Where the row begins whose steps are being found. */
+  #rowStart = 0;
 
   constructor(transitions: Transitions) {
     this.#transitions = transitions;
@@ -40,17 +41,19 @@ export class StepFinder implements Steps {
     const transitions = this.#transitions;
     this.count = 0;
     transitions.effects.dropTemporary();
-    this.#pass(rows, false);
+    this.#findSteps(rows, "remembered");
     // The effects of direct actions are temporary, so they must come last.
-    if (transitions.hasDirect) this.#pass(rows, true);
+    if (transitions.hasDirect) this.#findSteps(rows, "direct");
     return this;
   }
 
-  #pass({ rows, first, stride, count }: Rows, isDirect: boolean): void {
+  #findSteps({ rows, first, stride, count }: Rows, actions: "remembered" | "direct"): void {
+    const transitions = this.#transitions;
     for (let row = 0; row < count; row++) {
-      this.#at = first + row * stride;
-      this.#transitions.suspects.row = row;
-      this.#transitions.forEachEnabled(rows, this.#at, isDirect, this.#add);
+      this.#rowStart = first + row * stride;
+      transitions.suspects.row = row;
+      if (actions === "direct") transitions.forEachDirectEffect(rows, this.#rowStart, this.#add);
+      else transitions.forEachRememberedEffect(rows, this.#rowStart, this.#add);
     }
   }
 
@@ -60,6 +63,6 @@ export class StepFinder implements Steps {
       this.offsets = withRoom(this.offsets, this.count + 1);
     }
     this.effects[this.count] = this.#transitions.effects.recordOf(effect);
-    this.offsets[this.count++] = this.#at;
+    this.offsets[this.count++] = this.#rowStart;
   };
 }

@@ -1,133 +1,123 @@
-import { field, shapeBits, shapeMask, writeInts } from "./effect-record.ts";
+import type { Fingerprints } from "../states/fingerprints.ts";
+import type { Packing, Row } from "../states/packing.ts";
+import type { EffectRecords } from "./effect-record.ts";
+import type { Effects } from "./effects.ts";
+import type { Rows, Steps } from "./step-finder.ts";
 
-/*
- * An exploration spends most of its time in loops like those below. Each is a function of typed arrays and
- * numbers alone: V8 compiles array parameters that are never assigned to best (up to four times faster than
- * fields or captured variables). Each does one thing to a whole batch, so that the cache misses of neighbours
- * overlap. Constants are copied into each module of loops, because V8 folds a module's own constants into the
- * code and loads imported ones at each use.
- *
- * The loops use the same names for the same data:
- *
- *   rows      states, one after the other: `words` ints of packed components, then `width` ints of
- *             fingerprints
- *   width     two ints, [lo, hi], for each permutation of the symmetry
- *   records   the records of all effects (effect-record.ts)
- *   effects   for each step of the batch, where its record begins in `records`
- *   offsets   for each step, where the state before it begins in `rows`
- *   prints    for each step, the `width` ints of its successor's fingerprints
- *   fresh     the positions in the batch of the steps that have led to new states
- */
-const shapeAt: number = field.shape;
-const changeAt: number = field.change;
-const unreadCountShift: number = shapeBits;
-const writeCountMask: number = shapeMask;
-const intsPerWrite: number = writeInts;
-
-/**
- * Computes the fingerprints of `count` successors without making the successors. All fingerprints go into
- * `prints`, `width` ints for each successor; the smallest of each orbit goes into `lo` and `hi`.
- *
- * The high half decides which one is smallest. The low half determines the place in the table and must stay
- * evenly distributed.
- *
- * A fingerprint is the XOR of one hash for each component. `word`, `shift` and `fieldMask` say where a row
- * has the id of each component's value. The hashes of that value begin at
- * `hashes[hashAt[component] + id * width]`.
- */
-export function fingerprintSuccessors(
-  rows: Int32Array,
-  words: number,
-  effects: Int32Array,
-  offsets: Int32Array,
-  count: number,
-  records: Int32Array,
-  hashes: Int32Array,
-  hashAt: Int32Array,
-  word: Int32Array,
-  shift: Int32Array,
-  fieldMask: Int32Array,
-  width: number,
-  prints: Int32Array,
-  lo: Int32Array,
-  hi: Int32Array,
-): void {
-  for (let i = 0; i < count; i++) {
-    const record = effects[i]!;
-    const from = offsets[i]!;
-    const printAt = i * width;
-    // The fingerprint of the state itself stays in registers.
-    let leastLo = rows[from + words]! ^ records[record + changeAt]!;
-    let leastHi = rows[from + words + 1]! ^ records[record + changeAt + 1]!;
-    for (let p = 2; p < width; p++) {
-      prints[printAt + p] = rows[from + words + p]! ^ records[record + changeAt + p]!;
-    }
-
-    // Removes the old values of the components that the effect overwrites without reading them.
-    const shape = records[record + shapeAt]!;
-    let unreadAt = record + changeAt + width + intsPerWrite * (shape & writeCountMask);
-    const endOfUnread = unreadAt + (shape >>> unreadCountShift);
-    for (; unreadAt < endOfUnread; unreadAt++) {
-      const component = records[unreadAt]!;
-      const bits = rows[from + word[component]!]!;
-      const id = (bits >>> shift[component]!) & fieldMask[component]!;
-      const entry = hashAt[component]! + id * width;
-      leastLo ^= hashes[entry]!;
-      leastHi ^= hashes[entry + 1]!;
-      for (let p = 2; p < width; p++) {
-        prints[printAt + p]! ^= hashes[entry + p]!;
-      }
-    }
-
-    prints[printAt] = leastLo;
-    prints[printAt + 1] = leastHi;
-    for (let p = 2; p < width; p += 2) {
-      const permutedHi = prints[printAt + p + 1]!;
-      if (permutedHi > leastHi || (permutedHi === leastHi && prints[printAt + p]! >= leastLo)) continue;
-      leastLo = prints[printAt + p]!;
-      leastHi = permutedHi;
-    }
-    // In the table, 0 marks a free slot.
-    lo[i] = leastLo === 0 ? 1 : leastLo;
-    hi[i] = leastHi === 0 ? 1 : leastHi;
-  }
+/** Successors that have proved new. */
+export interface NewStates {
+  /** Where their rows are stored. */
+  readonly target: Rows;
+  readonly steps: Steps;
+  /** For each row of `target`: the index of the step that leads to it. */
+  readonly stepOfRow: Int32Array;
 }
 
 /**
- * Makes the new states `begin` to `end` of `fresh`: copies the rows before and replays the effects. The new
- * rows go into `out`, from the offset `to` on.
+ * Computes the successors of many steps. Most of them are known states, so it first computes only their
+ * fingerprints, and later the rows of those that have proved new.
+ *
+ * A *row* is a state: some words with the packed ids of its components' values, and then `width` ints of
+ * fingerprints. There is one fingerprint, a pair [lo, hi], for each permutation of the symmetry. It is the
+ * XOR of one hash for each component. The *record* of a step's effect says how the step changes both parts.
+ *
+ * An exploration spends much of its time in these loops. So they allocate nothing, and load their arrays into
+ * local constants first.
  */
-export function appendSuccessors(
-  rows: Int32Array,
-  words: number,
-  width: number,
-  effects: Int32Array,
-  offsets: Int32Array,
-  fresh: Int32Array,
-  begin: number,
-  end: number,
-  out: Int32Array,
-  to: number,
-  records: Int32Array,
-  prints: Int32Array,
-): void {
-  let row = to;
-  for (let f = begin; f < end; f++) {
-    const position = fresh[f]!;
-    const record = effects[position]!;
-    const from = offsets[position]!;
-    for (let k = 0; k < words; k++) out[row + k] = rows[from + k]!;
-    const shape = records[record + shapeAt]!;
-    let writeAt = record + changeAt + width;
-    const endOfWrites = writeAt + intsPerWrite * (shape & writeCountMask);
-    for (; writeAt < endOfWrites; writeAt += intsPerWrite) {
-      const changed = row + records[writeAt]!;
-      const keptBits = records[writeAt + 1]!;
-      const newBits = records[writeAt + 2]!;
-      out[changed] = (out[changed]! & keptBits) | newBits;
+export class SuccessorBatch {
+  /** For each step: the halves of its successor's smallest fingerprint, which identifies it in the table. */
+  lo: Int32Array = new Int32Array(0);
+  hi: Int32Array = new Int32Array(0);
+  /** For each step: all `width` ints of its successor's fingerprints. */
+  #prints: Int32Array = new Int32Array(0);
+  readonly #records: EffectRecords;
+  readonly #fingerprints: Fingerprints;
+
+  constructor(effects: Effects, fingerprints: Fingerprints) {
+    this.#records = effects.records;
+    this.#fingerprints = fingerprints;
+  }
+
+  computeFingerprints(rows: Row, steps: Steps, packing: Packing): void {
+    this.#reserve(steps.count);
+    this.#applyEffects(rows, steps, packing);
+    this.#selectSmallest(steps.count);
+  }
+
+  #reserve(stepCount: number): void {
+    if (stepCount <= this.lo.length) return;
+    const capacity = 2 * stepCount;
+    this.lo = new Int32Array(capacity);
+    this.hi = new Int32Array(capacity);
+    this.#prints = new Int32Array(capacity * this.#fingerprints.width);
+  }
+
+  #applyEffects(rows: Row, { effects, offsets, count }: Steps, packing: Packing): void {
+    const records = this.#records;
+    const fingerprints = this.#fingerprints;
+    const prints = this.#prints;
+    const { width } = fingerprints;
+    const { ints } = records;
+
+    for (let step = 0; step < count; step++) {
+      const record = effects[step]!;
+      const rowStart = offsets[step]!;
+      const oldPrints = rowStart + packing.words;
+      const newPrints = step * width;
+      const change = records.fingerprintChangeStart(record);
+      for (let i = 0; i < width; i++) prints[newPrints + i] = rows[oldPrints + i]! ^ ints[change + i]!;
+
+      // If the effect overwrites a component without reading it, only the row knows which hash to remove.
+      const blindWriteCount = records.blindWriteCount(record);
+      for (let i = 0; i < blindWriteCount; i++) {
+        const component = records.blindWrite(record, i);
+        fingerprints.flip(component, packing.idAt(component, rows, rowStart), prints, newPrints);
+      }
     }
-    row += words;
-    const print = position * width;
-    for (let p = 0; p < width; p++) out[row++] = prints[print + p]!;
+  }
+
+  /** Does for each step what `leastFingerprint` does, and must agree with it. */
+  #selectSmallest(stepCount: number): void {
+    const { lo, hi } = this;
+    const { width } = this.#fingerprints;
+    const prints = this.#prints;
+
+    for (let step = 0; step < stepCount; step++) {
+      const start = step * width;
+      let leastLo = prints[start]!;
+      let leastHi = prints[start + 1]!;
+      for (let pair = start + 2; pair < start + width; pair += 2) {
+        const otherLo = prints[pair]!;
+        const otherHi = prints[pair + 1]!;
+        const isSmaller = otherHi === leastHi ? otherLo < leastLo : otherHi < leastHi;
+        if (!isSmaller) continue;
+        leastLo = otherLo;
+        leastHi = otherHi;
+      }
+
+      // In the table, 0 marks a free slot, so neither half may be 0.
+      lo[step] = leastLo === 0 ? 1 : leastLo;
+      hi[step] = leastHi === 0 ? 1 : leastHi;
+    }
+  }
+
+  /** Builds the rows of new states. Their steps must be those of the last `computeFingerprints`. */
+  writeRows(parentRows: Row, { target, steps, stepOfRow }: NewStates): void {
+    const { rows, first, stride, count } = target;
+    const { effects, offsets } = steps;
+    const { width } = this.#fingerprints;
+    const records = this.#records;
+    const prints = this.#prints;
+    const words = stride - width;
+
+    for (let row = 0; row < count; row++) {
+      const step = stepOfRow[row]!;
+      const parentStart = offsets[step]!;
+      const rowStart = first + row * stride;
+
+      for (let i = 0; i < words; i++) rows[rowStart + i] = parentRows[parentStart + i]!;
+      records.applyPatches(effects[step]!, rows, rowStart);
+      for (let i = 0; i < width; i++) rows[rowStart + words + i] = prints[step * width + i]!;
+    }
   }
 }

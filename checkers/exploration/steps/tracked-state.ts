@@ -74,19 +74,20 @@ export class Tracked {
   readonly #call: number;
   /** Where this state's ids begin among those of the call. A step property reads two states. */
   readonly #offset: number;
-  readonly #isDraft: boolean;
+  readonly #access: "draft" | "read-only";
   /**
    * By position: the tables that were handed out, and the values that were assigned. Other positions are
    * holes.
    */
   #slots: Value[] | undefined;
 
-  constructor(shape: TableShape, tracker: Tracker, offset: number, isDraft: boolean) {
+  constructor(shape: TableShape, tracker: Tracker, access: "draft" | "read-only", offset: number = 0) {
     this.#shape = shape;
     this.#tracker = tracker;
     this.#call = tracker.call;
     this.#offset = offset;
-    this.#isDraft = isDraft;
+    this.#access = access;
+
     const proxy = new Proxy(this, Tracked.#handler) as unknown as Record<string, Value>;
     this.object = tracker.isClonable ? withAccessors(proxy, shape) : proxy;
   }
@@ -161,19 +162,23 @@ export class Tracked {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string);
     if (shape === undefined) return this.#getOtherKey(key);
+
     if (this.#slots !== undefined && shape.position in this.#slots) {
-      const slot = this.#slots[shape.position];
-      if (shape.isGhost && trackedOf(slot) === undefined) this.#tracker.checkAssigned(shape.variable);
-      return slot;
+      const keptValue = this.#slots[shape.position];
+      const isAssignedGhost = shape.isGhost && trackedOf(keptValue) === undefined;
+      if (isAssignedGhost) this.#tracker.checkAssigned(shape.variable);
+      return keptValue;
     }
+
     if (shape.kind === "entry") return this.#tracker.read(shape.component, this.#offset);
-    return this.#keep(shape, new Tracked(shape, this.#tracker, this.#offset, this.#isDraft).object);
+    const table = new Tracked(shape, this.#tracker, this.#access, this.#offset);
+    return this.#keep(shape, table.object);
   }
 
   #set(key: string | symbol, value: Value): true {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string) ?? this.#refuseName(String(key));
-    if (!this.#isDraft) {
+    if (this.#access === "read-only") {
       const hint = this.#isWholeState
         ? ""
         : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
@@ -195,10 +200,10 @@ export class Tracked {
     if (this.#shape.entries.has(key as string) || key in Object.prototype) return true;
     // A failed `assert` asks whether its arguments are errors.
     if (key === "stack") return false;
-    // A table has no entry for the name "s1", but the model's author surely means the identity.
-    const isMistake =
-      typeof key === "string" && !this.#isWholeState && !isIdentity(key) && !this.#mayLack(key);
-    if (isMistake) this.#refuseName(key);
+    if (typeof key !== "string" || this.#isWholeState) return false;
+
+    // `"s1" in table` would be false, but the model's author surely means the identity s1.
+    if (!isIdentity(key) && !this.#mayLack(key)) this.#refuseName(key);
     return false;
   }
 

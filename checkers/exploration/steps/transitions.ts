@@ -61,6 +61,15 @@ interface Plan {
   readonly fixedByAction: readonly (readonly number[])[];
 }
 
+/** The parts of a `Program` that transitions use. */
+interface TransitionContext {
+  readonly layout: Layout;
+  readonly store: ValueStore;
+  readonly recorder: Recorder;
+  readonly effects: Effects;
+  readonly packing: Packing;
+}
+
 /** The results of a call that `Firsts` tells apart. */
 const callResult = { disabled: 0, taken: 1, noLists: 2, someLists: 3 } as const;
 
@@ -123,20 +132,13 @@ export class Transitions {
   #isDirect: readonly boolean[];
   /** Made on demand, and dropped when the packing or the direct actions change. */
   #plan: Plan | undefined;
-  /** For each of the first instances: 1 if it has taken a step. */
-  readonly #wasEnabled: Uint8Array = new Uint8Array(auditedInstances);
+  /** Those of the first `auditedInstances` that have taken a step. */
+  readonly #takenInstances: Set<number> = new Set();
   #packing: Packing;
   /** The number of expanded states when the direct actions were last chosen. */
   #chosenAt = 0;
 
-  constructor(
-    model: Model<unknown>,
-    layout: Layout,
-    store: ValueStore,
-    recorder: Recorder,
-    effects: Effects,
-    packing: Packing,
-  ) {
+  constructor(model: Model<unknown>, { layout, store, recorder, effects, packing }: TransitionContext) {
     this.#model = model;
     this.#store = store;
     this.#instanceKind = layout.variables.length;
@@ -209,16 +211,27 @@ export class Transitions {
     return this.#isDirect.includes(true);
   }
 
-  /**
-   * Calls `enabled` with the number of each effect that is enabled in a row, either of the direct actions or
-   * of the others. Throws ModelError and PackingOutgrown.
-   */
-  forEachEnabled(row: Row, at: number, isDirect: boolean, enabled: (effect: number) => void): void {
-    const { remembered, direct, cursor } = this.#moveTo(row, at);
-    if (isDirect) this.#tryEach(direct.fixed, true, enabled);
-    else cursor.forEachEnabled(this.#trie, this.#learnFixed, enabled);
-    for (const source of (isDirect ? direct : remembered).sources)
-      this.#tryEach(this.#instancesFrom(source, isDirect), isDirect, enabled);
+  /** Visits the effect of each enabled instance that is not direct. Throws ModelError and PackingOutgrown. */
+  forEachRememberedEffect(rows: Row, rowStart: number, visit: (effect: number) => void): void {
+    const { remembered, cursor } = this.#moveTo(rows, rowStart);
+    cursor.forEachEnabled(this.#trie, this.#learnFixed, visit);
+
+    for (const source of remembered.sources) {
+      for (const instance of this.#rememberedInstances(source)) visitIfEnabled(this.#leafOf(instance), visit);
+    }
+  }
+
+  /** The same for the direct actions. */
+  forEachDirectEffect(rows: Row, rowStart: number, visit: (effect: number) => void): void {
+    const { direct } = this.#moveTo(rows, rowStart);
+    this.effects.beginTemporary();
+    for (const instance of direct.fixed) visitIfEnabled(this.#run(instance, "direct"), visit);
+
+    for (const source of direct.sources) {
+      for (const instance of this.#runSource(source, "direct")) {
+        visitIfEnabled(this.#run(instance, "direct"), visit);
+      }
+    }
   }
 
   /**
@@ -226,12 +239,15 @@ export class Transitions {
    * action there, enabled or not. No action may be direct.
    */
   candidatesIn(row: Row): readonly (readonly number[])[] {
-    const { remembered, fixedByAction } = this.#moveTo(row, 0);
+    const { remembered, fixedByAction } = this.#moveTo(row);
     if (remembered.sources.length === 0) return fixedByAction;
-    const all = fixedByAction.map((fixed) => [...fixed]);
-    for (const source of remembered.sources)
-      all[source.actionIndex] = all[source.actionIndex]!.concat(this.#instancesFrom(source, false));
-    return all;
+
+    const byAction = [...fixedByAction];
+    for (const source of remembered.sources) {
+      const { actionIndex } = source;
+      byAction[actionIndex] = byAction[actionIndex]!.concat(this.#rememberedInstances(source));
+    }
+    return byAction;
   }
 
   /** The record of an instance's effect in the current state; undefined if it is not enabled. */
@@ -241,9 +257,9 @@ export class Transitions {
   }
 
   /** Makes a row the current state, and returns what to try there. */
-  #moveTo(row: Row, at: number): Plan {
+  #moveTo(rows: Row, rowStart: number = 0): Plan {
     this.#plan ??= this.#makePlan();
-    this.#plan.cursor.moveTo(row, at);
+    this.#plan.cursor.moveTo(rows, rowStart);
     this.#ids = this.#plan.cursor.ids;
     return this.#plan;
   }
@@ -251,53 +267,35 @@ export class Transitions {
   /** The leaf of a remembered instance in the current state. Runs the instance if the trie lacks it. */
   #leafOf(instance: number): number {
     const leaf = this.#trie.find(this.#roots[instance]!, this.#ids);
-    return leaf === missing ? this.#run(instance, false) : leaf;
+    return leaf === missing ? this.#run(instance, "remembered") : leaf;
   }
 
   /** Adds the current state's path to one of the cursor's tries, and returns its root. */
-  readonly #learnFixed = (place: number): number => {
-    const instance = this.#plan!.remembered.fixed[place]!;
+  readonly #learnFixed = (trie: number): number => {
+    const instance = this.#plan!.remembered.fixed[trie]!;
     this.#leafOf(instance);
     return this.#roots[instance]!;
   };
 
   #makePlan(): Plan {
-    const remembered = this.#candidatesOf(false);
-    const direct = this.#candidatesOf(true);
-    return {
-      remembered,
-      direct,
-      fixedByAction: this.#model.actions.map((action) =>
-        remembered.fixed.filter((instance) => this.instances[instance]!.action === action),
-      ),
-      cursor: new Cursor(
-        this.#packing,
-        remembered.fixed.map((instance) => this.#roots[instance]!),
-      ),
-    };
-  }
-
-  #tryEach(instances: readonly number[], isDirect: boolean, enabled: (effect: number) => void): void {
-    if (isDirect) this.effects.beginTemporary();
-    for (let i = 0; i < instances.length; i++) {
-      const instance = instances[i]!;
-      const leaf = isDirect ? this.#run(instance, true) : this.#leafOf(instance);
-      if (leaf !== disabledLeaf) enabled(decodeLeaf(leaf));
-    }
-  }
-
-  #candidatesOf(isDirect: boolean): Candidates {
-    const fixed = this.#model.actions.flatMap((action, index) =>
-      this.#isDirect[index] === isDirect
-        ? attempt(`the parameters of ${action.name}`, action.effect, () =>
-            fixedLists(action).map((list) => this.instance(index, list)),
-          )
-        : [],
+    const remembered = this.#candidatesOf({ isDirect: false });
+    const direct = this.#candidatesOf({ isDirect: true });
+    const fixedByAction = this.#model.actions.map((action) =>
+      remembered.fixed.filter((instance) => this.instances[instance]!.action === action),
     );
-    return {
-      fixed,
-      sources: this.#sources.filter(({ actionIndex }) => this.#isDirect[actionIndex] === isDirect),
-    };
+    const roots = remembered.fixed.map((instance) => this.#roots[instance]!);
+    return { remembered, direct, fixedByAction, cursor: new Cursor(this.#packing, roots) };
+  }
+
+  #candidatesOf({ isDirect }: { isDirect: boolean }): Candidates {
+    const fixed = this.#model.actions.flatMap((action, actionIndex) => {
+      if (this.#isDirect[actionIndex] !== isDirect) return [];
+      return attempt(`the parameters of ${action.name}`, action.effect, () =>
+        fixedLists(action).map((list) => this.instance(actionIndex, list)),
+      );
+    });
+    const sources = this.#sources.filter(({ actionIndex }) => this.#isDirect[actionIndex] === isDirect);
+    return { fixed, sources };
   }
 
   /** The number of an action with these parameters. */
@@ -306,14 +304,14 @@ export class Transitions {
   }
 
   /** Runs an instance on the current state, and returns its leaf. */
-  #run(instance: number, isDirect: boolean): number {
+  #run(instance: number, mode: "remembered" | "direct"): number {
     const { action, actionIndex, parameters } = this.instances[instance]!;
     const recorder = this.#recorder;
     enter(action.name);
     try {
       const taken = isTaken(recorder.take(this.#ids, action, parameters));
       const leaf = taken ? encodeLeaf(this.effects.add(instance, recorder)) : disabledLeaf;
-      if (!isDirect)
+      if (mode === "remembered")
         this.#roots[instance] = this.#trie.insert(this.#roots[instance]!, recorder.reads, recorder.ids, leaf);
 
       this.#noteActionCall(instance, actionIndex, taken);
@@ -330,9 +328,10 @@ export class Transitions {
     const recorder = this.#recorder;
     this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
     let urgency = this.#firsts[actionIndex]!.note(recorder, taken ? callResult.taken : callResult.disabled);
-    const isFirstStep = taken && instance < auditedInstances && this.#wasEnabled[instance] === 0;
+
+    const isFirstStep = taken && instance < auditedInstances && !this.#takenInstances.has(instance);
     if (isFirstStep) {
-      this.#wasEnabled[instance] = 1;
+      this.#takenInstances.add(instance);
       // The step deserves an audit even if other instances of the action have done the same before.
       if (urgency !== "first") urgency = "near";
     }
@@ -344,7 +343,8 @@ export class Transitions {
     const { actionIndex } = source;
     // Sources get negative numbers, so that they cannot be mistaken for instances.
     const caller = -1 - this.#sources.indexOf(source);
-    this.#novelty[actionIndex]!.noteCall(caller, computed.ids, false);
+    const isStep = false;
+    this.#novelty[actionIndex]!.noteCall(caller, computed.ids, isStep);
     this.#novelty[actionIndex]!.noteLists(computed.lists.length);
     const result = computed.lists.length === 0 ? callResult.noLists : callResult.someLists;
     const urgency = this.#firsts[actionIndex]!.note(computed, result);
@@ -352,40 +352,63 @@ export class Transitions {
   }
 
   /** The instances that a function of parameter lists gives in the current state. */
-  #instancesFrom(source: ParameterSource, isDirect: boolean): readonly number[] {
-    const leaf = isDirect ? missing : this.#trie.find(source.root, this.#ids);
-    if (leaf !== missing) return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
+  #rememberedInstances(source: ParameterSource): readonly number[] {
+    const leaf = this.#trie.find(source.root, this.#ids);
+    if (leaf === missing) return this.#runSource(source, "remembered");
+    return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
+  }
+
+  #runSource(source: ParameterSource, mode: "remembered" | "direct"): readonly number[] {
     const { name, actionIndex, lists } = source;
     return attempt(name, lists, () => {
       const computed = this.#computeLists(lists);
       const instances = computed.lists.map((list) => this.instance(actionIndex, list));
       this.#noteSourceCall(source, computed);
-      if (isDirect) return instances;
-      const newLeaf = instances.length === 0 ? disabledLeaf : encodeLeaf(this.#lists.push(instances) - 1);
-      source.root = this.#trie.insert(source.root, computed.reads, computed.ids, newLeaf);
+
+      if (mode === "remembered") {
+        source.root = this.#trie.insert(
+          source.root,
+          computed.reads,
+          computed.ids,
+          this.#storeList(instances),
+        );
+      }
       return instances;
     });
   }
 
+  /** Returns the leaf that stands for the list. */
+  #storeList(instances: readonly number[]): number {
+    if (instances.length === 0) return disabledLeaf;
+    this.#lists.push(instances);
+    return encodeLeaf(this.#lists.length - 1);
+  }
+
   /** Calls the function, unless all that it read in its last call is unchanged. */
-  #computeLists(lists: ParameterSource["lists"]): ComputedLists {
+  #computeLists(compute: ParameterSource["lists"]): ComputedLists {
+    const lastResult = this.#lastComputed.get(compute);
+    if (lastResult !== undefined && this.#isCurrent(lastResult)) return lastResult;
+
     const recorder = this.#recorder;
-    const last = this.#lastComputed.get(lists);
-    if (last?.reads.every((read, i) => this.#ids[read] === last.ids[i]) === true) return last;
-    const found = recorder.evaluate(
-      this.#ids,
-      false,
-      (now) => untracked(listsOf(lists(now))) as ComputedLists["lists"],
-    );
-    const computed = {
+    const seesGhosts = false;
+    const lists = recorder.evaluate(this.#ids, seesGhosts, (now) => untracked(listsOf(compute(now))));
+    const result = {
       reads: recorder.reads.slice(),
       written: none,
       ids: recorder.ids.slice(),
-      lists: found,
+      lists: lists as ComputedLists["lists"],
     };
-    this.#lastComputed.set(lists, computed);
-    return computed;
+    this.#lastComputed.set(compute, result);
+    return result;
   }
+
+  #isCurrent({ reads, ids }: ComputedLists): boolean {
+    return reads.every((component, i) => this.#ids[component] === ids[i]);
+  }
+}
+
+function visitIfEnabled(leaf: number, visit: (effect: number) => void): void {
+  if (leaf !== disabledLeaf) visit(decodeLeaf(leaf));
 }
 
 const none: readonly number[] = [];

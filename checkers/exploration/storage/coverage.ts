@@ -3,35 +3,48 @@ import { growTo } from "../states/growable-memory.ts";
 /** The buffer grows in multiples of this. */
 const pageBytes = 2 ** 16;
 
-/** Counts how often each instance was taken, in memory that the workers share. */
+interface StepCounts {
+  /** All steps. */
+  readonly generated: number;
+  /** The steps that have led to a new state. */
+  readonly distinct: number;
+}
+
+/** The counts of an instance are two doubles: `generated`, then `distinct`. */
+const countsPerInstance = 2;
+
+/** Counts the steps of each *instance*, an action with its parameters, in memory that the workers share. */
 export class Coverage {
   readonly #buffer: SharedArrayBuffer;
-  #counts: Float64Array;
+  #counts: Float64Array = new Float64Array(0);
 
   constructor(buffer: SharedArrayBuffer) {
     this.#buffer = buffer;
-    this.#counts = new Float64Array(buffer, 0, buffer.byteLength >>> 3);
   }
 
   /** Adds to an instance's counts. Only one worker may do this at a time. */
-  add(instance: number, generated: number, distinct: number): void {
-    const at = 2 * instance;
-    if (at + 2 > this.#counts.length) this.#widen(at + 2);
-    this.#counts[at]! += generated;
-    this.#counts[at + 1]! += distinct;
+  add(instance: number, { generated, distinct }: StepCounts): void {
+    const start = countsPerInstance * instance;
+    this.#ensureLength(start + countsPerInstance);
+    this.#counts[start]! += generated;
+    this.#counts[start + 1]! += distinct;
   }
 
-  /** The counts [generated, distinct] of an instance. */
-  of(instance: number): readonly [number, number] {
-    const all = new Float64Array(this.#buffer, 0, this.#buffer.byteLength >>> 3);
-    return [all[2 * instance] ?? 0, all[2 * instance + 1] ?? 0];
+  of(instance: number): StepCounts {
+    const start = countsPerInstance * instance;
+    this.#ensureLength(start + countsPerInstance);
+    return { generated: this.#counts[start]!, distinct: this.#counts[start + 1]! };
   }
 
-  #widen(length: number): void {
+  #ensureLength(length: number): void {
+    if (length <= this.#counts.length) return;
+
+    const buffer = this.#buffer;
     const bytes = Float64Array.BYTES_PER_ELEMENT * length;
-    const withReserve = pageBytes * Math.ceil((2 * bytes) / pageBytes);
-    if (bytes > this.#buffer.byteLength && !growTo(this.#buffer, withReserve))
+    const bytesWithReserve = pageBytes * Math.ceil((2 * bytes) / pageBytes);
+    if (bytes > buffer.byteLength && !growTo(buffer, bytesWithReserve)) {
       throw new RangeError("too many instances of actions");
-    this.#counts = new Float64Array(this.#buffer, 0, this.#buffer.byteLength >>> 3);
+    }
+    this.#counts = new Float64Array(buffer, 0, buffer.byteLength / Float64Array.BYTES_PER_ELEMENT);
   }
 }

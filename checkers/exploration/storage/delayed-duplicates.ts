@@ -1,119 +1,95 @@
-import type { Coverage } from "./coverage.ts";
+import { BitSet } from "../states/bit-set.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
+import type { ControlBlock } from "./control.ts";
+import type { Coverage } from "./coverage.ts";
 import type { Frontier } from "./frontier.ts";
-import { isBefore, RunReader, runFile, RunWriter } from "./spill.ts";
-import { word } from "./shared-memory.ts";
+import type { ParentLinks } from "./parent-links.ts";
+import { RunReader, runFile, RunWriter } from "./spill.ts";
 import type { Visited } from "./visited.ts";
 
-/** What is needed to find duplicates. */
+/*
+ * Delayed duplicate detection (Stern & Dill 1998). If the table of visited states outgrows the memory, its
+ * fingerprints are written to a sorted file, a *run*, and it starts empty. From then on, the search may take
+ * an old state for a new one. Such duplicates are found by merging the table with the runs, and are removed
+ * before they are expanded.
+ *
+ * Call these functions while all workers wait and have published their new states to the frontier.
+ */
+
+/** The parts of a search that know of a state. */
 export interface SpillState {
-  readonly control: Int32Array;
+  readonly control: ControlBlock;
   readonly visited: Visited;
   readonly frontier: Frontier;
   readonly coverage: Coverage;
-  /** For each state by number: [number of the state before, instance]. */
-  readonly parents: Int32Array;
-  /** The length of rows in each packing, and the number of ints at their end that are fingerprints. */
+  readonly parents: ParentLinks;
+  /** The number of ints in a packed state, for each format that the frontier may contain. */
   readonly strides: readonly number[];
+  /** The number of ints at the end of a packed state that are fingerprints. */
   readonly width: number;
   /** The folder that contains the runs. */
   readonly folder: string;
 }
 
 /**
- * Removes states from the next level that were visited before (delayed duplicate detection: Stern & Dill
- * 1998). The table in memory contains only the states since it was last written to disk. So a state that
- * looks new can be an old one. The table is nearly sorted, so it can be merged with the sorted runs on disk
- * to find old states. They are removed from the next level and from all counts. Call it while all workers
- * wait and have handed over their chunks.
- *
- * Returns the table's slots that hold old states, as a bit set; undefined if there is no run yet.
+ * Removes duplicates, writes the table as a run, and empties it. Throws OperationError if the disk is full.
  */
-export function removeDuplicates(state: SpillState): Uint8Array | undefined {
-  const duplicates = state.control[word.runs]! > 0 ? findDuplicateSlots(state) : undefined;
-  if (duplicates !== undefined && duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
-  state.frontier.markSettled();
-  return duplicates?.slots;
-}
+export function spillTable(search: SpillState): void {
+  const { control, visited, folder } = search;
+  const duplicateSlots = removeDuplicates(search);
 
-/**
- * Removes duplicates, writes the table to disk as a run, and empties it. Throws OperationError if the disk is
- * full.
- */
-export function writeOut(state: SpillState): void {
-  const { control, visited, folder } = state;
-  const duplicateSlots = removeDuplicates(state);
-  const writer = new RunWriter(runFile(folder, control[word.runs]!));
+  const writer = new RunWriter(runFile(folder, control.runsOnDisk.value));
   try {
     visited.forEachSorted((lo, hi, slot) => {
-      if (duplicateSlots === undefined || !isMarked(duplicateSlots, slot)) writer.add(lo, hi);
+      if (!duplicateSlots.has(slot)) writer.add(lo, hi);
     });
   } finally {
     writer.close();
   }
-  control[word.runs]! += 1;
+
+  control.runsOnDisk.add(1);
   visited.clear();
 }
 
-/** The slots of the table whose fingerprints are also in a run, as a bit set. */
-function findDuplicateSlots({ control, visited, folder }: SpillState): {
-  readonly slots: Uint8Array;
-  readonly count: number;
-} {
-  const slots = new Uint8Array(Math.ceil(visited.slotsMax / 8));
-  let count = 0;
-  const readers = Array.from(
-    { length: control[word.runs]! },
-    (_, run) => new RunReader(runFile(folder, run), control[word.runs]!),
-  );
+/** Removes duplicates from the next level and from all counts. Returns their slots in the table. */
+export function removeDuplicates(search: SpillState): BitSet {
+  const duplicateSlots = findDuplicateSlots(search);
+  if (duplicateSlots.size > 0) removeFromNextLevel(search, duplicateSlots);
+  search.frontier.markDeduplicated();
+  return duplicateSlots;
+}
+
+/** The slots of the table whose fingerprints are also in a run. */
+function findDuplicateSlots({ control, visited, folder }: SpillState): BitSet {
+  const duplicateSlots = new BitSet(visited.slotsMax);
+  const runCount = control.runsOnDisk.value;
+  if (runCount === 0) return duplicateSlots;
+
+  const runs = Array.from({ length: runCount }, (_, run) => new RunReader(runFile(folder, run), runCount));
   try {
-    let open = readers.filter((reader) => reader.advance());
     visited.forEachSorted((lo, hi, slot) => {
-      let exhausted: RunReader[] | undefined;
-      for (const reader of open) {
-        let hasEntry = true;
-        while (hasEntry && isBefore(reader.lo, reader.hi, lo, hi)) hasEntry = reader.advance();
-        if (!hasEntry) (exhausted ??= []).push(reader);
-        else if (reader.lo === lo && reader.hi === hi) {
-          mark(slots, slot);
-          count++;
-        }
+      for (const run of runs) {
+        if (run.contains(lo, hi)) duplicateSlots.add(slot);
       }
-      if (exhausted !== undefined) open = without(open, exhausted);
     });
   } finally {
-    for (const reader of readers) reader.close();
+    for (const run of runs) run.close();
   }
-  return { slots, count };
+  return duplicateSlots;
 }
 
-function without(readers: readonly RunReader[], removed: readonly RunReader[]): RunReader[] {
-  return readers.filter((reader) => !removed.includes(reader));
-}
-
-function mark(slots: Uint8Array, slot: number): void {
-  slots[slot >>> 3]! |= 1 << (slot & 7);
-}
-
-function isMarked(slots: Uint8Array, slot: number): boolean {
-  return (slots[slot >>> 3]! & (1 << (slot & 7))) !== 0;
-}
-
-function removeFromNextLevel(
-  { control, visited, frontier, coverage, parents, strides, width }: SpillState,
-  slots: Uint8Array,
-): void {
-  const removed = frontier.filterUnsettled(strides, (rows, at, stride, number, newNumber) => {
-    const { lo, hi } = leastFingerprint(rows, at + stride - width, width);
-    if (isMarked(slots, visited.slot(lo, hi))) {
+function removeFromNextLevel(search: SpillState, duplicateSlots: BitSet): void {
+  const { control, visited, frontier, coverage, parents, strides, width } = search;
+  const removedStates = frontier.filterNewChunks(strides, {
+    keeps(rows, offset, stride, state) {
+      const { lo, hi } = leastFingerprint(rows, offset + stride - width, width);
+      const slot = visited.slot(lo, hi);
+      const isDuplicate = slot !== undefined && duplicateSlots.has(slot);
       // The step that led here still counts as generated, but no longer as distinct.
-      const instance = parents[2 * number + 1]!;
-      coverage.add(instance, 0, -1);
-      return false;
-    }
-    parents[2 * newNumber] = parents[2 * number]!;
-    parents[2 * newNumber + 1] = parents[2 * number + 1]!;
-    return true;
+      if (isDuplicate) coverage.add(parents.instanceOf(state), { generated: 0, distinct: -1 });
+      return !isDuplicate;
+    },
+    renumber: (oldNumber, newNumber) => parents.renumber(oldNumber, newNumber),
   });
-  control[word.distinct]! -= removed;
+  control.distinctStates.add(-removedStates);
 }

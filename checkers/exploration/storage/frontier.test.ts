@@ -72,7 +72,7 @@ it("filters rows that another worker wrote after the memory had grown", () => {
   const [one, other] = twoWorkers();
   for (let made = 0; made < 100; made++) {
     const chunk = fill(one, 1);
-    one.rows[one.offset(chunk)] = 7;
+    one.pool.rows[one.pool.offsetOf(chunk)] = 7;
   }
-  expect(other.filterUnsettled([stride], (rows, at) => rows[at] !== 7)).toBe(100);
+  expect(other.filterNewChunks([stride], { keeps: (rows, at) => rows[at] !== 7 })).toBe(100);
 });

@@ -1,5 +1,5 @@
 import { getHeapStatistics } from "node:v8";
-import { word, workersMax } from "./shared-memory.ts";
+import type { ControlBlock } from "./control.ts";
 
 /** If a heap is fuller than this, the exploration ends. Otherwise the runtime would end the process. */
 const fullShare = 0.85;
@@ -10,23 +10,19 @@ const callsPerMeasurement = 16;
 export class Heaps {
   /** True if this worker's heap can hardly grow. */
   isFull = false;
-  readonly #control: Int32Array;
+  readonly #kibibytesByWorker: Int32Array;
   readonly #worker: number;
   #calls = 0;
 
-  constructor(control: Int32Array, worker: number) {
-    this.#control = control;
+  constructor(control: ControlBlock, { worker }: { worker: number }) {
+    this.#kibibytesByWorker = control.heapKibibytes;
     this.#worker = worker;
     this.#measure();
   }
 
   /** The size of all heaps together. */
   get bytes(): number {
-    let kibibytes = 0;
-    for (let worker = 0; worker < workersMax; worker++) {
-      kibibytes += this.#control[word.heaps + worker]!;
-    }
-    return 1024 * kibibytes;
+    return 1024 * this.#kibibytesByWorker.reduce((sum, kibibytes) => sum + kibibytes, 0);
   }
 
   /** Measures the heap now and then. Call it often. Returns true if it has measured. */
@@ -38,7 +34,7 @@ export class Heaps {
 
   #measure(): void {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    this.#control[word.heaps + this.#worker] = used / 1024;
+    this.#kibibytesByWorker[this.#worker] = used / 1024;
     this.isFull = used > fullShare * limit;
   }
 }

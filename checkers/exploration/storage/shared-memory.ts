@@ -1,84 +1,28 @@
 import { bufferBytesMax, growable, growTo } from "../states/growable-memory.ts";
-
-/** The largest number of workers. */
-export const workersMax = 64;
-
-/** Positions in the control block, an Int32Array that all workers share. `listed` and `onDisk` take two. */
-export const word = {
-  lock: 0,
-  /** The barrier: how many workers have arrived, and how often it has opened. */
-  arrived: 1,
-  generation: 2,
-  /** Set to call all workers to the barrier before the level is done (see `pauseReason`). */
-  pause: 3,
-  /** Set from outside to end the search at the next chunk (see `stopReason`). */
-  stop: 4,
-  done: 5,
-  level: 6,
-  /** The number of states in the current level. */
-  levelRows: 7,
-  /** Which list of chunks, 0 or 1, is the current level. */
-  current: 8,
-  /** The number of chunks in list 0 and in list 1. */
-  listed: 9,
-  chunksMade: 11,
-  chunksFree: 12,
-  /** How many state numbers were reserved. */
-  numbers: 13,
-  distinct: 14,
-  /** The number of home slots in the table of fingerprints. */
-  capacity: 15,
-  findings: 16,
-  /** The number of states in the next level so far. */
-  frontierRows: 17,
-  /** The time of the last checkpoint, in ms modulo 2^30, and how long it took to write. */
-  checkpointAt: 18,
-  checkpointMs: 19,
-  /**
-   * The number of fingerprints in the table. After the table was written to disk, it is smaller than that of
-   * distinct states.
-   */
-  inTable: 20,
-  /** The number of sorted runs of fingerprints on disk. */
-  runs: 21,
-  /** The number of chunks of the next level that are free of duplicates. */
-  settled: 22,
-  /** The number of chunks on disk in list 0 and in list 1. */
-  onDisk: 23,
-  /** The number of states that were audited as a whole. */
-  audited: 25,
-  /** The size of each worker's heap in KiB. */
-  heaps: 26,
-  /** Includes a heap's word for each of `workersMax`. */
-  count: 90,
-} as const;
-
-/** Values of `word.pause`: a worker needs a larger table, or the table must be written to disk. */
-export const pauseReason = { none: 0, grow: 1, writeOut: 2 } as const;
-
-/** Why an exploration ended before its time. */
-export const stopReason = { none: 0, violation: 1, time: 2, memory: 3, interrupted: 4, depth: 5 } as const;
+import { controlBytes } from "./control.ts";
 
 /** The buffers of one exploration. They can be sent to workers. */
 export interface SharedMemory {
+  /** The search's counters and flags (`ControlBlock`). */
   readonly control: SharedArrayBuffer;
+  /** The values to which states refer by id (`ValueLog`). */
   readonly values: SharedArrayBuffer;
-  /** The table of fingerprints: pairs [lo, hi]. */
+  /** The table of fingerprints (`Visited`). */
   readonly visited: SharedArrayBuffer;
-  /** For each state by number: [number of the state before, instance]. */
+  /** How each state was reached (`ParentLinks`). */
   readonly parents: SharedArrayBuffer;
-  /** The chunks, which contain rows. */
+
+  /** The frontier's blocks of states, their headers, and the blocks that are unused (`ChunkPool`). */
   readonly rows: SharedArrayBuffer;
-  /** For each chunk: the fields in `chunkField`. */
   readonly chunks: SharedArrayBuffer;
-  /** The lists of chunks of the current and of the next level. */
-  readonly lists: readonly [SharedArrayBuffer, SharedArrayBuffer];
-  /** For each entry of the two lists: which worker filled the chunk (see `Frontier`). */
-  readonly owners: readonly [SharedArrayBuffer, SharedArrayBuffer];
   readonly free: SharedArrayBuffer;
-  /** The fields of each chunk on disk, for list 0 and for list 1. */
+
+  /** For each of two levels: its chunks, who filled them, and the headers of those on disk (`ChunkList`). */
+  readonly lists: readonly [SharedArrayBuffer, SharedArrayBuffer];
+  readonly owners: readonly [SharedArrayBuffer, SharedArrayBuffer];
   readonly diskChunks: readonly [SharedArrayBuffer, SharedArrayBuffer];
-  /** For each instance: [generated, distinct] as doubles. */
+
+  /** How often each action was taken (`Coverage`). */
   readonly coverage: SharedArrayBuffer;
   /** See `Knowledge`. */
   readonly knowledge: SharedArrayBuffer;
@@ -88,7 +32,7 @@ export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArr
   const initialBytes = 2 ** 16;
   const listBytesMax = 2 ** 28;
   return {
-    control: new SharedArrayBuffer(4 * word.count),
+    control: new SharedArrayBuffer(controlBytes),
     values,
     visited: growable(initialBytes, bufferBytesMax),
     parents: growable(initialBytes, bufferBytesMax),
@@ -136,6 +80,22 @@ export class GrowingInts {
       this.ints = new Int32Array(this.#buffer, 0, this.#buffer.byteLength >>> 2);
     }
     return this.ints;
+  }
+
+  /** Reads an int, even if another worker has grown the buffer to write it. */
+  get(index: number): number {
+    return this.#including(index)[index]!;
+  }
+
+  /** Writes an int. Throws RangeError if the buffer cannot grow that far. */
+  set(index: number, value: number): void {
+    this.#including(index)[index] = value;
+  }
+
+  #including(index: number): Int32Array {
+    const ints = this.ensureLength(index + 1);
+    if (ints === undefined) throw new RangeError("a shared buffer cannot grow any more");
+    return ints;
   }
 
   /** An array of the whole buffer, including what others have added. */

@@ -1,7 +1,16 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { OperationError, messageOf } from "../../../model/errors.ts";
+import { readFully, writeFully } from "./files.ts";
 
+/*
+ * The files of a search that does not fit into memory. A *run* has the sorted fingerprints of visited states,
+ * each as two Int32s, `lo` and `hi`. A *chunk* is a block of states that wait to be expanded.
+ */
+
+const intBytes = Int32Array.BYTES_PER_ELEMENT;
+const fingerprintInts = 2;
+const bufferBytesMin = 2 ** 12;
 const bufferBytes = 2 ** 20;
 /** The buffers of all runs that are read at the same time. */
 const readingBytes = 2 ** 24;
@@ -23,6 +32,7 @@ export function makeSpillFolder(directory: string): string {
 
 function isAlive(pid: number): boolean {
   try {
+    // Signal 0 only tests whether the process exists. EPERM means that it does, but is not ours.
     process.kill(pid, 0);
     return true;
   } catch (error) {
@@ -44,8 +54,9 @@ export function chunkFile(folder: string, list: 0 | 1): string {
 export class RunWriter {
   readonly #path: string;
   readonly #file: number;
-  readonly #buffer = new Int32Array(bufferBytes / 4);
+  readonly #buffer = new Int32Array(bufferBytes / intBytes);
   #filled = 0;
+  #fileBytes = 0;
 
   constructor(path: string) {
     this.#path = path;
@@ -69,38 +80,48 @@ export class RunWriter {
   }
 
   #flush(): void {
-    const bytes = new Uint8Array(this.#buffer.buffer, 0, 4 * this.#filled);
-    writeAll(this.#path, this.#file, bytes, null);
+    const bytes = new Uint8Array(this.#buffer.buffer, 0, intBytes * this.#filled);
+    withSpillErrors(this.#path, () => writeFully(this.#file, bytes, this.#fileBytes));
+    this.#fileBytes += bytes.length;
     this.#filled = 0;
   }
 }
 
 /** Reads a sorted run of fingerprints. */
 export class RunReader {
-  lo = 0;
-  hi = 0;
   readonly #file: number;
   readonly #buffer: Int32Array;
-  #length = 0;
-  #next = 0;
+  /** The buffer's unread ints are those from `#position` up to `#end`. */
+  #position = 0;
+  #end = 0;
+  #isAtEndOfFile = false;
 
   /** `readerCount` is the number of runs that are read at the same time. */
   constructor(path: string, readerCount: number) {
-    const bytes = Math.max(2 ** 12, Math.min(bufferBytes, readingBytes / readerCount));
-    this.#buffer = new Int32Array(2 * Math.floor(bytes / 8));
+    const bytes = Math.max(bufferBytesMin, Math.min(bufferBytes, readingBytes / readerCount));
+    const fingerprints = Math.floor(bytes / (fingerprintInts * intBytes));
+    this.#buffer = new Int32Array(fingerprintInts * fingerprints);
     this.#file = withSpillErrors(path, () => openSync(path, "r"));
   }
 
-  /** Reads the next fingerprint. Returns false at the end. */
-  advance(): boolean {
-    if (this.#next === this.#length) {
-      this.#length = readSync(this.#file, new Uint8Array(this.#buffer.buffer)) >>> 2;
-      this.#next = 0;
-      if (this.#length === 0) return false;
+  /** The reader only moves forward, so ask for fingerprints in ascending order. */
+  contains(lo: number, hi: number): boolean {
+    while (this.#position < this.#end || this.#refill()) {
+      const storedLo = this.#buffer[this.#position]!;
+      const storedHi = this.#buffer[this.#position + 1]!;
+      if (!isBefore(storedLo, storedHi, lo, hi)) return storedLo === lo && storedHi === hi;
+      this.#position += fingerprintInts;
     }
-    this.lo = this.#buffer[this.#next++]!;
-    this.hi = this.#buffer[this.#next++]!;
-    return true;
+    return false;
+  }
+
+  /** Returns false at the end of the file. */
+  #refill(): boolean {
+    if (this.#isAtEndOfFile) return false;
+    this.#position = 0;
+    this.#end = Math.floor(readSync(this.#file, new Uint8Array(this.#buffer.buffer)) / intBytes);
+    this.#isAtEndOfFile = this.#end === 0;
+    return !this.#isAtEndOfFile;
   }
 
   close(): void {
@@ -108,7 +129,7 @@ export class RunReader {
   }
 }
 
-/** True if the first fingerprint comes before the second one in a run. */
+/** The order of fingerprints in a run: by `lo`, then by `hi`, both as unsigned numbers. */
 export function isBefore(lo: number, hi: number, otherLo: number, otherHi: number): boolean {
   return lo === otherLo ? hi >>> 0 < otherHi >>> 0 : lo >>> 0 < otherLo >>> 0;
 }
@@ -126,29 +147,19 @@ export class ChunkFile {
   }
 
   write(slot: number, bytes: Uint8Array): void {
-    writeAll(this.#path, this.#file, bytes, slot * bytes.length);
+    withSpillErrors(this.#path, () => writeFully(this.#file, bytes, slot * bytes.length));
   }
 
   read(slot: number, into: Uint8Array): void {
-    for (let at = 0; at < into.length;) {
-      const read = readSync(this.#file, into, at, into.length - at, slot * into.length + at);
-      if (read === 0)
-        throw new OperationError("spill", `${this.#path}: is incomplete`, "start over without --resume");
-      at += read;
+    const isComplete = readFully(this.#file, into, slot * into.length);
+    if (!isComplete) {
+      throw new OperationError("spill", `${this.#path}: is incomplete`, "start over without --resume");
     }
   }
 
   close(): void {
     closeSync(this.#file);
   }
-}
-
-function writeAll(path: string, file: number, bytes: Uint8Array, position: number | null): void {
-  withSpillErrors(path, () => {
-    for (let at = 0; at < bytes.length;) {
-      at += writeSync(file, bytes, at, bytes.length - at, position === null ? null : position + at);
-    }
-  });
 }
 
 function withSpillErrors<T>(path: string, step: () => T): T {

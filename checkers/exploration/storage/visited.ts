@@ -1,9 +1,12 @@
-import { rehash } from "./visited-loops.ts";
-import { word, GrowingInts } from "./shared-memory.ts";
+import type { Hash } from "../../../model/specification/index.ts";
+import type { ControlBlock } from "./control.ts";
+import { GrowingInts } from "./shared-memory.ts";
 import { isBefore } from "./spill.ts";
 
-/** The number of ints in a slot. */
-export const slotInts = 2;
+/** A slot has the two halves of a fingerprint, `lo` and then `hi`. In a free slot, both are `empty`. */
+const slotInts = 2;
+const empty = 0;
+
 /** Extra slots after the last home, for entries that are pushed beyond it. */
 const overhang = 4096;
 const firstCapacity = 2 ** 16;
@@ -12,8 +15,12 @@ const loadMax = 0.8;
 /** The factor by which it grows: a state takes 10 to 15 bytes. */
 const growth = 1.5;
 
-function intsFor(capacity: number): number {
-  return slotInts * (capacity + overhang);
+/** The fingerprints from index `begin` up to `end` of two arrays of halves. */
+interface FingerprintBatch {
+  readonly lo: Int32Array;
+  readonly hi: Int32Array;
+  readonly begin: number;
+  readonly end: number;
 }
 
 /**
@@ -26,28 +33,36 @@ function intsFor(capacity: number): number {
  * grows, every home moves up, so the entries can be moved in place, from the end.
  */
 export class Visited {
-  readonly #control: Int32Array;
-  readonly #ints: GrowingInts;
-  slots: Int32Array = new Int32Array(0);
-  /** The home slot is the first half times this. */
-  scale = 0;
+  /** Nobody needs this value. Storing it keeps V8 from removing the reads of `prefetch`. */
+  prefetchSink = 0;
+  readonly #control: ControlBlock;
+  readonly #buffer: GrowingInts;
+  /** True if other workers may add fingerprints at the same time. */
+  readonly #isShared: boolean;
+  #table: Int32Array = new Int32Array(0);
+  /** The factor from `lo` to its home. */
+  #scale = 0;
 
-  constructor(control: Int32Array, buffer: SharedArrayBuffer) {
+  constructor(control: ControlBlock, buffer: SharedArrayBuffer, { workers }: { workers: number }) {
     this.#control = control;
-    this.#ints = new GrowingInts(buffer);
-    if (this.capacity === 0) {
-      this.#ints.ensureLength(intsFor(firstCapacity));
-      control[word.capacity] = firstCapacity;
-    }
+    this.#buffer = new GrowingInts(buffer);
+    this.#isShared = workers > 1;
+    control.tableCapacity.setIfZero(firstCapacity);
     this.refresh();
   }
 
+  /** The number of home slots. */
   get capacity(): number {
-    return this.#control[word.capacity]!;
+    return this.#control.tableCapacity.value;
+  }
+
+  /** The number of all slots. */
+  get slotsMax(): number {
+    return this.capacity + overhang;
   }
 
   get distinct(): number {
-    return this.#control[word.distinct]!;
+    return this.#control.distinctStates.value;
   }
 
   get bytes(): number {
@@ -65,96 +80,159 @@ export class Visited {
 
   /** True if `more` entries fit before the table must grow. */
   hasRoom(more: number): boolean {
-    return this.#control[word.inTable]! + more <= this.capacity * loadMax;
+    return this.#control.statesInTable.value + more <= this.capacity * loadMax;
   }
 
   /** Adopts the size that another worker has given the table. */
   refresh(): void {
-    this.slots = this.#ints.ensureLength(intsFor(this.capacity))!;
-    this.scale = this.capacity / 2 ** 32;
+    this.#table = this.#buffer.ensureLength(intsFor(this.capacity))!;
+    this.#scale = this.capacity / 2 ** 32;
   }
 
-  /** Where the home slot of a fingerprint begins in `slots`. */
-  #homeOf(lo: number): number {
-    return 2 * (((lo >>> 0) * this.scale) | 0);
-  }
-
-  /** Adds a fingerprint. Returns true if it is new. Both halves must differ from 0. */
+  /** Adds a fingerprint. Returns true if it is new. */
   add(lo: number, hi: number): boolean {
-    const { slots } = this;
-    let at = this.#homeOf(lo);
-    for (;;) {
-      let found = slots[at]!;
-      if (found === 0) {
-        found = Atomics.compareExchange(slots, at, 0, lo);
-        if (found === 0) {
-          Atomics.store(slots, at + 1, hi);
-          return true;
-        }
+    const table = this.#table;
+    for (let slot = homeOf(lo, this.#scale); slotInts * slot < table.length; slot++) {
+      if (loAt(table, slot) === empty && this.#claim(slot, lo)) {
+        table[slotInts * slot + 1] = hi;
+        return true;
       }
-      if (found === lo) {
-        let second = slots[at + 1]!;
-        // Another worker has claimed the slot, and is about to write its second half.
-        while (second === 0) second = Atomics.load(slots, at + 1);
-        if (second === hi) return false;
-      }
-      at += 2;
-      if (at >= slots.length) throw new RangeError("the table of fingerprints is full");
+      if (loAt(table, slot) === lo && awaitHi(table, slot) === hi) return false;
     }
+    throw new RangeError("the table of fingerprints is full");
   }
 
-  /** The slot of a fingerprint; -1 if it is not in the table. Slots change when the table grows. */
-  slot(lo: number, hi: number): number {
-    const { slots } = this;
-    for (let at = this.#homeOf(lo); at < slots.length && slots[at] !== 0; at += 2) {
-      if (slots[at] === lo && slots[at + 1] === hi) return at >>> 1;
-    }
-    return -1;
+  /** Writes `lo` into a slot that has just been free. Returns false if another worker was faster. */
+  #claim(slot: number, lo: number): boolean {
+    if (this.#isShared) return Atomics.compareExchange(this.#table, slotInts * slot, empty, lo) === empty;
+    this.#table[slotInts * slot] = lo;
+    return true;
   }
 
-  /** The number of slots. */
-  get slotsMax(): number {
-    return this.capacity + overhang;
+  /**
+   * Reads the homes of a batch into the processor's cache, so that lookups do not wait for them one by one.
+   */
+  prefetch({ lo, begin, end }: FingerprintBatch): void {
+    const table = this.#table;
+    const scale = this.#scale;
+    let sink = 0;
+    for (let i = begin; i < end; i++) sink ^= loAt(table, homeOf(lo[i]!, scale));
+    this.prefetchSink = sink;
+  }
+
+  /** Adds a batch. Writes the indices of the new fingerprints into `newIndices`, and returns their number. */
+  addAll({ lo, hi, begin, end }: FingerprintBatch, newIndices: Int32Array): number {
+    let newCount = 0;
+    for (let i = begin; i < end; i++) {
+      if (this.add(lo[i]!, hi[i]!)) newIndices[newCount++] = i;
+    }
+    return newCount;
+  }
+
+  /** The slot of a fingerprint, if it is in the table. Slots change when the table grows. */
+  slot(lo: number, hi: number): number | undefined {
+    const table = this.#table;
+    for (let slot = homeOf(lo, this.#scale); slotInts * slot < table.length; slot++) {
+      if (loAt(table, slot) === empty) break;
+      if (loAt(table, slot) === lo && hiAt(table, slot) === hi) return slot;
+    }
+    return undefined;
   }
 
   /** Calls `visit` with each fingerprint, in the order of `isBefore`, and its slot. */
   forEachSorted(visit: (lo: number, hi: number, slot: number) => void): void {
-    const { slots } = this;
-    const end = intsFor(this.capacity);
-    const cluster: number[] = [];
+    const table = this.#table;
+    const { slotsMax } = this;
+    const byFingerprint = (a: number, b: number): number =>
+      isBefore(loAt(table, a), hiAt(table, a), loAt(table, b), hiAt(table, b)) ? -1 : 1;
+
     // Probing never carries an entry past a free slot. So all entries before a free slot are less than all
     // entries after it, and each cluster between two free slots can be sorted alone.
-    for (let at = 0; at < end;) {
-      if (slots[at] === 0) {
-        at += 2;
-        continue;
-      }
+    const cluster: number[] = [];
+    const flushCluster = (): void => {
+      for (const slot of cluster.sort(byFingerprint)) visit(loAt(table, slot), hiAt(table, slot), slot);
       cluster.length = 0;
-      for (; at < end && slots[at] !== 0; at += 2) cluster.push(at);
-      cluster.sort((a, b) => (isBefore(slots[a]!, slots[a + 1]!, slots[b]!, slots[b + 1]!) ? -1 : 1));
-      for (const entry of cluster) visit(slots[entry]!, slots[entry + 1]!, entry >>> 1);
+    };
+    for (let slot = 0; slot < slotsMax; slot++) {
+      if (loAt(table, slot) !== empty) cluster.push(slot);
+      else if (cluster.length > 0) flushCluster();
     }
+    flushCluster();
   }
 
   /** Removes all entries. No other worker may use the table at the same time. */
   clear(): void {
-    this.slots.fill(0, 0, intsFor(this.capacity));
-    this.#control[word.inTable] = 0;
+    this.#table.fill(empty, 0, intsFor(this.capacity));
+    this.#control.statesInTable.value = 0;
   }
 
   /**
    * Grows in place. No other worker may use the table at the same time. Returns false if there is no memory.
    */
   grow(): boolean {
-    const before = this.capacity;
-    const capacity = this.#nextCapacity;
-    const slots = this.#ints.ensureLength(intsFor(capacity));
-    if (slots === undefined) return false;
-    this.#control[word.capacity] = capacity;
+    if (this.#buffer.ensureLength(intsFor(this.#nextCapacity)) === undefined) return false;
+    const oldSlotCount = this.slotsMax;
+    this.#control.tableCapacity.value = this.#nextCapacity;
     this.refresh();
-    // `rehash` returns the halves of the entries that it could not move in place.
-    const deferred = rehash(slots, before + overhang, this.scale);
-    for (let i = 0; i < deferred.length; i += 2) this.add(deferred[i]!, deferred[i + 1]!);
+
+    const deferred = moveToNewHomes(this.#table, oldSlotCount, this.#scale);
+    for (const { lo, hi } of deferred) this.add(lo, hi);
     return true;
   }
+}
+
+/**
+ * Moves the entries of a table that has grown, beginning with the last. Probing has pushed a few entries even
+ * beyond their new home, which therefore lies among the entries that have not moved yet. Those few are
+ * removed and returned, to be added afterwards.
+ */
+function moveToNewHomes(table: Int32Array, oldSlotCount: number, scale: number): Hash[] {
+  const deferred: Hash[] = [];
+  for (let slot = oldSlotCount - 1; slot >= 0; slot--) {
+    const lo = loAt(table, slot);
+    const hi = hiAt(table, slot);
+    if (lo === empty) continue;
+
+    setSlot(table, slot, empty, empty);
+    const home = homeOf(lo, scale);
+    if (home < slot) deferred.push({ lo, hi });
+    else setSlot(table, firstFreeSlot(table, home), lo, hi);
+  }
+  return deferred;
+}
+
+function firstFreeSlot(table: Int32Array, home: number): number {
+  for (let slot = home; slotInts * slot < table.length; slot++) {
+    if (loAt(table, slot) === empty) return slot;
+  }
+  throw new RangeError("the table of fingerprints is full");
+}
+
+function intsFor(capacity: number): number {
+  return slotInts * (capacity + overhang);
+}
+
+/** Takes `lo` as unsigned, scales it, and rounds down. */
+function homeOf(lo: number, scale: number): number {
+  return ((lo >>> 0) * scale) | 0;
+}
+
+function loAt(table: Int32Array, slot: number): number {
+  return table[slotInts * slot]!;
+}
+
+function hiAt(table: Int32Array, slot: number): number {
+  return table[slotInts * slot + 1]!;
+}
+
+/** The `hi` of a claimed slot. The worker that has claimed it may still be about to write that half. */
+function awaitHi(table: Int32Array, slot: number): number {
+  let hi = hiAt(table, slot);
+  while (hi === empty) hi = Atomics.load(table, slotInts * slot + 1);
+  return hi;
+}
+
+function setSlot(table: Int32Array, slot: number, lo: number, hi: number): void {
+  table[slotInts * slot] = lo;
+  table[slotInts * slot + 1] = hi;
 }
