@@ -1,253 +1,193 @@
-import { headerWords } from "./row.ts";
+import { IntRecords } from "./int-records.ts";
+import { hashPair, PairTable } from "./pair-table.ts";
+import { headerWords, levelOfProgress, progressWord, stateWord } from "./row.ts";
 import type { UsedSets } from "./used-sets.ts";
 
-/** The number of configurations with the same level and state that a new one is compared with. */
+/** A new configuration is compared with at most this many rivals. */
 const comparedMax = 200;
 
-/** Stands for no configuration: a free slot of a hash table, the end of a list, or a missing parent. */
-const none = -1;
-export const noConfiguration: number = none;
+/** Stands for a free slot of the hash table, the end of a list, or a missing parent. */
+export const noConfiguration = -1;
+/** The next rival of a configuration that was removed from its list, because it is dominated. */
+const unlinked = -2;
 
-/** The bits in the result of a comparison: which of the two rows is at least as good as the other. */
-const storedDominates = 1;
-const newDominates = 2;
+// The fields of a configuration. Its parent and its move serve to rebuild the linearization.
+const usedField = 0;
+const parentField = 1;
+const moveField = 2;
+const nextRivalField = 3;
+const firstRowField = 4;
 
 /**
- * The configurations (nodes) that a search for a linearization has visited. Each has a row (see row.ts), and
- * the multiset of unanswered operations that it has *used*:
+ * The configurations (nodes) that a search for a linearization has visited, numbered from 0. Each has the
+ * multiset of unanswered operations that it has *used*, and a row of words:
  *
- *     [2 * level + committed, state, discharged bits..., consumed bits...]
+ *     [progress through the history, state of the object, discharged bits..., consumed bits...]
  *
- * The level counts the completions that it has passed. A discharged operation no longer has to be linearized,
- * and a consumed one no longer can be. If their first two words are equal, one configuration *dominates*
- * another if it has discharged no less, and has consumed and used no more. It can then do everything that the
- * other can, so the search may drop the other. For example, a configuration that has reached the value 3
- * without any unanswered write dominates one that needed such a write: it can still use that write later.
+ * A *discharged* operation no longer has to be linearized, and a *consumed* one no longer can be.
  *
- * Two hash tables with linear probing hold the numbers of configurations. Both stay at most half full.
- * - `#all` finds an equal configuration.
- * - `#heads` finds a linked list of those with equal first words, the latest first. Only the start of a list
- *   is compared. That is safe, because a missed domination only makes the search do more work.
+ * Configurations with the same progress and state are *rivals*. One *dominates* a rival if it has discharged
+ * no less, and has consumed and used no more. It can then do everything that the rival can, so the search may
+ * drop the rival. For example, a configuration that has reached the value 3 without any unanswered write
+ * dominates one that needed such a write: it can still use that write later.
+ *
+ * Only the latest rivals are compared. That is safe, because a missed domination only causes more work.
  */
 export class Configurations {
-  /** The number of words in a row, and in each of its bit sets. */
-  readonly width: number;
-  readonly #words: number;
-  readonly #used: UsedSets;
-  /** This array and the next five have an entry for each configuration. */
-  #rows: Int32Array;
-  #usedOf: Int32Array;
-  /** How it was reached. The linearization is rebuilt from these. */
-  #parents: Int32Array;
-  #moves: Int32Array;
-  /** Its successor in the linked list. */
-  #next: Int32Array;
-  /** 1 if a later configuration dominates it. */
-  #dominated: Uint8Array;
-  /** Hash table of the first configuration for each level and state. */
-  #heads: Int32Array;
-  #headsMask: number;
-  #headsUsed: number = 0;
-  /** Hash table of all configurations, so that none is visited twice. */
-  #all: Int32Array;
-  #allMask: number;
-  size: number = 0;
+  readonly #bitSetWords: number;
+  readonly #rowWords: number;
+  readonly #usedSets: UsedSets;
+  readonly #records: IntRecords;
+  /** By progress and state: the head of a linked list of rivals, the latest first. */
+  readonly #latestRivals: PairTable = new PairTable();
+  /** A hash table of all configurations, so that none is visited twice. Its length is a power of two. */
+  #slots: Int32Array = new Int32Array(512).fill(noConfiguration);
 
-  constructor(words: number, used: UsedSets) {
-    const capacity = 128;
-    this.#words = words;
-    this.width = headerWords + 2 * words;
-    this.#used = used;
-    this.#rows = new Int32Array(capacity * this.width);
-    this.#usedOf = new Int32Array(capacity);
-    this.#parents = new Int32Array(capacity);
-    this.#moves = new Int32Array(capacity);
-    this.#next = new Int32Array(capacity);
-    this.#dominated = new Uint8Array(capacity);
-    this.#heads = new Int32Array(2 * capacity).fill(none);
-    this.#headsMask = 2 * capacity - 1;
-    this.#all = new Int32Array(4 * capacity).fill(none);
-    this.#allMask = 4 * capacity - 1;
+  constructor(bitSetWords: number, usedSets: UsedSets) {
+    this.#bitSetWords = bitSetWords;
+    this.#rowWords = headerWords + 2 * bitSetWords;
+    this.#usedSets = usedSets;
+    this.#records = new IntRecords(firstRowField + this.#rowWords);
+  }
+
+  get size(): number {
+    return this.#records.size;
+  }
+
+  get bytes(): number {
+    return this.#records.bytes + this.#latestRivals.bytes + this.#slots.byteLength;
   }
 
   level(id: number): number {
-    return this.#rows[id * this.width]! >> 1;
-  }
-  state(id: number): number {
-    return this.#rows[id * this.width + 1]!;
-  }
-  used(id: number): number {
-    return this.#usedOf[id]!;
-  }
-  parent(id: number): number {
-    return this.#parents[id]!;
-  }
-  /** The operation linearized last: its index, or ~class for an unanswered one. */
-  move(id: number): number {
-    return this.#moves[id]!;
-  }
-  isDominated(id: number): boolean {
-    return this.#dominated[id] === 1;
-  }
-  copyRow(id: number, to: Int32Array): void {
-    const from = id * this.width;
-    for (let i = 0; i < this.width; i++) to[i] = this.#rows[from + i]!;
+    return levelOfProgress(this.#word(id, progressWord));
   }
 
-  /** The approximate memory use, in bytes. */
-  get bytes(): number {
-    return (
-      4 * (this.#rows.length + 4 * this.#parents.length + this.#heads.length + this.#all.length) +
-      this.#dominated.length
-    );
+  state(id: number): number {
+    return this.#word(id, stateWord);
+  }
+
+  used(id: number): number {
+    return this.#records.get(id, usedField);
+  }
+
+  parent(id: number): number {
+    return this.#records.get(id, parentField);
+  }
+
+  move(id: number): number {
+    return this.#records.get(id, moveField);
+  }
+
+  isDominated(id: number): boolean {
+    return this.#records.get(id, nextRivalField) === unlinked;
+  }
+
+  copyRow(id: number, target: Int32Array): void {
+    for (let word = 0; word < this.#rowWords; word++) target[word] = this.#word(id, word);
+  }
+
+  #word(id: number, word: number): number {
+    return this.#records.get(id, firstRowField + word);
   }
 
   /** The number of a new configuration, or `noConfiguration` if an equally good one is known. */
   add(row: Int32Array, used: number, parent: number, move: number): number {
-    const place = this.#findExact(row, used);
-    if (this.#all[place] !== none) return none;
-    const slot = this.#findHead(row);
-    if (this.#pruneOrFindDominator(slot, row, used)) return none;
+    const slot = this.#findSlot(row, used);
+    const isKnown = this.#slots[slot] !== noConfiguration;
+    if (isKnown || !this.#survivesRivals(row, used)) return noConfiguration;
 
-    if (this.size === this.#parents.length) this.#grow();
-    const id = this.size++;
-    this.#rows.set(row, id * this.width);
-    this.#usedOf[id] = used;
-    this.#parents[id] = parent;
-    this.#moves[id] = move;
+    const records = this.#records;
+    const id = records.append();
+    records.set(id, usedField, used);
+    records.set(id, parentField, parent);
+    records.set(id, moveField, move);
+    for (let word = 0; word < this.#rowWords; word++) records.set(id, firstRowField + word, row[word]!);
 
-    const head = this.#heads[slot]!;
-    this.#next[id] = head;
-    this.#heads[slot] = id;
-    this.#all[place] = id;
-    if (2 * this.size > this.#allMask) this.#rehashAll();
-    if (head === none) this.#headsUsed++;
-    if (2 * this.#headsUsed > this.#headsMask) this.#rehashHeads();
+    records.set(id, nextRivalField, this.#latestRivalOf(row));
+    this.#setLatestRival(row, id);
+
+    this.#slots[slot] = id;
+    const isHalfFull = 2 * this.size >= this.#slots.length;
+    if (isHalfFull) this.#growSlots();
     return id;
   }
 
-  /**
-   * True if one of the latest configurations in a slot's list dominates the new one. On the way it removes
-   * those that the new one dominates.
-   */
-  #pruneOrFindDominator(slot: number, row: Int32Array, used: number): boolean {
-    let previous = none;
-    let stored = this.#heads[slot]!;
-    for (let compared = 0; stored !== none && compared < comparedMax; compared++) {
-      const next = this.#next[stored]!;
-      const storedUsed = this.#usedOf[stored]!;
-      const order = this.#compareBits(stored * this.width, row);
-      if ((order & storedDominates) !== 0 && this.#used.isSubset(storedUsed, used)) return true;
-      if ((order & newDominates) !== 0 && this.#used.isSubset(used, storedUsed)) {
-        this.#dominated[stored] = 1;
-        // The only configuration of a list stays linked, so that the hash slot stays occupied.
-        if (previous !== none) this.#next[previous] = next;
-        else if (next !== none) this.#heads[slot] = next;
-      } else {
-        previous = stored;
-      }
-      stored = next;
-    }
-    return false;
-  }
-
-  /** Compares the bit sets of the row stored at `from` with those of a new row. */
-  #compareBits(from: number, row: Int32Array): number {
-    let order = storedDominates | newDominates;
-    const end = headerWords + this.#words;
-    for (let i = headerWords; i < end; i++) {
-      const discharged = row[i]!;
-      const consumed = row[i + this.#words]!;
-      const storedDischarged = this.#rows[from + i]!;
-      const storedConsumed = this.#rows[from + i + this.#words]!;
-      // A row has an advantage in each operation that only it has discharged, or only the other has consumed.
-      const newAdvantages = (discharged & ~storedDischarged) | (storedConsumed & ~consumed);
-      const storedAdvantages = (storedDischarged & ~discharged) | (consumed & ~storedConsumed);
-      if (newAdvantages !== 0) order &= ~storedDominates;
-      if (storedAdvantages !== 0) order &= ~newDominates;
-      if (order === 0) return 0;
-    }
-    return order;
-  }
-
-  /** The slot of `#heads` that has this row's list, or the free slot where it belongs. */
-  #findHead(row: Int32Array): number {
-    let slot = mix(row[0]!, row[1]!) & this.#headsMask;
-    for (;;) {
-      const head = this.#heads[slot]!;
-      if (head === none) return slot;
-      const from = head * this.width;
-      if (this.#rows[from] === row[0] && this.#rows[from + 1] === row[1]) return slot;
-      slot = (slot + 1) & this.#headsMask;
-    }
-  }
-
-  /** The slot of `#all` that has this configuration, or the free slot where it belongs. */
-  #findExact(row: Int32Array, used: number): number {
-    let place = this.#hashRow(row, 0, used) & this.#allMask;
-    for (;;) {
-      const id = this.#all[place]!;
-      if (id === none) return place;
-      if (this.#usedOf[id] === used) {
-        const from = id * this.width;
-        let same = 0;
-        while (same < this.width && this.#rows[from + same] === row[same]) same++;
-        if (same === this.width) return place;
-      }
-      place = (place + 1) & this.#allMask;
-    }
-  }
-
-  #hashRow(rows: Int32Array, from: number, used: number): number {
+  /** The slot that has this configuration, or else the free slot where it belongs (linear probing). */
+  #findSlot(row: Int32Array, used: number): number {
     let hash = used;
-    for (let i = 0; i < this.width; i++) hash = mix(hash, rows[from + i]!);
-    return hash;
+    for (let word = 0; word < this.#rowWords; word++) hash = hashPair(hash, row[word]!);
+
+    const mask = this.#slots.length - 1;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const id = this.#slots[slot]!;
+      if (id === noConfiguration || this.#equals(id, row, used)) return slot;
+    }
   }
 
-  #rehashAll(): void {
-    this.#allMask = 2 * this.#allMask + 1;
-    this.#all = new Int32Array(this.#allMask + 1).fill(none);
+  #equals(id: number, row: Int32Array, used: number): boolean {
+    for (let word = 0; word < this.#rowWords; word++) {
+      if (this.#word(id, word) !== row[word]) return false;
+    }
+    return this.used(id) === used;
+  }
+
+  /**
+   * False if a rival dominates the new configuration. On the way it unlinks those that the new one dominates.
+   */
+  #survivesRivals(row: Int32Array, used: number): boolean {
+    let previousRival = noConfiguration;
+    let rival = this.#latestRivalOf(row);
+
+    for (let compared = 0; rival !== noConfiguration && compared < comparedMax; compared++) {
+      const dominator = this.#findDominator(rival, row, used);
+      if (dominator === "rival") return false;
+
+      const nextRival = this.#records.get(rival, nextRivalField);
+      if (dominator === "new") {
+        if (previousRival === noConfiguration) this.#setLatestRival(row, nextRival);
+        else this.#records.set(previousRival, nextRivalField, nextRival);
+        this.#records.set(rival, nextRivalField, unlinked);
+      } else {
+        previousRival = rival;
+      }
+      rival = nextRival;
+    }
+    return true;
+  }
+
+  /** A row has an advantage in each operation that only it has discharged, or only the other has consumed. */
+  #findDominator(rival: number, row: Int32Array, used: number): "rival" | "new" | "neither" {
+    let newAdvantages = 0;
+    let rivalAdvantages = 0;
+    for (let word = headerWords; word < headerWords + this.#bitSetWords; word++) {
+      const discharged = row[word]!;
+      const consumed = row[word + this.#bitSetWords]!;
+      const rivalDischarged = this.#word(rival, word);
+      const rivalConsumed = this.#word(rival, word + this.#bitSetWords);
+
+      newAdvantages |= (discharged & ~rivalDischarged) | (rivalConsumed & ~consumed);
+      rivalAdvantages |= (rivalDischarged & ~discharged) | (consumed & ~rivalConsumed);
+    }
+
+    if (newAdvantages === 0 && this.#usedSets.isSubset(this.used(rival), used)) return "rival";
+    if (rivalAdvantages === 0 && this.#usedSets.isSubset(used, this.used(rival))) return "new";
+    return "neither";
+  }
+
+  #latestRivalOf(row: Int32Array): number {
+    return this.#latestRivals.get(row[progressWord]!, row[stateWord]!) ?? noConfiguration;
+  }
+
+  #setLatestRival(row: Int32Array, id: number): void {
+    this.#latestRivals.set(row[progressWord]!, row[stateWord]!, id);
+  }
+
+  #growSlots(): void {
+    this.#slots = new Int32Array(2 * this.#slots.length).fill(noConfiguration);
+    const row = new Int32Array(this.#rowWords);
     for (let id = 0; id < this.size; id++) {
-      let place = this.#hashRow(this.#rows, id * this.width, this.#usedOf[id]!) & this.#allMask;
-      while (this.#all[place] !== none) place = (place + 1) & this.#allMask;
-      this.#all[place] = id;
+      this.copyRow(id, row);
+      this.#slots[this.#findSlot(row, this.used(id))] = id;
     }
   }
-
-  #rehashHeads(): void {
-    const heads = this.#heads.filter((head) => head !== none);
-    this.#headsMask = 2 * this.#headsMask + 1;
-    this.#heads = new Int32Array(this.#headsMask + 1).fill(none);
-    for (const head of heads) {
-      const from = head * this.width;
-      let slot = mix(this.#rows[from]!, this.#rows[from + 1]!) & this.#headsMask;
-      while (this.#heads[slot] !== none) slot = (slot + 1) & this.#headsMask;
-      this.#heads[slot] = head;
-    }
-  }
-
-  #grow(): void {
-    const capacity = 2 * this.#parents.length;
-    this.#rows = grown(this.#rows, capacity * this.width);
-    this.#usedOf = grown(this.#usedOf, capacity);
-    this.#parents = grown(this.#parents, capacity);
-    this.#moves = grown(this.#moves, capacity);
-    this.#next = grown(this.#next, capacity);
-    const dominated = new Uint8Array(capacity);
-    dominated.set(this.#dominated);
-    this.#dominated = dominated;
-  }
-}
-
-function grown(old: Int32Array, length: number): Int32Array {
-  const larger = new Int32Array(length);
-  larger.set(old);
-  return larger;
-}
-
-/** Combines two hashes. The multipliers are the golden ratio and those of MurmurHash3's finalizer. */
-function mix(a: number, b: number): number {
-  let hash = Math.imul(a ^ (a >>> 16), 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return hash ^ (hash >>> 16);
 }

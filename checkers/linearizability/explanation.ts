@@ -2,7 +2,7 @@ import type { SequentialSpecification } from "../../model/index.ts";
 import type { DetailsOf, NamedCall } from "../sentences/index.ts";
 import { minimise } from "./minimise.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
-import type { TimedOperation } from "./operations.ts";
+import { isAnswered, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { confirmImpossible } from "./verify.ts";
 import { placeOfEvent } from "../event-names.ts";
@@ -63,33 +63,30 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   const { operations, specification } = check;
   const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
   const unexplained = operations[earliest]!;
-  const before = upTo(operations, unexplained.return);
+  const prefix = upTo(operations, unexplained.return);
+  const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
+    indexes.map((index) => operations[index]!);
 
-  const { kept, isMinimal, from } = minimise(before, earliest, finding.involved ?? [], oracle);
-  const minimal = kept.map((index) => operations[index]!);
+  const { kept, isMinimal, from } = minimise(prefix, earliest, finding.involved ?? [], oracle);
+  const minimal = operationsAt(kept);
   const confirmed = confirmFrom(from, minimal, specification);
+
   const states = from.map((state) => describeState(state as State, specification));
-  const orders = oracle.longest(before, earliest);
+  const longestOrders = oracle.longest(prefix, earliest).map(operationsAt);
+  const others = minimal.filter((other) => other !== unexplained);
+  const overlaps = (other: TimedOperation): boolean =>
+    other.call < unexplained.return && other.return > unexplained.call;
 
   return {
     details: {
       earliest: referToCall(unexplained, specification),
-      others: minimal
-        .filter((other) => other !== unexplained)
-        .map((other) => referToCall(other, specification)),
+      others: others.map((other) => referToCall(other, specification)),
       states,
     },
     earliest: unexplained,
     isEarliest,
-    concurrent: operations.filter(
-      (other) => other !== unexplained && other.call < unexplained.return && other.return > unexplained.call,
-    ),
-    longest: orders.map((order) =>
-      linearizationOf(
-        order.map((index) => operations[index]!),
-        specification,
-      ),
-    ),
+    concurrent: operations.filter((other) => other !== unexplained && overlaps(other)),
+    longest: longestOrders.map((order) => linearizationOf(order, specification)),
     minimal,
     from: states,
     isMinimal,
@@ -103,18 +100,15 @@ function confirmFrom<State>(
   minimal: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
 ): "impossible" | "undecided" {
-  let confirmed: "impossible" | "undecided" = "impossible";
-  for (const state of states) {
-    const found = confirmImpossible(
-      minimal,
-      startingAt(specification, state as State),
-      verifierStepsMax / states.length,
-    );
-    if (found === "possible")
-      throw new Error("a violation was reduced to operations that have a linearization");
-    if (found === "undecided") confirmed = "undecided";
+  const stepsMax = verifierStepsMax / states.length;
+  const results = states.map((state) =>
+    confirmImpossible(minimal, startingAt(specification, state as State), stepsMax),
+  );
+
+  if (results.includes("possible")) {
+    throw new Error("a violation was reduced to operations that have a linearization");
   }
-  return confirmed;
+  return results.includes("undecided") ? "undecided" : "impossible";
 }
 
 /**
@@ -127,11 +121,13 @@ function findEarliestFailure(
   finding: ObjectFinding,
   oracle: Oracle<unknown>,
 ): { readonly earliest: number; readonly isEarliest: boolean } {
-  const byReturn = [...operations.keys()].filter((at) => operations[at]?.return !== Infinity);
-  byReturn.sort((a, b) => operations[a]!.return - operations[b]!.return);
+  const returnOf = (index: number): number => operations[index]!.return;
+  const byReturn = [...operations.keys()].filter((index) => isAnswered(operations[index]!));
+  byReturn.sort((a, b) => returnOf(a) - returnOf(b));
+
   let isEarliest = true;
   const fails = (position: number): boolean => {
-    const result = oracle.fails(upTo(operations, operations[byReturn[position]!]!.return));
+    const result = oracle.fails(upTo(operations, returnOf(byReturn[position]!)));
     // After a timeout the prefix counts as explained, so the result may be a later completion.
     if (result === undefined) isEarliest = false;
     return result ?? false;

@@ -23,28 +23,40 @@ export function splitByIndependentKey(
   operations: readonly TimedOperation[],
   isDeclared: boolean = false,
 ): ReadonlyMap<string, readonly TimedOperation[]> | undefined {
-  const byKey = new Map<string, TimedOperation[]>();
-  const keys = new Map<Json, string>();
-  let isCertain = isDeclared;
-  for (const operation of operations) {
-    const { f, argument, result } = operation;
-    if (!isTuple(argument)) return undefined;
-    const key = keys.get(argument[0]) ?? JSON.stringify(argument[0]);
-    if (typeof argument[0] !== "object") keys.set(argument[0], key);
-    const response = isTuple(result) ? result : undefined;
-    const hasSameKey =
-      response !== undefined && (response[0] === argument[0] || JSON.stringify(response[0]) === key);
-    if (result !== undefined && !hasSameKey) return undefined;
+  if (!operations.every(hasKey)) return undefined;
+  if (!isDeclared && !operations.some(provesKey)) return undefined;
 
-    // Plain values can be pairs too. Only these two forms prove that the first element is a key.
-    isCertain ||= withoutArgument.has(f) && argument[1] === null;
-    isCertain ||= f === "cas" && isTuple(argument[1]) && !Array.isArray(argument[0]);
-    const unwrapped = { ...operation, argument: argument[1] as Json, result: response?.[1] };
-    const others = byKey.get(key);
-    if (others === undefined) byKey.set(key, [unwrapped]);
-    else others.push(unwrapped);
+  const byKey = new Map<string, TimedOperation[]>();
+  for (const operation of operations) {
+    const [key, argument] = operation.argument;
+    const keyText = JSON.stringify(key);
+    const operationsOfKey = byKey.get(keyText) ?? [];
+    operationsOfKey.push({ ...operation, argument, result: operation.result?.[1] });
+    byKey.set(keyText, operationsOfKey);
   }
-  return isCertain ? byKey : undefined;
+  return byKey;
+}
+
+interface KeyedOperation extends TimedOperation {
+  readonly argument: readonly [key: Json, value: Json];
+  readonly result: readonly [key: Json, value: Json] | undefined;
+}
+
+/** True if the argument is a pair, and the result, if there is one, is a pair with the same first element. */
+function hasKey(operation: TimedOperation): operation is KeyedOperation {
+  const { argument, result } = operation;
+  if (!isTuple(argument)) return false;
+  if (result === undefined) return true;
+  if (!isTuple(result)) return false;
+  return result[0] === argument[0] || JSON.stringify(result[0]) === JSON.stringify(argument[0]);
+}
+
+/**
+ * Plain values can be pairs too. Only `read [key nil]` and `cas [key [old new]]` prove that there is a key.
+ */
+function provesKey({ f, argument: [key, value] }: KeyedOperation): boolean {
+  if (f === "cas") return isTuple(value) && !Array.isArray(key);
+  return withoutArgument.has(f) && value === null;
 }
 
 function isTuple(value: Json | undefined): value is readonly [Json, Json] {

@@ -169,25 +169,22 @@ export function decideAll<State>(
 ): (ObjectFinding | undefined)[] {
   const memoryBytes = options.memoryBytes ?? memoryBytesDefault;
   const findings: (ObjectFinding | undefined)[] = objects.map(() => undefined);
-  let pending = objects.map((_, at) => at);
+  let pending = objects.map(({ check }, index) => ({ check, index }));
+
   for (let round = 0; pending.length > 0 && round < roundsMax; round++) {
+    const turnMs = firstTurnMs * 2 ** round;
     const bytesMax = memoryBytes / pending.length;
-    const undecided: number[] = [];
-    for (const at of pending) {
-      const turnEnd = performance.now() + firstTurnMs * 2 ** round;
-      const { check } = objects[at]!;
-      const finding = check.run({ deadline: Math.min(deadline, turnEnd), bytesMax });
-      findings[at] = finding;
+    for (const { check, index } of pending) {
+      const finding = check.run({ deadline: Math.min(deadline, performance.now() + turnMs), bytesMax });
+      findings[index] = finding;
       if (finding.verdict === "violated" && options.allKeys !== true) return findings;
-      // An object that lacked memory gets a larger share once others are decided.
-      const mayProgress = finding.ranOut === "time" || pending.length > 1;
-      if (finding.verdict === "unknown" && mayProgress) undecided.push(at);
     }
-    // If all lacked memory, their shares stay the same, and more time cannot help.
-    const isStuck =
-      undecided.length === pending.length && undecided.every((at) => findings[at]?.ranOut === "memory");
-    if (performance.now() >= deadline || undecided.length === 0 || isStuck) break;
-    pending = undecided;
+
+    // An object that lacked memory gets a larger share once others are decided. If all lacked memory, their
+    // shares stay the same, and another round cannot help.
+    const isStuck = pending.every(({ index }) => findings[index]?.ranOut === "memory");
+    if (performance.now() >= deadline || isStuck) break;
+    pending = pending.filter(({ index }) => findings[index]?.verdict === "unknown");
   }
   return findings;
 }

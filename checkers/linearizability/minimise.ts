@@ -1,4 +1,4 @@
-import type { TimedOperation } from "./operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "./operations.ts";
 import type { Oracle } from "./oracle.ts";
 
 /*
@@ -14,8 +14,7 @@ import type { Oracle } from "./oracle.ts";
  * resulting states matter (`minimiseRecent`). If no cut works, the trials run on the whole history.
  */
 
-/** Earlier than every call. */
-const noCut = -1;
+const noCut = rankBeforeAll;
 
 export interface Minimised {
   /** Indexes of the operations that are needed for the failure, ascending. */
@@ -60,28 +59,27 @@ function minimiseWhole<State>(
   involved: readonly number[],
   oracle: Oracle<State>,
 ): Minimised {
-  const answered = [...operations.keys()].filter((at) => at !== earliest && isAnswered(operations, at));
+  const candidates = [...operations.keys()].filter(
+    (index) => index !== earliest && hasResponse(operations[index]!),
+  );
+  const suspects = involved.filter((index) => index !== earliest);
   const fails = (kept: readonly number[]): boolean =>
     oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle)) ?? false;
-  const others = involved.filter((at) => at !== earliest);
-  const window = failingWindow(answered, others, fails, oracle);
   const from = [oracle.specification.initial];
-  if (window === undefined)
-    return {
-      kept: withEarliest(involved.length > 0 ? others : answered, earliest),
-      isMinimal: false,
-      from,
-      cut: noCut,
-    };
+
+  const window = failingWindow(candidates, suspects, fails, oracle);
+  if (window === undefined) {
+    const unreduced = involved.length > 0 ? suspects : candidates;
+    return { kept: withEarliest(unreduced, earliest), isMinimal: false, from, cut: noCut };
+  }
+
   const kept = quickXplain(window, fails);
   return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: noCut };
 }
 
-/**
- * Also true of an operation answered after the completion in question, because its response is still known.
- */
-function isAnswered(operations: readonly TimedOperation[], at: number): boolean {
-  return operations[at]?.result !== undefined;
+/** Also true of an operation that was answered after the completion in question. */
+function hasResponse({ result }: TimedOperation): boolean {
+  return result !== undefined;
 }
 
 function withEarliest(kept: readonly number[], earliest: number): number[] {
@@ -102,33 +100,43 @@ function minimiseRecent<State>(
 ): Minimised | undefined {
   const statesByLevel = oracle.statesByLevel(operations);
   if (statesByLevel === undefined) return undefined;
-  const ends = operations.map((operation) => operation.return).filter((end) => end !== Infinity);
-  ends.sort((a, b) => a - b);
+  const returns = operations.filter(isAnswered).map((operation) => operation.return);
+  returns.sort((a, b) => a - b);
 
-  for (let span = 1; ; span *= 2) {
-    // A level is a number of completions. Each round moves the cut twice as far back.
-    const level = Math.max(0, ends.length - 1 - span);
-    const cut = level === 0 ? noCut : ends[level - 1]!;
-    const statesAtCut = level === 0 ? undefined : statesByLevel.get(level);
-    const from = withInitialState(statesAtCut ?? [], oracle);
-
-    const recent = [...operations.keys()].filter((at) => operations[at]!.return > cut);
-    // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
-    const strict = recent.filter(
-      (at) => at !== earliest && operations[at]!.call > cut && isAnswered(operations, at),
-    );
-    const fails = (kept: readonly number[]): boolean => {
-      const part = recent.map((at) => operations[at]!);
-      const keeps = [earliest, ...kept].map((at) => recent.indexOf(at));
-      return oracle.failsFromAll(relaxAllExcept(part, keeps, oracle), from) ?? false;
-    };
-    const isUsableCut = from.length <= statesMax && operations[earliest]!.call > cut;
-    if (isUsableCut && fails(strict)) {
-      const kept = quickXplain(strict, fails);
-      return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut };
-    }
-    if (level === 0 || oracle.isOutOfTime) return undefined;
+  // A level is a number of completions. Each round moves the cut twice as far back.
+  const lastLevel = returns.length - 1;
+  for (let distance = 1; distance < lastLevel; distance *= 2) {
+    const level = lastLevel - distance;
+    const from = withInitialState(statesByLevel.get(level) ?? [], oracle);
+    const result = minimiseAfterCut(operations, earliest, { cut: returns[level - 1]!, from }, oracle);
+    if (result !== undefined || oracle.isOutOfTime) return result;
   }
+  return minimiseAfterCut(operations, earliest, { cut: noCut, from: [oracle.specification.initial] }, oracle);
+}
+
+/** Undefined unless the operations after the cut fail from all the states that are possible there. */
+function minimiseAfterCut<State>(
+  operations: readonly TimedOperation[],
+  earliest: number,
+  { cut, from }: { readonly cut: number; readonly from: readonly State[] },
+  oracle: Oracle<State>,
+): Minimised | undefined {
+  if (from.length > statesMax || operations[earliest]!.call <= cut) return undefined;
+
+  const recentIndexes = [...operations.keys()].filter((index) => operations[index]!.return > cut);
+  const recentOperations = recentIndexes.map((index) => operations[index]!);
+  const fails = (kept: readonly number[]): boolean => {
+    const keptAmongRecent = [earliest, ...kept].map((index) => recentIndexes.indexOf(index));
+    return oracle.failsFromAll(relaxAllExcept(recentOperations, keptAmongRecent, oracle), from) ?? false;
+  };
+
+  // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
+  const mayBeKept = (operation: TimedOperation): boolean => operation.call > cut && hasResponse(operation);
+  const candidates = recentIndexes.filter((index) => index !== earliest && mayBeKept(operations[index]!));
+  if (!fails(candidates)) return undefined;
+
+  const kept = quickXplain(candidates, fails);
+  return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut };
 }
 
 /** The initial state and these states, each once. */

@@ -22,6 +22,24 @@ export interface TimedOperation {
   readonly completion: Event | undefined;
 }
 
+/** False if the operation has no end, so that it may have happened at any time after its call, or never. */
+export function isAnswered(operation: Pick<TimedOperation, "return">): boolean {
+  return operation.return !== Infinity;
+}
+
+/** A rank that comes before those of all events. */
+export const rankBeforeAll = -1;
+
+/** Inserts an operation into a list that is sorted by return, after those that return at the same rank. */
+export function insertByReturn<T extends Pick<TimedOperation, "return">>(sorted: T[], operation: T): void {
+  let position = sorted.length;
+  while (position > 0 && sorted[position - 1]!.return > operation.return) {
+    sorted[position] = sorted[position - 1]!;
+    position--;
+  }
+  sorted[position] = operation;
+}
+
 /** How an event is named in messages; readers override it with file and line. */
 export type Locate = (event: Event) => string;
 
@@ -38,55 +56,50 @@ const byIndex: Locate = (event) => `event ${event.index}`;
 export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
   validateTimes(events, locate);
   const ranks = rankEvents(events);
-  /** For each process: the index of its open operation, or `none`. */
-  const open = new Map<number | string, number>();
-  // In the order of their invocations. One that fails leaves a hole, so that the indexes stay valid.
-  const operations: (OpenOperation | undefined)[] = [];
-  for (let position = 0; position < events.length; position++) {
-    const event = events[position]!;
-    if (bystanders.has(event.process)) continue;
-    const rank = ranks === undefined ? position : ranks[position]!;
-    const pending = open.get(event.process) ?? none;
+  const openByProcess = new Map<number | string, OpenOperation | undefined>();
+  const operations: OpenOperation[] = [];
+
+  events.forEach((event, position) => {
+    if (bystanders.has(event.process)) return;
+    const rank = ranks?.[position] ?? position;
+    const openOperation = openByProcess.get(event.process);
+
     if (event.type === "invoke") {
-      if (pending !== none) throw doubleInvocationError(event, operations[pending]!.invocation, locate);
-      open.set(event.process, operations.length);
-      operations.push(openOperation(event, rank));
-      continue;
-    }
-
-    if (pending === none) {
+      if (openOperation !== undefined) throw doubleInvocationError(event, openOperation.invocation, locate);
+      const operation = operationInvokedBy(event, rank);
+      openByProcess.set(event.process, operation);
+      operations.push(operation);
+    } else if (openOperation !== undefined) {
+      if (openOperation.f !== event.f) throw wrongFunctionError(event, openOperation.invocation, locate);
+      complete(openOperation, event, rank);
+      openByProcess.set(event.process, undefined);
+    } else {
       // A named process may report something that nobody invoked.
-      if (event.type === "info" && typeof event.process === "string") continue;
-      throw missingInvocationError(event, locate);
+      const isReport = event.type === "info" && typeof event.process === "string";
+      if (!isReport) throw missingInvocationError(event, locate);
     }
-    open.set(event.process, none);
-    const operation = operations[pending]!;
-    if (operation.f !== event.f) throw wrongFunctionError(event, operation.invocation, locate);
-    if (event.type === "fail") {
-      operations[pending] = undefined;
-      continue;
-    }
-    operation.completion = event;
-    if (event.type !== "ok") continue;
-    operation.result = event.value;
-    operation.return = rank;
-  }
-  return operations.filter((operation) => operation !== undefined);
-}
+  });
 
-/** Marks a process that has no open operation. */
-const none = -1;
+  return operations.filter(({ completion }) => completion?.type !== "fail");
+}
 
 /** An operation whose completion has not been read yet. */
 type OpenOperation = { -readonly [field in keyof TimedOperation]: TimedOperation[field] };
 
-function openOperation(event: Event, at: number): OpenOperation {
+function complete(operation: OpenOperation, completion: Event, rank: number): void {
+  operation.completion = completion;
+  if (completion.type !== "ok") return;
+  operation.result = completion.value;
+  operation.return = rank;
+}
+
+function operationInvokedBy(event: Event, rank: number): OpenOperation {
   return {
     process: event.process,
     f: event.f,
     argument: event.value,
     result: undefined,
-    call: at,
+    call: rank,
     return: Infinity,
     invocation: event,
     completion: undefined,

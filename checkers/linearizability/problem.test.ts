@@ -15,19 +15,24 @@ const laidOut = <State>(
 test("answered operations reuse slots, equal unanswered ones form a class, and unanswered reads are left out", () => {
   const history = new HistoryBuilder().invoke(0, "read").invoke(1, "write", 1).invoke(2, "write", 2);
   history.invoke(3, "read").ok(3, 1).invoke(4, "write", 1).invoke(3, "read").ok(2, 2).ok(3, 2);
-  const { slotOf, open, openFrom, newReads, newReadsFrom, returning, unanswered } = laidOut(
-    history,
-    register,
-  );
-  expect([slotOf, returning, open, openFrom, newReads, newReadsFrom].map((each) => each.join(" "))).toEqual([
-    "-1 0 1 -1 1",
-    "2 1 4",
-    "2 1 1 4 4",
-    "0 2 4 5",
-    "2 4",
-    "0 1 2 2",
+  const { levels, moves, unanswered } = laidOut(history, register);
+  const write = { index: 1, slot: 0 };
+  const firstRead = { index: 2, slot: 1 };
+  const secondRead = { index: 4, slot: 1 };
+  expect(levels).toMatchObject([
+    { completing: firstRead, open: [firstRead, write], newReads: [firstRead] },
+    { completing: write, open: [write, secondRead], newReads: [secondRead] },
+    { completing: secondRead, open: [secondRead], newReads: [] },
   ]);
-  expect(unanswered).toMatchObject([{ operations: [0, 3], levels: [0, 1] }]);
+  expect(moves).toMatchObject([{ kind: "unanswered" }, write, firstRead, secondRead]);
+  expect(unanswered).toMatchObject([
+    {
+      members: [
+        { operation: 0, level: 0 },
+        { operation: 3, level: 1 },
+      ],
+    },
+  ]);
 });
 
 test.each([
@@ -56,7 +61,8 @@ test("an unanswered write is useful from the level on at which something can fol
     [2, 1, 0],
   ]) {
     const usefulness = new Usefulness(laidOut(history, register));
-    for (const level of levels) expect(usefulness.overwriting(level, 0)).toEqual(expected[level]);
+    for (const level of levels)
+      expect(usefulness.overwriting(level, 0).map(({ index }) => index)).toEqual(expected[level]);
     expect(usefulness.overwriting(1, 0)).toBe(usefulness.overwriting(1, 0));
   }
 });

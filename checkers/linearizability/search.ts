@@ -1,4 +1,4 @@
-import type { Problem } from "./problem.ts";
+import type { Problem, UnansweredClass } from "./problem.ts";
 import { type Budget, type SearchResult, SearchStrategy } from "./strategy.ts";
 import { DepthFirstAgenda, BreadthFirstAgenda } from "./agenda.ts";
 
@@ -22,8 +22,8 @@ const firstTurn = 2_000;
  */
 export class Search {
   readonly #problem: Problem<unknown>;
-  /** By unanswered class: 1 when its uses are counted. */
-  readonly #counted: Uint8Array;
+  /** The classes that the strategies may use any number of times. */
+  readonly #uncountedClasses: Set<UnansweredClass> = new Set();
   #depthFirst: SearchStrategy<unknown>;
   #breadthFirst: SearchStrategy<unknown> | undefined;
   /** True until the search has stopped counting the inexhaustible classes. It does that at most once. */
@@ -33,30 +33,30 @@ export class Search {
   /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
 
-  /** `exact` counts every use of an unanswered operation, so that `longest` and `level` are exact. */
-  constructor(problem: Problem<unknown>, exact: boolean = false) {
+  /** `countsAll` never abstracts, so that `longest` and `level` are exact. */
+  constructor(problem: Problem<unknown>, countsAll: boolean = false) {
     this.#problem = problem;
-    this.#counted = new Uint8Array(problem.unanswered.length).fill(1);
-    this.#mayAbstract = !exact && problem.unanswered.some(({ isInexhaustible }) => isInexhaustible);
-    this.#turn = Math.max(firstTurn, 2 * problem.levels);
-    this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#counted);
+    this.#mayAbstract = !countsAll && problem.unanswered.some(({ isInexhaustible }) => isInexhaustible);
+    this.#turn = Math.max(firstTurn, 2 * problem.levels.length);
+    this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#uncountedClasses);
   }
 
   /** Continues the search until it decides or the budget runs out. */
   run(budget: Budget): SearchResult {
     for (;;) {
-      const decision = this.#decide(budget);
-      if (decision === undefined) {
-        this.#stopCounting();
-        this.#restart();
+      const { strategy, result } = this.#takeTurns(budget);
+      if (result === undefined) {
+        if (this.#mayAbstract) this.#restartWithoutCounting();
+        else this.#turn *= 2;
         continue;
       }
-      const { strategy, result } = decision;
+
       const configurations = this.#configurationsBefore + result.configurations;
       if (result.outcome !== "holds") return { ...result, configurations };
-      const overused = strategy.overused();
-      if (overused.length === 0) return { ...result, order: strategy.linearization(), configurations };
-      for (const used of overused) this.#counted[used] = 1;
+
+      const overusedClasses = strategy.overused();
+      if (overusedClasses.length === 0) return { ...result, order: strategy.linearization(), configurations };
+      for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
       this.#restart();
     }
   }
@@ -67,35 +67,36 @@ export class Search {
     return exhausted.statesByLevel();
   }
 
-  #stopCounting(): void {
-    for (const [i, { isInexhaustible }] of this.#problem.unanswered.entries())
-      this.#counted[i] = isInexhaustible ? 0 : 1;
+  /** Gives each strategy one turn, until one has a result. */
+  #takeTurns(budget: Budget): { strategy: SearchStrategy<unknown>; result: SearchResult | undefined } {
+    const result = this.#depthFirst.run(this.#turn, budget);
+    if (result !== undefined) return { strategy: this.#depthFirst, result };
+
+    this.#breadthFirst ??= new SearchStrategy(
+      this.#problem,
+      new BreadthFirstAgenda(),
+      this.#uncountedClasses,
+    );
+    return { strategy: this.#breadthFirst, result: this.#breadthFirst.run(this.#turn, budget) };
+  }
+
+  #restartWithoutCounting(): void {
+    for (const unanswered of this.#problem.unanswered) {
+      if (unanswered.isInexhaustible) this.#uncountedClasses.add(unanswered);
+    }
     this.#mayAbstract = false;
+    this.#restart();
   }
 
   #restart(): void {
     this.#configurationsBefore += this.#depthFirst.configurations + (this.#breadthFirst?.configurations ?? 0);
-    this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#counted);
+    this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#uncountedClasses);
     this.#breadthFirst = undefined;
     this.#turn = firstTurn;
   }
 
-  /** Undefined when a turn decided nothing and the search should start again without counting. */
-  #decide(
-    budget: Budget,
-  ): { readonly strategy: SearchStrategy<unknown>; readonly result: SearchResult } | undefined {
-    for (; ; this.#turn *= 2) {
-      const result = this.#depthFirst.run(this.#turn, budget);
-      if (result !== undefined) return { strategy: this.#depthFirst, result };
-      this.#breadthFirst ??= new SearchStrategy(this.#problem, new BreadthFirstAgenda(), this.#counted);
-      const other = this.#breadthFirst.run(this.#turn, budget);
-      if (other !== undefined) return { strategy: this.#breadthFirst, result: other };
-      if (this.#mayAbstract) return undefined;
-    }
-  }
-
   /** The operation whose completion ends a level. */
   returning(level: number): number {
-    return this.#problem.returning[level]!;
+    return this.#problem.levels[level]!.completing.index;
   }
 }

@@ -87,24 +87,22 @@ test("breadth first means by level, and then by the number of unanswered operati
   assert.deepEqual([agenda.pop(), agenda.pop(), agenda.pop(), agenda.pop()], [0, 2, 1, -1]);
 });
 
-test("the tree of cuts agrees with an array of counts", () => {
+test("the first free cut is the first that no interval covers", () => {
   const draw = drawFrom(1);
   for (let size = 1; size <= 17; size++) {
-    const cuts = new Cuts(size);
-    let counts = Array.from({ length: size }, () => 0);
-    const intervals = Array.from({ length: 4 }, () => [draw(size), draw(size)] as const);
-    for (const amount of [1, -1])
-      for (const [from, to] of intervals) {
-        cuts.add(from, to, amount);
-        counts = counts.map((count, at) => (from <= at && at <= to ? count + amount : count));
-        for (const first of counts.keys()) {
-          const last = draw(size);
-          assert.equal(
-            cuts.firstFree(first, last),
-            counts.findIndex((count, at) => count === 0 && first <= at && at <= last),
-          );
-        }
+    for (let length = 0; length <= 8; length++) {
+      const intervals = Array.from({ length }, () => ({ from: draw(size + 2), until: draw(size + 2) }));
+      const cuts = new Cuts(size, intervals);
+      const all = [...Array(size).keys()];
+      const free = all.filter((cut) => !intervals.some(({ from, until }) => from <= cut && cut < until));
+      for (const from of all) {
+        const until = draw(size + 1);
+        assert.equal(
+          cuts.firstFree(from, until),
+          free.find((cut) => from <= cut && cut < until),
+        );
       }
+    }
   }
 });
 

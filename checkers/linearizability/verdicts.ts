@@ -6,7 +6,7 @@ import { describeFinding } from "../sentences/index.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
 import { explain, type Explanation } from "./explanation.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
-import type { TimedOperation } from "./operations.ts";
+import { isAnswered, type TimedOperation } from "./operations.ts";
 
 /** The verdict on one independent object of the history. */
 export interface ObjectVerdict {
@@ -48,10 +48,6 @@ export function buildVerdict<State>(
 ): LinearizabilityVerdict {
   const verdicts = objects.map((object, at) => objectVerdict(object, findings[at]));
   return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
-}
-
-function isAnswered(operation: TimedOperation): boolean {
-  return operation.return !== Infinity;
 }
 
 /** The fields that replace those of a verdict `holds` if nothing was tested. */
@@ -139,21 +135,26 @@ const keysNamedMax = 20;
 /** The part of a verdict's detail that follows the name of the specification. */
 function describeObjects(objects: readonly ObjectVerdict[], operations: number): string {
   const isIndependent = objects.some((object) => object.isIndependent);
-  const keys = `${objects.length} ${isIndependent ? "independent " : ""}${objects.length === 1 ? "key" : "keys"}`;
+  const noun = objects.length === 1 ? "key" : "keys";
+  const keys = isIndependent ? `${objects.length} independent ${noun}` : `${objects.length} ${noun}`;
   const describe = ({ key, detail }: ObjectVerdict): string =>
     key === undefined ? detail : `key ${key}: ${detail}`;
 
-  const [broken, ...others] = objects.filter(({ verdict }) => verdict === "violated");
-  if (broken !== undefined)
-    return `${isIndependent ? `, ${keys}` : ""}: ${describe(broken)}${describeOtherViolations(others)}`;
+  const [violated, ...others] = objects.filter(({ verdict }) => verdict === "violated");
+  if (violated !== undefined) {
+    const scope = isIndependent ? `, ${keys}` : "";
+    return `${scope}: ${describe(violated)}${describeOtherViolations(others)}`;
+  }
 
   const undecided = objects.filter(({ verdict }) => verdict === "unknown");
-  if (undecided[0] !== undefined)
-    return `: ${undecided.length} of ${isIndependent ? keys : objects.length} undecided; ${describe(undecided[0])}`;
+  if (undecided[0] !== undefined) {
+    const total = isIndependent ? keys : objects.length;
+    return `: ${undecided.length} of ${total} undecided; ${describe(undecided[0])}`;
+  }
 
-  const over = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
-  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
-  return `: ${operationsText(operations)}${over} can be linearized; the order was found (${algorithms || "nothing to do"}) and verified`;
+  const scope = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
+  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ") || "nothing to do";
+  return `: ${operationsText(operations)}${scope} can be linearized; the order was found (${algorithms}) and verified`;
 }
 
 function describeOtherViolations(others: readonly ObjectVerdict[]): string {

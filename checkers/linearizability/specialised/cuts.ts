@@ -1,55 +1,34 @@
 /**
- * Counts, for each cut between two events, the intervals that cover it: a segment tree with range addition
- * and the leftmost cut with the count 0.
+ * Finds the cuts that no interval covers. A *cut* is the gap between two neighbouring events: cut 3 lies
+ * between the ranks 3 and 4. So an interval from rank 1 to rank 3 covers the cuts 1 and 2.
  */
 export class Cuts {
-  readonly #size: number;
-  /**
-   * By node: the least count in its range, without what was added to its ancestors. Node 1 is the root, and
-   * node n has the children 2n and 2n + 1.
-   */
-  readonly #least: Int32Array;
-  /** By node: what was added to its whole range. */
-  readonly #added: Int32Array;
+  /** For each cut: the first free one from there on, or the number of cuts if there is none. */
+  readonly #nextFree: Int32Array;
 
-  constructor(count: number) {
-    let size = 1;
-    while (size < count) size *= 2;
-    this.#size = size;
-    this.#least = new Int32Array(2 * size);
-    this.#added = new Int32Array(2 * size);
-  }
-
-  /** Adds to the cuts from..to, both included. */
-  add(from: number, to: number, amount: number): void {
-    if (from <= to) this.#add(1, 0, this.#size - 1, from, to, amount);
-  }
-
-  /** The leftmost uncovered cut of from..to, or -1. */
-  firstFree(from: number, to: number): number {
-    return from > to ? -1 : this.#firstFree(1, 0, this.#size - 1, from, to, 0);
-  }
-
-  #add(node: number, low: number, high: number, from: number, to: number, amount: number): void {
-    if (to < low || high < from) return;
-    if (from <= low && high <= to) {
-      this.#added[node]! += amount;
-      this.#least[node]! += amount;
-      return;
+  /** An interval may be empty, and may reach beyond the last cut. */
+  constructor(cutCount: number, intervals: readonly { readonly from: number; readonly until: number }[]) {
+    const furthestEndByStart = new Float64Array(cutCount);
+    for (const { from, until } of intervals) {
+      if (from < cutCount) furthestEndByStart[from] = Math.max(furthestEndByStart[from]!, until);
     }
-    const middle = (low + high) >>> 1;
-    this.#add(2 * node, low, middle, from, to, amount);
-    this.#add(2 * node + 1, middle + 1, high, from, to, amount);
-    this.#least[node] = Math.min(this.#least[2 * node]!, this.#least[2 * node + 1]!) + this.#added[node]!;
+
+    this.#nextFree = new Int32Array(cutCount).fill(cutCount);
+    let coveredUntil = 0;
+    let firstUnassigned = 0;
+    for (let cut = 0; cut < cutCount; cut++) {
+      coveredUntil = Math.max(coveredUntil, furthestEndByStart[cut]!);
+      if (cut < coveredUntil) continue;
+
+      // This cut is free. It is also the answer for the covered cuts just before it.
+      this.#nextFree.fill(cut, firstUnassigned, cut + 1);
+      firstUnassigned = cut + 1;
+    }
   }
 
-  /** The node covers low..high. `above` is what was added to its ancestors. */
-  #firstFree(node: number, low: number, high: number, from: number, to: number, above: number): number {
-    if (to < low || high < from || this.#least[node]! + above > 0) return -1;
-    if (low === high) return low;
-    const middle = (low + high) >>> 1;
-    const inside = above + this.#added[node]!;
-    const left = this.#firstFree(2 * node, low, middle, from, to, inside);
-    return left !== -1 ? left : this.#firstFree(2 * node + 1, middle + 1, high, from, to, inside);
+  /** The first free cut between two ranks, if there is one. `until` is at most the number of cuts. */
+  firstFree(from: number, until: number): number | undefined {
+    const cut = this.#nextFree[from]!;
+    return cut < until ? cut : undefined;
   }
 }

@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { orderByPoints, type Point } from "./points.ts";
 
@@ -21,9 +21,6 @@ export const growingSet: SpecialisedAlgorithm = {
       : new GrowingSet(operations, initial as readonly Json[]).decide(),
 };
 
-/** A rank is a position in the order of the history's events. This one comes before all of them. */
-const beforeAll = -1;
-
 /** What is known about one element. */
 interface Element {
   /** The answered operations on only this element. */
@@ -34,7 +31,7 @@ interface Element {
   adder: number | undefined;
   /** True if that operation reported that it added the element. */
   isAdderCertain: boolean;
-  /** It was added between these two ranks, inclusive. */
+  /** It was added between these two *ranks* (positions in the order of the events), inclusive. */
   from: number;
   until: number;
 }
@@ -58,16 +55,17 @@ class GrowingSet {
   readonly #points: Point[] = [];
   #phase: number = 0;
   /** The rank that the ordered operations have reached, and the operation that reached it. */
-  #now: number = beforeAll;
-  #latest: number | undefined;
+  #currentRank: number = rankBeforeAll;
+  #latestOperation: number | undefined;
 
   constructor(operations: readonly TimedOperation[], initial: readonly Json[]) {
     this.#operations = operations;
     this.#initial = new Set(initial.map((value) => JSON.stringify(value)));
-    for (const key of this.#initial) this.#elements.set(key, newElement(beforeAll));
-    operations.forEach((operation, at) => {
-      if (operation.f !== "read") this.#recordOperation(operation, at);
-    });
+    for (const key of this.#initial) this.#elements.set(key, newElement({ until: rankBeforeAll }));
+
+    for (const [index, operation] of operations.entries()) {
+      if (operation.f !== "read") this.#recordOperation(operation, index);
+    }
   }
 
   decide(): SpecialisedDecision {
@@ -80,105 +78,113 @@ class GrowingSet {
   }
 
   /** Narrows the interval in which an element was added, by one `add` or `contains`. */
-  #recordOperation({ f, argument, result, call, return: end }: TimedOperation, at: number): void {
+  #recordOperation(operation: TimedOperation, index: number): void {
+    const { f, argument, result, call } = operation;
     const key = JSON.stringify(argument);
-    const element = this.#elements.get(key) ?? newElement(Infinity);
+    const element = this.#elements.get(key) ?? newElement({ until: Infinity });
     this.#elements.set(key, element);
-    const isAnswered = end !== Infinity;
-    if (isAnswered) element.operations.push(at);
-    if (f === "contains" && result === false) {
-      if (isAnswered) element.from = Math.max(element.from, call);
-      return;
+
+    if (isAnswered(operation)) {
+      element.operations.push(index);
+      // The element was still absent when a miss was called, and is present after any other operation.
+      if (isMiss(operation)) element.from = Math.max(element.from, call);
+      else element.until = Math.min(element.until, operation.return);
     }
-    // After any other operation the element is present.
-    if (isAnswered) element.until = Math.min(element.until, end);
+
     // Neither a lookup nor an `add` that found the element can have added it.
     if (f === "contains" || result === false) return;
-    if (result === true && isAnswered) {
+
+    if (result === true && isAnswered(operation)) {
       // It found the element missing. Two such additions contradict each other, and leave no possible rank.
-      if (element.isAdderCertain) element.until = beforeAll;
+      if (element.isAdderCertain) element.until = rankBeforeAll;
       element.isAdderCertain = true;
-      element.adder = at;
+      element.adder = index;
       element.from = Math.max(element.from, call);
-    } else if (!element.isAdderCertain && !this.#initial.has(key)) {
+    } else if (!this.#initial.has(key)) {
       // Operations come in call order, so the first candidate allows the earliest rank.
-      element.adder ??= at;
+      element.adder ??= index;
     }
   }
 
   /** Orders the whole reads, and puts before each one the additions that it shows. */
   #placeReads(): SpecialisedDecision | undefined {
-    const reads: { read: number; call: number; keys: readonly string[] }[] = [];
-    this.#operations.forEach(({ f, result, call, return: end }, read) => {
-      if (f !== "read" || end === Infinity) return;
-      reads.push({ read, call, keys: (result as readonly Json[]).map((value) => JSON.stringify(value)) });
-    });
-    reads.sort((a, b) => a.keys.length - b.keys.length || a.call - b.call);
-
-    let before: number | undefined;
-    for (const { read, keys } of reads) {
-      const fresh = new Set(keys.filter((key) => !this.#present.has(key)));
+    let previousRead: number | undefined;
+    for (const { read, keys } of readsBySize(this.#operations)) {
+      const newKeys = keys.filter((key) => !this.#present.has(key));
       const hasDuplicates = new Set(keys).size < keys.length;
-      const lacksElement = keys.length - fresh.size < this.#present.size;
-      if (hasDuplicates || lacksElement) return this.#violated(before, read);
-      const refuted = this.#placeAdditions(fresh, read) ?? this.#placeRead(read);
-      if (refuted !== undefined) return refuted;
-      before = read;
+      const lacksElement = keys.length - newKeys.length < this.#present.size;
+      if (hasDuplicates || lacksElement) return this.#violated(previousRead, read);
+
+      const violation = this.#placeAdditions(newKeys, read) ?? this.#placeRead(read);
+      if (violation !== undefined) return violation;
+      previousRead = read;
     }
     return undefined;
   }
 
   /** Additions that were answered, and that no read shows, come last. */
   #placeUnreadAdditions(): SpecialisedDecision | undefined {
-    const isLeft = ([key, { until }]: readonly [string, Element]): boolean =>
-      until !== Infinity && !this.#present.has(key);
-    return this.#placeAdditions([...this.#elements].filter(isLeft).map(([key]) => key));
+    const unreadKeys: string[] = [];
+    for (const [key, { until }] of this.#elements) {
+      const mustBeAdded = until !== Infinity;
+      if (mustBeAdded && !this.#present.has(key)) unreadKeys.push(key);
+    }
+    return this.#placeAdditions(unreadKeys);
   }
 
   /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
   #placeAdditions(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
-    const start = this.#now;
-    const predecessor = this.#latest;
+    const startRank = this.#currentRank;
+    const predecessor = this.#latestOperation;
+
     for (const key of keys) {
       const element = this.#elements.get(key);
       if (element === undefined) return this.#violated(read);
+
       const { adder, operations, from, until } = element;
-      const call = adder === undefined ? beforeAll : this.#operation(adder).call;
-      const rank = Math.max(start, from, call);
+      const call = adder === undefined ? rankBeforeAll : this.#operation(adder).call;
+      const rank = Math.max(startRank, from, call);
       const wasNeverAdded = adder === undefined && !this.#initial.has(key);
       if (wasNeverAdded || rank > until) return this.#violated(...operations, adder, predecessor, read);
 
       this.#present.add(key);
       this.#placeElement(element, rank);
-      if (rank > this.#now) {
-        this.#now = rank;
-        this.#latest = adder;
-      }
+      this.#advanceTo(rank, adder);
     }
     return undefined;
   }
 
+  #advanceTo(rank: number, operation: number | undefined): void {
+    if (rank <= this.#currentRank) return;
+    this.#currentRank = rank;
+    this.#latestOperation = operation;
+  }
+
   /** Places an element's addition at a rank, the lookups that missed it before, and the others after. */
   #placeElement({ adder, operations }: Element, rank: number): void {
-    this.#phase++;
-    if (adder !== undefined) this.#points.push({ rank, phase: this.#phase, operation: adder });
+    const phase = ++this.#phase;
+    if (adder !== undefined) this.#points.push({ rank, phase, operation: adder });
+
     for (const operation of operations) {
-      const { f, result, call } = this.#operation(operation);
-      const isMissing = f === "contains" && result === false;
-      const phase = this.#phase + (isMissing ? lookupOffset.absent : lookupOffset.present);
-      if (isMissing) this.#points.push({ rank: call, phase, operation });
-      else if (operation !== adder) this.#points.push({ rank: Math.max(rank, call), phase, operation });
+      if (operation === adder) continue;
+      const lookup = this.#operation(operation);
+      if (isMiss(lookup))
+        this.#points.push({ rank: lookup.call, phase: phase + lookupOffset.absent, operation });
+      else
+        this.#points.push({
+          rank: Math.max(rank, lookup.call),
+          phase: phase + lookupOffset.present,
+          operation,
+        });
     }
   }
 
   #placeRead(read: number): SpecialisedDecision | undefined {
-    const { call, return: end } = this.#operation(read);
-    if (call > this.#now) {
-      this.#now = call;
-      this.#latest = read;
-    }
-    if (this.#now > end) return this.#violated(this.#latest, read);
-    this.#points.push({ rank: this.#now, phase: ++this.#phase, operation: read });
+    const operation = this.#operation(read);
+    this.#advanceTo(operation.call, read);
+    if (this.#currentRank > operation.return) return this.#violated(this.#latestOperation, read);
+
+    this.#points.push({ rank: this.#currentRank, phase: ++this.#phase, operation: read });
     return undefined;
   }
 
@@ -201,6 +207,22 @@ class GrowingSet {
   }
 }
 
-function newElement(until: number): Element {
-  return { operations: [], adder: undefined, isAdderCertain: false, from: beforeAll, until };
+function newElement({ until }: { until: number }): Element {
+  return { operations: [], adder: undefined, isAdderCertain: false, from: rankBeforeAll, until };
+}
+
+/** True for a lookup that did not find its element. */
+function isMiss({ f, result }: TimedOperation): boolean {
+  return f === "contains" && result === false;
+}
+
+/** The answered whole reads, with their elements as JSON. Those of equal size stay in call order. */
+function readsBySize(operations: readonly TimedOperation[]): { read: number; keys: readonly string[] }[] {
+  const reads = [];
+  for (const [read, operation] of operations.entries()) {
+    if (operation.f !== "read" || !isAnswered(operation)) continue;
+    const keys = (operation.result as readonly Json[]).map((value) => JSON.stringify(value));
+    reads.push({ read, call: operation.call, keys });
+  }
+  return reads.sort((a, b) => a.keys.length - b.keys.length || a.call - b.call);
 }

@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
 import { SuffixMinimum } from "./suffix-minimum.ts";
 import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
@@ -40,16 +40,18 @@ function assign(
   operations: readonly TimedOperation[],
   deadlineOf: Deadlines,
 ): Assignment {
-  const needed: { readonly value: ValueLifetime; readonly deadline: number }[] = [];
-  for (const value of values) {
-    const deadline = value.take === undefined ? deadlineOf(value) : Infinity;
-    if (deadline !== Infinity) needed.push({ value, deadline });
-  }
-  needed.sort((x, y) => x.deadline - y.deadline || x.value.putFrom - y.value.putFrom);
+  const dueValues = values
+    .filter(({ take }) => take === undefined)
+    .map((value) => ({ value, deadline: deadlineOf(value) }))
+    .filter(({ deadline }) => Number.isFinite(deadline));
+  dueValues.sort((x, y) => x.deadline - y.deadline || x.value.putFrom - y.value.putFrom);
+
   const assigned = new Map<ValueLifetime, ValueLifetime>();
-  for (const [i, { value, deadline }] of needed.entries()) {
-    const take = openTakes[i];
-    const call = take === undefined ? Infinity : operations[take]!.call;
+  for (const [position, { value, deadline }] of dueValues.entries()) {
+    const take = openTakes[position];
+    if (take === undefined) return { missed: deadline };
+
+    const { call } = operations[take]!;
     if (call >= deadline) return { missed: deadline };
     assigned.set(value, { ...value, take, takeFrom: Math.max(call, value.putFrom), takeUntil: Infinity });
   }
@@ -99,14 +101,13 @@ export function decideContainer(
   if ("involved" in container) return { verdict: "violated", involved: container.involved };
 
   // The first try assumes that no open take has removed a value.
-  const asSeen = kind.arrange(container.values, container.empties, operations);
-  if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
-  if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
+  const firstTry = toDecision(kind.arrange(container.values, container.empties, operations));
+  if (firstTry?.verdict === "holds" || container.openTakes.length === 0) return firstTry;
 
   // In a prefix of a history, a take may be open although its later response is known. Another open take may
   // have removed that value first. Forgetting the response allows more, so it can only prove a violation.
   const isAnsweredLater = (operation: TimedOperation): boolean =>
-    operation.f === kind.take && operation.return === Infinity && operation.result !== undefined;
+    operation.f === kind.take && !isAnswered(operation) && operation.result !== undefined;
   if (operations.some(isAnsweredLater)) {
     const relaxed = operations.map((operation) =>
       isAnsweredLater(operation) ? { ...operation, result: undefined } : operation,
@@ -122,38 +123,40 @@ function decideWithOpenTakes(
   container: Container,
   operations: readonly TimedOperation[],
 ): SpecialisedDecision | undefined {
-  const arrange = (values: readonly ValueLifetime[]): Arranged =>
-    kind.arrange(values, container.empties, operations);
-  const findOrder = (values: readonly ValueLifetime[]): SpecialisedDecision | undefined => {
-    const result = arrange(values);
-    return result !== undefined && "order" in result ? { verdict: "holds", ...result } : undefined;
-  };
+  const decide = (values: readonly ValueLifetime[]): SpecialisedDecision | undefined =>
+    toDecision(kind.arrange(values, container.empties, operations));
 
   // Open takes cannot repair a contradiction among the values that answered takes returned.
-  const taken = arrange(container.values.filter(({ take }) => take !== undefined));
-  if (taken !== undefined && "involved" in taken) return { verdict: "violated", ...taken };
+  const amongTakenValues = decide(container.values.filter(({ take }) => take !== undefined));
+  if (amongTakenValues?.verdict === "violated") return amongTakenValues;
 
   const necessary = assign(container, operations, kind.deadlines(container, operations, "necessary"));
   if ("missed" in necessary)
     return { verdict: "violated", involved: calledBefore(necessary.missed, operations) };
-  const decision = findOrder(necessary.values);
-  if (decision !== undefined) return decision;
+  const withNecessaryTakes = decide(necessary.values);
+  if (withNecessaryTakes?.verdict === "holds") return withNecessaryTakes;
 
   // The likely deadlines are a guess. An order that they give is valid, but a failure proves nothing.
   const likely = assign(container, operations, kind.deadlines(container, operations, "likely"));
-  return "values" in likely ? findOrder(likely.values) : undefined;
+  if ("missed" in likely) return undefined;
+  const withLikelyTakes = decide(likely.values);
+  return withLikelyTakes?.verdict === "holds" ? withLikelyTakes : undefined;
+}
+
+function toDecision(arranged: Arranged): SpecialisedDecision | undefined {
+  if (arranged === undefined) return undefined;
+  return "order" in arranged ? { verdict: "holds", ...arranged } : { verdict: "violated", ...arranged };
 }
 
 function calledBefore(rank: number, operations: readonly TimedOperation[]): number[] {
-  return [...operations.keys()].filter((at) => operations[at]!.call < rank);
+  return [...operations.keys()].filter((index) => operations[index]!.call < rank);
 }
 
 /** A bound above every rank and its successor, which deadlines look up. */
 export function rankAfterAll(operations: readonly TimedOperation[]): number {
-  let lastRank = -1;
-  for (const { call, return: returned } of operations) {
-    lastRank = Math.max(lastRank, call);
-    if (returned !== Infinity) lastRank = Math.max(lastRank, returned);
+  let lastRank = rankBeforeAll;
+  for (const operation of operations) {
+    lastRank = Math.max(lastRank, isAnswered(operation) ? operation.return : operation.call);
   }
   return lastRank + 2;
 }

@@ -1,6 +1,6 @@
 import type { Json } from "../../../model/index.ts";
 import { partOfDrain } from "../../../model/sequential/data-types/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder, type Ordering } from "./order-search.ts";
 import { orderByPoints, type Point } from "./points.ts";
@@ -28,19 +28,17 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   },
 };
 
-/** The `enqueue` of a dequeue that found the queue empty. */
-const noEnqueue = -1;
-
 /** Values are compared as JSON. This is that of a dequeue that found nothing, or whose result is unknown. */
 const noValue = "null";
 
 /** A dequeue and the enqueue of its value. */
 interface Choice {
   readonly dequeue: number;
-  readonly enqueue: number;
+  /** Undefined if the dequeue found the queue empty. */
+  readonly enqueue: number | undefined;
 }
 
-/** A choice that was made, and the ranks that enqueues and dequeues had reached before. */
+/** A choice that was made, and the ranks that enqueues and dequeues have reached with it. */
 interface Step extends Choice {
   readonly enqueueRank: number;
   readonly dequeueRank: number;
@@ -69,9 +67,6 @@ export class DequeueOrder implements Ordering<Choice> {
   readonly #dequeues: Remaining;
   /** Unanswered dequeues. */
   readonly #unanswered: Remaining;
-  /** The ranks that the last enqueue and the last dequeue have reached. */
-  #enqueueRank: number = -1;
-  #dequeueRank: number = -1;
   readonly #path: Step[] = [];
 
   constructor(
@@ -81,7 +76,9 @@ export class DequeueOrder implements Ordering<Choice> {
     this.#operations = operations;
     const valueOf = ({ f, argument, result }: TimedOperation): string =>
       JSON.stringify(f === "enqueue" ? argument : (result ?? null));
-    const isOpen = ({ f, return: end }: TimedOperation): boolean => f === "dequeue" && end === Infinity;
+    const isOpen = (operation: TimedOperation): boolean =>
+      operation.f === "dequeue" && !isAnswered(operation);
+
     this.#enqueues = new Remaining(operations, { wants: ({ f }) => f === "enqueue", valueOf });
     this.#dequeues = new Remaining(operations, {
       wants: (operation) => operation.f === "dequeue" && !isOpen(operation),
@@ -92,6 +89,14 @@ export class DequeueOrder implements Ordering<Choice> {
       wants: (operation) => isOpen(operation) && operation.result !== null,
       valueOf,
     });
+  }
+
+  get #enqueueRank(): number {
+    return this.#path.at(-1)?.enqueueRank ?? rankBeforeAll;
+  }
+
+  get #dequeueRank(): number {
+    return this.#path.at(-1)?.dequeueRank ?? rankBeforeAll;
   }
 
   get isComplete(): boolean {
@@ -111,8 +116,10 @@ export class DequeueOrder implements Ordering<Choice> {
           steps.push({ dequeue, enqueue });
         continue;
       }
-      if (this.#canFindEmptyNow(dequeue)) return [{ dequeue, enqueue: noEnqueue }];
-      steps.push({ dequeue, enqueue: noEnqueue });
+
+      const findingEmpty = { dequeue, enqueue: undefined };
+      if (this.#canFindEmptyNow(dequeue)) return [findingEmpty];
+      steps.push(findingEmpty);
     }
     return this.#addUnansweredDequeues(steps);
   }
@@ -137,62 +144,59 @@ export class DequeueOrder implements Ordering<Choice> {
   }
 
   /** Returns false, and changes nothing, if a remaining operation would miss its deadline. */
-  take({ dequeue, enqueue }: Choice): boolean {
-    const enqueueRank =
-      enqueue === noEnqueue ? this.#enqueueRank : Math.max(this.#enqueueRank, this.#operation(enqueue).call);
-    // A dequeue follows the previous dequeue, its own call, and the enqueue of its value.
-    const dequeueRank = Math.max(this.#dequeueRank, this.#operation(dequeue).call, enqueueRank);
-    if (dequeueRank > this.#dequeues.deadline) return false;
-    this.#path.push({ dequeue, enqueue, enqueueRank: this.#enqueueRank, dequeueRank: this.#dequeueRank });
-    this.#poolOf(dequeue).take(dequeue);
-    if (enqueue !== noEnqueue) this.#enqueues.take(enqueue);
-    this.#dequeueRank = dequeueRank;
-    // A value that is enqueued after the queue was found empty takes effect after that moment.
-    this.#enqueueRank = enqueue === noEnqueue ? dequeueRank : enqueueRank;
-    if (this.#enqueues.deadline >= this.#enqueueRank) return true;
+  take(choice: Choice): boolean {
+    const step = this.#scheduleEarliest(choice);
+    if (step.dequeueRank > this.#dequeues.deadline) return false;
+
+    this.#path.push(step);
+    this.#poolOf(step.dequeue).take(step.dequeue);
+    if (step.enqueue !== undefined) this.#enqueues.take(step.enqueue);
+    if (step.enqueueRank <= this.#enqueues.deadline) return true;
+
     this.undo();
     return false;
+  }
+
+  #scheduleEarliest({ dequeue, enqueue }: Choice): Step {
+    // A dequeue follows its own call, the previous dequeue, and the enqueues so far.
+    const dequeueRank = Math.max(this.#operation(dequeue).call, this.#dequeueRank, this.#enqueueRank);
+    // If it finds the queue empty, all remaining enqueues must take effect after that moment.
+    if (enqueue === undefined) return { dequeue, enqueue, enqueueRank: dequeueRank, dequeueRank };
+
+    const enqueueRank = Math.max(this.#operation(enqueue).call, this.#enqueueRank);
+    return { dequeue, enqueue, enqueueRank, dequeueRank: Math.max(dequeueRank, enqueueRank) };
   }
 
   undo(): void {
     const step = this.#path.pop();
     if (step === undefined) return;
-    const { dequeue, enqueue, enqueueRank, dequeueRank } = step;
-    this.#poolOf(dequeue).restore(dequeue);
-    if (enqueue !== noEnqueue) this.#enqueues.restore(enqueue);
-    this.#enqueueRank = enqueueRank;
-    this.#dequeueRank = dequeueRank;
+    this.#poolOf(step.dequeue).restore(step.dequeue);
+    if (step.enqueue !== undefined) this.#enqueues.restore(step.enqueue);
   }
 
   /** The order found, as indexes, followed by the enqueues of values that were never taken. */
   linearization(): number[] {
+    // Phases order the points of one rank: an enqueue (even phase) comes before the dequeues (odd phase), but
+    // after an earlier dequeue that found the queue empty.
     const points: Point[] = [];
-    // This repeats the ranks of `take`. Phases order the points of one rank: an enqueue (even phase) comes
-    // before the dequeues (odd phase), but after an earlier dequeue that found the queue empty.
-    let enqueueRank = -1;
-    let dequeueRank = -1;
     let phase = 0;
-    for (const { dequeue, enqueue } of this.#path) {
-      if (enqueue !== noEnqueue) {
-        enqueueRank = Math.max(enqueueRank, this.#operation(enqueue).call);
-        points.push({ rank: enqueueRank, phase, operation: enqueue });
-      }
-      dequeueRank = Math.max(dequeueRank, this.#operation(dequeue).call, enqueueRank);
+    for (const { dequeue, enqueue, enqueueRank, dequeueRank } of this.#path) {
       points.push({ rank: dequeueRank, phase: phase + 1, operation: dequeue });
-      if (enqueue !== noEnqueue) continue;
-      enqueueRank = dequeueRank;
-      phase += 2;
+      if (enqueue === undefined) phase += 2;
+      else points.push({ rank: enqueueRank, phase, operation: enqueue });
     }
 
-    const done = new Set(points.map(({ operation }) => operation));
-    for (const [at, { f, call, return: end }] of this.#operations.entries())
-      if (f === "enqueue" && end !== Infinity && !done.has(at))
-        points.push({ rank: Math.max(enqueueRank, call), phase, operation: at });
+    const orderedEnqueues = new Set(this.#path.map(({ enqueue }) => enqueue));
+    for (const [index, operation] of this.#operations.entries()) {
+      const isRequiredEnqueue = operation.f === "enqueue" && isAnswered(operation);
+      if (!isRequiredEnqueue || orderedEnqueues.has(index)) continue;
+      points.push({ rank: Math.max(this.#enqueueRank, operation.call), phase, operation: index });
+    }
     return orderByPoints(points);
   }
 
   #poolOf(dequeue: number): Remaining {
-    return this.#operation(dequeue).return === Infinity ? this.#unanswered : this.#dequeues;
+    return isAnswered(this.#operation(dequeue)) ? this.#dequeues : this.#unanswered;
   }
 
   #operation(operation: number): TimedOperation {

@@ -1,6 +1,6 @@
 import { partOfDrain } from "../../../model/sequential/data-types/index.ts";
 import { firstThat } from "../../ascending.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { Cuts } from "./cuts.ts";
 import {
@@ -12,7 +12,7 @@ import {
   rankAfterAll,
   type DeadlineKind,
 } from "./open-takes.ts";
-import { orderByPoints, type Point } from "./points.ts";
+import { firstInFirstOut } from "./queue-order.ts";
 import { SuffixMinimum } from "./suffix-minimum.ts";
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
@@ -75,10 +75,13 @@ function deadlines(
   operations: readonly TimedOperation[],
   kind: DeadlineKind,
 ): Deadlines {
-  const later = new SuffixMinimum(rankAfterAll(operations));
-  for (const { putFrom, take, takeUntil } of values) if (take !== undefined) later.add(putFrom, takeUntil);
-  const emptied = emptinessDeadlines(empties, operations, kind);
-  return (value) => Math.min(later.least(value.putUntil + 1), emptied(value));
+  const takeEndsByPutStart = new SuffixMinimum(rankAfterAll(operations));
+  for (const { putFrom, take, takeUntil } of values) {
+    if (take !== undefined) takeEndsByPutStart.add(putFrom, takeUntil);
+  }
+
+  const emptinessDeadlineOf = emptinessDeadlines(empties, operations, kind);
+  return (value) => Math.min(takeEndsByPutStart.least(value.putUntil + 1), emptinessDeadlineOf(value));
 }
 
 /** An unanswered take can't have removed a value that is behind one that stays. */
@@ -86,39 +89,40 @@ function withoutBlockedTakes(
   values: readonly ValueLifetime[],
   operations: readonly TimedOperation[],
 ): ValueLifetime[] {
-  const hasUnansweredTake = (value: ValueLifetime): boolean =>
-    value.take !== undefined && operations[value.take]?.return === Infinity;
-  const blockedFrom = values
-    .filter(({ take }) => take === undefined)
-    .reduce((least, { putUntil }) => Math.min(least, putUntil), Infinity);
-  return values.map((value) =>
-    hasUnansweredTake(value) && blockedFrom < value.putFrom
-      ? { ...value, take: undefined, takeFrom: Infinity }
-      : value,
-  );
+  const stayingValues = values.filter(({ take }) => take === undefined);
+  const blockedFrom = stayingValues.reduce((least, { putUntil }) => Math.min(least, putUntil), Infinity);
+
+  return values.map((value) => {
+    const hasUnansweredTake = value.take !== undefined && !isAnswered(operations[value.take]!);
+    const isBlocked = blockedFrom < value.putFrom;
+    return hasUnansweredTake && isBlocked ? { ...value, take: undefined, takeFrom: Infinity } : value;
+  });
 }
 
 /** Two values, one of which went in first but came out last or never. */
 function findFifoViolation(values: readonly ValueLifetime[]): readonly number[] | undefined {
-  const byCall = [...values].sort((x, y) => x.putFrom - y.putFrom);
-  const byReturn = [...values].sort((x, y) => x.putUntil - y.putUntil);
-  // Among the values that were certainly put before the current one: the one whose take begins last.
-  let latest: ValueLifetime | undefined;
-  let at = 0;
-  for (const value of byCall) {
-    for (; (byReturn[at]?.putUntil ?? Infinity) < value.putFrom; at++) {
-      const earlier = byReturn[at]!;
-      if (latest === undefined || earlier.takeFrom > latest.takeFrom) latest = earlier;
+  const byPutStart = values.toSorted((x, y) => x.putFrom - y.putFrom);
+  const byPutEnd = values.toSorted((x, y) => x.putUntil - y.putUntil);
+
+  // The predecessors of a value were certainly put before it. Only the one whose take begins last matters.
+  let predecessorCount = 0;
+  let lastToLeave: ValueLifetime | undefined;
+  for (const value of byPutStart) {
+    while (predecessorCount < values.length && byPutEnd[predecessorCount]!.putUntil < value.putFrom) {
+      const predecessor = byPutEnd[predecessorCount++]!;
+      if (lastToLeave === undefined || predecessor.takeFrom > lastToLeave.takeFrom) lastToLeave = predecessor;
     }
-    if (latest !== undefined && value.takeUntil < latest.takeFrom) return operationsOn([latest, value]);
+
+    if (lastToLeave !== undefined && value.takeUntil < lastToLeave.takeFrom)
+      return operationsOn([lastToLeave, value]);
   }
   return undefined;
 }
 
-/** The dequeue `empty` finds the queue empty between the ranks `at` and `at + 1`. */
+/** A dequeue finds the queue empty just after a rank. */
 interface Cut {
-  readonly at: number;
-  readonly empty: number;
+  readonly rank: number;
+  readonly dequeue: number;
 }
 
 /** For each time that the queue was found empty, a moment at which no value was certainly in it. */
@@ -128,122 +132,55 @@ function emptyCuts(
   operations: readonly TimedOperation[],
 ): readonly Cut[] | { readonly involved: readonly number[] } {
   if (empties.length === 0) return [];
-  const end = rankAfterAll(operations);
-  // For each gap between two ranks, this counts the values that are certainly in the queue.
-  const occupancy = new Cuts(end);
-  for (const { putUntil, takeFrom } of values) occupancy.add(putUntil, Math.min(takeFrom, end) - 1, 1);
-  const result: Cut[] = [];
-  for (const empty of empties) {
-    const { call, return: returned } = operations[empty]!;
-    const at = occupancy.firstFree(call, returned - 1);
-    const wasNeverEmpty = at === -1;
-    if (wasNeverEmpty) {
-      const presentMeanwhile = values.filter(
-        ({ putUntil, takeFrom }) => putUntil < returned && takeFrom > call && putUntil < takeFrom,
+  const certainPresences = values.map((value) => ({ value, from: value.putUntil, until: value.takeFrom }));
+  const possibleCuts = new Cuts(rankAfterAll(operations), certainPresences);
+
+  const cuts: Cut[] = [];
+  for (const dequeue of empties) {
+    const { call, return: returned } = operations[dequeue]!;
+    const rank = possibleCuts.firstFree(call, returned);
+    if (rank === undefined) {
+      const overlapping = certainPresences.filter(
+        ({ from, until }) => Math.max(from, call) < Math.min(until, returned),
       );
-      return { involved: [empty, ...operationsOn(presentMeanwhile)] };
+      return { involved: [dequeue, ...operationsOn(overlapping.map(({ value }) => value))] };
     }
-    result.push({ at, empty });
+    cuts.push({ rank, dequeue });
   }
-  return result.sort((x, y) => x.at - y.at);
+  return cuts.sort((x, y) => x.rank - y.rank);
 }
 
-/** Orders the values of each segment between two cuts, and joins the segments with the empty dequeues. */
+/** A part of the history, up to a cut or to the end. */
+interface Segment {
+  readonly cut: Cut | undefined;
+  readonly values: ValueLifetime[];
+  /** The values that are put and taken right at the cut. */
+  readonly valuesAtCut: ValueLifetime[];
+}
+
+/** Orders the values of each segment, and joins the segments with the empty dequeues. */
 function orderAroundCuts(values: readonly ValueLifetime[], cuts: readonly Cut[]): number[] | undefined {
-  const segments: ValueLifetime[][] = Array.from({ length: cuts.length + 1 }, () => []);
-  const atCut: ValueLifetime[][] = cuts.map(() => []);
+  const order: number[][] = [];
+  for (const segment of splitAtCuts(values, cuts)) {
+    const segmentOrder = firstInFirstOut(segment.values);
+    if (segmentOrder === undefined) return undefined;
+
+    order.push(segmentOrder, operationsOn(segment.valuesAtCut));
+    if (segment.cut !== undefined) order.push([segment.cut.dequeue]);
+  }
+  return order.flat();
+}
+
+/** A value belongs to the first cut by which its put has ended or its take has begun. */
+function splitAtCuts(values: readonly ValueLifetime[], cuts: readonly Cut[]): readonly Segment[] {
+  const segments = [...cuts, undefined].map((cut): Segment => ({ cut, values: [], valuesAtCut: [] }));
   for (const value of values) {
-    // The first cut by which the value's put has ended or its take has begun. If the put is still open there,
-    // the value passes through the queue right at the cut. Otherwise it belongs to the segment before.
-    const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.putUntil, value.takeFrom));
-    const cut = cuts[at];
-    if (cut !== undefined && cut.at >= value.takeFrom && cut.at < value.putUntil) atCut[at]!.push(value);
-    else segments[at]!.push(value);
+    const rank = Math.min(value.putUntil, value.takeFrom);
+    const segment = segments[firstThat(cuts.length, (i) => cuts[i]!.rank >= rank)]!;
+
+    const isPutOpenAtCut = segment.cut !== undefined && segment.cut.rank < value.putUntil;
+    if (isPutOpenAtCut) segment.valuesAtCut.push(value);
+    else segment.values.push(value);
   }
-  const order: number[] = [];
-  for (let i = 0; i < segments.length; i++) {
-    const inOrder = firstInFirstOut(segments[i]!);
-    if (inOrder === undefined) return undefined;
-    for (const operation of inOrder) order.push(operation);
-    for (const value of atCut[i] ?? []) order.push(...operationsOn([value]));
-    const cut = cuts[i];
-    if (cut !== undefined) order.push(cut.empty);
-  }
-  return order;
-}
-
-/**
- * Sweeps over the puts, or over the takes. An operation can go next if it begins before every remaining one
- * ends. That bound only grows as values are ordered, so an operation that can go next stays so.
- */
-class Sweep {
-  readonly #start: "putFrom" | "takeFrom";
-  readonly #end: "putUntil" | "takeUntil";
-  readonly #byStart: readonly ValueLifetime[];
-  readonly #byEnd: readonly ValueLifetime[];
-  #nextStart = 0;
-  #nextEnd = 0;
-
-  constructor(
-    values: readonly ValueLifetime[],
-    start: "putFrom" | "takeFrom",
-    end: "putUntil" | "takeUntil",
-  ) {
-    this.#start = start;
-    this.#end = end;
-    this.#byStart = values.toSorted((x, y) => x[start] - y[start]);
-    this.#byEnd = values.toSorted((x, y) => x[end] - y[end]);
-  }
-
-  /** Reports each value once, as soon as its operation can go next. Some value must still be unordered. */
-  advance(ordered: ReadonlySet<ValueLifetime>, report: (value: ValueLifetime) => void): void {
-    while (ordered.has(this.#byEnd[this.#nextEnd]!)) this.#nextEnd++;
-    const earliestEnd = this.#byEnd[this.#nextEnd]![this.#end];
-    for (; this.#nextStart < this.#byStart.length; this.#nextStart++) {
-      const value = this.#byStart[this.#nextStart]!;
-      if (value[this.#start] > earliestEnd) return;
-      report(value);
-    }
-  }
-}
-
-/**
- * Orders the values so that each may be put and taken before all later ones. This is a topological sort: a
- * value is ready when both its put and its take can go next. Undefined if no remaining value is ready.
- */
-function firstInFirstOut(values: readonly ValueLifetime[]): number[] | undefined {
-  const puts = new Sweep(values, "putFrom", "putUntil");
-  const takes = new Sweep(values, "takeFrom", "takeUntil");
-  const reportedOnce = new Set<ValueLifetime>();
-  const ready: ValueLifetime[] = [];
-  const report = (value: ValueLifetime): void => {
-    if (reportedOnce.delete(value)) ready.push(value);
-    else reportedOnce.add(value);
-  };
-
-  const ordered = new Set<ValueLifetime>();
-  while (ordered.size < values.length) {
-    puts.advance(ordered, report);
-    takes.advance(ordered, report);
-
-    const next = ready.pop();
-    if (next === undefined) return undefined;
-    ordered.add(next);
-  }
-  return interleave(ordered);
-}
-
-/** Linearizes the puts and the takes of values in this order, each as early as possible. */
-function interleave(values: Iterable<ValueLifetime>): number[] {
-  const points: Point[] = [];
-  let putRank = -1;
-  let takeRank = -1;
-  for (const { put, take, putFrom, takeFrom } of values) {
-    putRank = Math.max(putRank, putFrom);
-    points.push({ rank: putRank, phase: 0, operation: put });
-    if (take === undefined) continue;
-    takeRank = Math.max(takeRank, takeFrom, putRank);
-    points.push({ rank: takeRank, phase: 0, operation: take });
-  }
-  return orderByPoints(points);
+  return segments;
 }

@@ -1,4 +1,7 @@
-/** A state of the search for a register's linearization. */
+import { IntRecords } from "../int-records.ts";
+import type { RegisterOperation } from "./register-layout.ts";
+
+/** A node of the search for a register's linearization. */
 export interface RegisterConfiguration {
   /** The number of completions that it has passed. */
   readonly level: number;
@@ -14,115 +17,92 @@ export interface RegisterConfiguration {
   readonly isCommitted: boolean;
 }
 
-/**
- * The configurations of a register's search, with one column for each field, indexed by configuration number.
- */
-export class RegisterConfigurations {
-  level: Int32Array = new Int32Array(capacityMin);
-  value: Int32Array = new Int32Array(capacityMin);
-  pending: Int32Array = new Int32Array(capacityMin);
-  consumed: Int32Array = new Int32Array(capacityMin);
-  used: Int32Array = new Int32Array(capacityMin);
-  /** Where it came from, and the operation that took effect. */
-  parent: Int32Array = new Int32Array(capacityMin);
-  move: Int32Array = new Int32Array(capacityMin);
-  isCommitted: Uint8Array = new Uint8Array(capacityMin);
-  /** The previously visited configuration of the same level; -1 for the first. */
-  earlier: Int32Array = new Int32Array(capacityMin);
-  /** While it waits: the next configuration in the queue. */
-  nextInQueue: Int32Array = new Int32Array(capacityMin);
-  size: number = 0;
+export function isPending({ pending }: RegisterConfiguration, { bit }: RegisterOperation): boolean {
+  return (pending & bit) !== 0;
+}
 
-  /** Stores a configuration, and returns its number. The caller sets `parent`, `move` and `earlier`. */
-  add({ level, value, pending, consumed, used, isCommitted }: RegisterConfiguration): number {
-    if (this.size === this.level.length) this.#grow();
-    const id = this.size++;
-    this.level[id] = level;
-    this.value[id] = value;
-    this.pending[id] = pending;
-    this.consumed[id] = consumed;
-    this.used[id] = used;
-    this.isCommitted[id] = isCommitted ? 1 : 0;
+export function isUsableWrite(
+  { consumed }: RegisterConfiguration,
+  { kind, bit }: RegisterOperation,
+): boolean {
+  return kind === "write" && (consumed & bit) === 0;
+}
+
+/** Stands for a missing configuration or operation. */
+export const none = -1;
+
+const fields = {
+  level: 0,
+  value: 1,
+  pending: 2,
+  consumed: 3,
+  used: 4,
+  isCommitted: 5,
+  parent: 6,
+  move: 7,
+  previousAtLevel: 8,
+} as const;
+
+/** The configurations that a register's search has visited, numbered from 0. */
+export class RegisterConfigurations {
+  readonly #records: IntRecords = new IntRecords(Object.keys(fields).length);
+  readonly #latestByLevel: Int32Array;
+
+  constructor(levelCount: number) {
+    this.#latestByLevel = new Int32Array(levelCount + 1).fill(none);
+  }
+
+  get size(): number {
+    return this.#records.size;
+  }
+
+  /** Stores a configuration, and returns its number. `move` is the operation that led from its parent. */
+  add(configuration: RegisterConfiguration, parent: number, move: number): number {
+    const records = this.#records;
+    const id = records.append();
+    records.set(id, fields.level, configuration.level);
+    records.set(id, fields.value, configuration.value);
+    records.set(id, fields.pending, configuration.pending);
+    records.set(id, fields.consumed, configuration.consumed);
+    records.set(id, fields.used, configuration.used);
+    records.set(id, fields.isCommitted, configuration.isCommitted ? 1 : 0);
+    records.set(id, fields.parent, parent);
+    records.set(id, fields.move, move);
+
+    records.set(id, fields.previousAtLevel, this.latestAtLevel(configuration.level));
+    this.#latestByLevel[configuration.level] = id;
     return id;
   }
 
   get(id: number): RegisterConfiguration {
+    const records = this.#records;
     return {
-      level: this.level[id]!,
-      value: this.value[id]!,
-      pending: this.pending[id]!,
-      consumed: this.consumed[id]!,
-      used: this.used[id]!,
-      isCommitted: this.isCommitted[id] === 1,
+      level: records.get(id, fields.level),
+      value: records.get(id, fields.value),
+      pending: records.get(id, fields.pending),
+      consumed: records.get(id, fields.consumed),
+      used: records.get(id, fields.used),
+      isCommitted: records.get(id, fields.isCommitted) === 1,
     };
   }
 
-  #grow(): void {
-    this.level = doubled(this.level);
-    this.value = doubled(this.value);
-    this.pending = doubled(this.pending);
-    this.consumed = doubled(this.consumed);
-    this.used = doubled(this.used);
-    this.parent = doubled(this.parent);
-    this.move = doubled(this.move);
-    this.earlier = doubled(this.earlier);
-    this.nextInQueue = doubled(this.nextInQueue);
-    const isCommitted = new Uint8Array(2 * this.isCommitted.length);
-    isCommitted.set(this.isCommitted);
-    this.isCommitted = isCommitted;
-  }
-}
-
-const capacityMin = 256;
-
-/**
- * How many levels a configuration may fall behind before one that used one more unanswered operation takes
- * its turn.
- */
-const levelsPerUse = 4;
-
-/**
- * Waiting configurations: the deepest first, with a penalty for unanswered operations used. Ties go to the
- * latest.
- */
-export class RegisterAgenda {
-  readonly #configurations: RegisterConfigurations;
-  readonly #levels: number;
-  /** A bucket queue. By rank: the head of a list that `nextInQueue` links, or -1. Low ranks go first. */
-  #heads: Int32Array;
-  /** All ranks below this one are empty. */
-  #first: number = 0;
-
-  constructor(configurations: RegisterConfigurations, levels: number) {
-    this.#configurations = configurations;
-    this.#levels = levels;
-    this.#heads = new Int32Array(levels + 1).fill(-1);
+  parentOf(id: number): number {
+    return this.#records.get(id, fields.parent);
   }
 
-  push(configuration: number, uses: number): void {
-    const { level, nextInQueue } = this.#configurations;
-    const rank = this.#levels - level[configuration]! + levelsPerUse * uses;
-    while (rank >= this.#heads.length) this.#heads = doubled(this.#heads, -1);
-    nextInQueue[configuration] = this.#heads[rank]!;
-    this.#heads[rank] = configuration;
-    if (rank < this.#first) this.#first = rank;
+  moveTo(id: number): number {
+    return this.#records.get(id, fields.move);
   }
 
-  /** -1 when there is none. */
-  pop(): number {
-    for (; this.#first < this.#heads.length; this.#first++) {
-      const configuration = this.#heads[this.#first]!;
-      if (configuration === -1) continue;
-      this.#heads[this.#first] = this.#configurations.nextInQueue[configuration]!;
-      return configuration;
-    }
-    return -1;
+  /**
+   * The configurations of a level form a list that starts here, follows `previousAtLevel`, and ends in
+   * `none`.
+   */
+  latestAtLevel(level: number): number {
+    return this.#latestByLevel[level]!;
   }
-}
 
-function doubled(old: Int32Array, filler: number = 0): Int32Array {
-  const larger = new Int32Array(2 * old.length);
-  larger.set(old);
-  if (filler !== 0) larger.fill(filler, old.length);
-  return larger;
+  previousAtLevel(id: number): number {
+    return this.#records.get(id, fields.previousAtLevel);
+  }
 }

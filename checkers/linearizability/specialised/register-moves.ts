@@ -1,5 +1,5 @@
-import type { RegisterConfiguration } from "./register-configurations.ts";
-import { kinds, type RegisterLayout } from "./register-layout.ts";
+import { isPending, isUsableWrite, type RegisterConfiguration } from "./register-configurations.ts";
+import type { RegisterLevel, RegisterOperation } from "./register-layout.ts";
 import type { Uses } from "./register-uses.ts";
 
 /*
@@ -18,81 +18,80 @@ import type { Uses } from "./register-uses.ts";
  * unanswered. Then 2 and 1 are wanted, so write(1) is tried. Nothing could observe write(3) now, and it stays
  * available. register-by-completions.ts argues in full that such omissions lose no linearization.
  *
- * Operations and values are numbers. A *level* counts the completions that the search has passed. The
- * answered operations that are open at a level are in `open`, from `openFrom[level]` up to `openFrom[level +
- * 1]`. `Uses` finds the unanswered operations that have been called and are still unused.
+ * A *level* has the answered operations that are open before the next completion. `Uses` finds the unanswered
+ * operations that have been called and are still unused.
  */
 
-/** What `Uses` returns if no such operation is left. */
-const noOperation = -1;
-
 /** The operations to try in a configuration, the most promising first. */
-export function usefulMoves(layout: RegisterLayout, uses: Uses, from: RegisterConfiguration): number[] {
-  const { awaited, isWritePending } = pendingNeeds(layout, from);
-  const moves = answeredMoves(layout, from, awaited);
-  const called = layout.called[from.level]!;
-  const isWritten = (value: number): boolean =>
-    moves.some((move) => layout.kind[move] === kinds.write && layout.written[move] === value);
-  // An open write is preferred, because an unanswered one can still be used later.
-  const addWrite = (value: number): void => {
-    const write = findOpenWrite(layout, from, value) ?? uses.findWrite(from.used, called, value);
-    if (write !== noOperation) moves.push(write);
+export function usefulMoves(
+  level: RegisterLevel,
+  uses: Uses,
+  from: RegisterConfiguration,
+): RegisterOperation[] {
+  const { awaitedValues, isWritePending } = pendingNeeds(level, from);
+  const moves = answeredMoves(level, from, awaitedValues);
+
+  const addWriteOf = (value: number): void => {
+    // An open write is preferred, because an unanswered one can still be used later.
+    const openWrite = level.open.find((each) => isUsableWrite(from, each) && each.newValue === value);
+    const write = openWrite ?? uses.findWrite(from.used, level, value);
+    if (write !== undefined) moves.push(write);
   };
 
   // The current value need not be produced, unless a pending write comes in between.
-  const wanted = withSources(awaited, uses, isWritePending ? undefined : from.value);
-  for (const value of wanted) {
+  const wantedValues = withSources(awaitedValues, uses, isWritePending ? undefined : from.value);
+  for (const value of wantedValues) {
     if (value === from.value) continue;
-    if (!isWritten(value)) addWrite(value);
-    // A write can be put off until its value is wanted again; a cas needs the current value.
-    const cas = uses.findCas(from.used, called, from.value, value);
-    if (cas !== noOperation) moves.push(cas);
+    if (!includesWriteOf(moves, value)) addWriteOf(value);
+
+    // Rule 4. A write can be put off until its value is wanted again, but a cas needs the current value.
+    const cas = uses.findCas(from.used, level, from.value, value);
+    if (cas !== undefined) moves.push(cas);
   }
+
   // Rule 3 for the current value: writing it again covers the pending write.
-  if (isWritePending && wanted.has(from.value)) addWrite(from.value);
+  if (isWritePending && wantedValues.has(from.value)) addWriteOf(from.value);
   return moves;
 }
 
 /** The values that pending reads and cas operations expect, and whether a write is pending. */
 function pendingNeeds(
-  { bitOf, kind, expected, open, openFrom }: RegisterLayout,
-  { level, pending }: RegisterConfiguration,
-): { awaited: readonly number[]; isWritePending: boolean } {
-  const awaited: number[] = [];
+  { open }: RegisterLevel,
+  from: RegisterConfiguration,
+): { awaitedValues: readonly number[]; isWritePending: boolean } {
+  const awaitedValues: number[] = [];
   let isWritePending = false;
-  for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {
-    const operation = open[i]!;
-    if ((pending & bitOf[operation]!) === 0) continue;
-    if (kind[operation] === kinds.write) isWritePending = true;
-    else awaited.push(expected[operation]!);
+  for (const operation of open) {
+    if (!isPending(from, operation)) continue;
+    if (operation.kind === "write") isWritePending = true;
+    else awaitedValues.push(operation.expectedValue);
   }
-  return { awaited, isWritePending };
+  return { awaitedValues, isWritePending };
 }
 
 /** Rules 1 and 2, and rule 3 for the open writes of directly awaited values. */
 function answeredMoves(
-  { returning, bitOf, kind, expected, written, open, openFrom }: RegisterLayout,
-  { level, value, pending, consumed }: RegisterConfiguration,
-  awaited: readonly number[],
-): number[] {
-  const moves: number[] = [];
-  // The values that need no further write: the current one, and those of the writes chosen so far.
-  const supplied = [value];
+  { open, completing }: RegisterLevel,
+  from: RegisterConfiguration,
+  awaitedValues: readonly number[],
+): RegisterOperation[] {
+  const moves: RegisterOperation[] = [];
   // Open operations are ordered by completion, so each value gets the write that can wait the least.
-  for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {
-    const operation = open[i]!;
-    const bit = bitOf[operation]!;
-    if (kind[operation] === kinds.cas) {
-      if ((pending & bit) !== 0 && expected[operation] === value) moves.push(operation);
-    } else if (kind[operation] === kinds.write && (consumed & bit) === 0) {
-      const next = written[operation]!;
-      const isNeeded = awaited.includes(next) && !supplied.includes(next);
-      if (!isNeeded && operation !== returning[level]) continue;
-      supplied.push(next);
-      moves.push(operation);
+  for (const operation of open) {
+    const { kind, expectedValue, newValue } = operation;
+    if (kind === "cas") {
+      if (isPending(from, operation) && expectedValue === from.value) moves.push(operation);
+    } else if (isUsableWrite(from, operation)) {
+      const isSupplied = newValue === from.value || includesWriteOf(moves, newValue);
+      const isNeeded = awaitedValues.includes(newValue) && !isSupplied;
+      if (isNeeded || operation === completing) moves.push(operation);
     }
   }
   return moves;
+}
+
+function includesWriteOf(operations: readonly RegisterOperation[], value: number): boolean {
+  return operations.some(({ kind, newValue }) => kind === "write" && newValue === value);
 }
 
 /** The values, and those from which unanswered cas operations lead to them without passing `barrier`. */
@@ -108,18 +107,4 @@ function withSources(
     for (const source of uses.sources(value)) reached.add(source);
   }
   return reached;
-}
-
-/** The open write of a value that completes first and is not consumed. */
-function findOpenWrite(
-  { bitOf, written, kind, open, openFrom }: RegisterLayout,
-  { level, consumed }: RegisterConfiguration,
-  value: number,
-): number | undefined {
-  for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {
-    const operation = open[i]!;
-    const isUsable = kind[operation] === kinds.write && (consumed & bitOf[operation]!) === 0;
-    if (isUsable && written[operation] === value) return operation;
-  }
-  return undefined;
 }

@@ -1,43 +1,59 @@
-import { kinds, type RegisterOperations } from "./register-layout.ts";
+import { isAnswered } from "../operations.ts";
+import type { RegisterLayout, RegisterOperation } from "./register-layout.ts";
 
-/** A write or a cas that takes effect when the first `called` operations have been called. */
+/** A write or a cas that takes effect when a certain number of operations have been called. */
 export interface Move {
   readonly operation: number;
-  readonly called: number;
+  readonly calledCount: number;
 }
 
 /**
  * The linearization that the moves represent. Each read goes at its first opportunity. Each answered write
  * that is not a move goes just before the next move that overwrites it.
  */
-export function arrangeRegister(operations: RegisterOperations, moves: readonly Move[]): number[] {
-  const { count, kind, isAnswered, expected, written } = operations;
-  const isMove = new Uint8Array(count);
-  for (const { operation } of moves) isMove[operation] = 1;
-  const order: number[] = [];
-  let value = operations.initial;
-  // These were called, but have no place in the order yet.
-  let writes: number[] = [];
-  let reads: number[] = [];
+export function arrangeRegister(
+  { operations, initialValue }: RegisterLayout,
+  moves: readonly Move[],
+): number[] {
+  const isMove = operations.map(() => false);
+  for (const { operation } of moves) isMove[operation] = true;
 
-  const apply = (operation: number): void => {
-    if (kind[operation] === kinds.write) {
-      for (const covered of writes) order.push(covered);
-      writes = [];
+  const order: number[] = [];
+  let value = initialValue;
+  let calledCount = 0;
+  // These were called, but have no place in the order yet.
+  let waitingWrites: RegisterOperation[] = [];
+  let waitingReads: RegisterOperation[] = [];
+
+  const tryRead = (read: RegisterOperation): void => {
+    if (read.expectedValue === value) order.push(read.index);
+    else waitingReads.push(read);
+  };
+  const callUpTo = (count: number): void => {
+    while (calledCount < count) {
+      const operation = operations[calledCount++]!;
+      if (isMove[operation.index] || !isAnswered(operation)) continue;
+      if (operation.kind === "write") waitingWrites.push(operation);
+      if (operation.kind === "read") tryRead(operation);
     }
-    order.push(operation);
-    value = written[operation]!;
-    const later: number[] = [];
-    for (const read of reads) (expected[read] === value ? order : later).push(read);
-    reads = later;
   };
 
-  let next = 0;
-  for (let at = 0; at <= count; at++) {
-    for (; moves[next]?.called === at; next++) apply(moves[next]!.operation);
-    if (at === count || isMove[at] === 1 || isAnswered[at] === 0) continue;
-    if (kind[at] === kinds.write) writes.push(at);
-    else if (kind[at] === kinds.read) (expected[at] === value ? order : reads).push(at);
+  for (const move of moves) {
+    callUpTo(move.calledCount);
+    const { kind, newValue } = operations[move.operation]!;
+    if (kind === "write") {
+      for (const overwritten of waitingWrites) order.push(overwritten.index);
+      waitingWrites = [];
+    }
+
+    order.push(move.operation);
+    value = newValue;
+
+    const readsToRetry = waitingReads;
+    waitingReads = [];
+    for (const read of readsToRetry) tryRead(read);
   }
+
+  callUpTo(operations.length);
   return order;
 }

@@ -1,23 +1,29 @@
-import { kinds, type RegisterLayout } from "./register-layout.ts";
+import { isAnswered } from "../operations.ts";
+import { BucketQueue } from "./bucket-queue.ts";
 import {
-  RegisterAgenda,
+  isPending,
+  isUsableWrite,
+  none,
   type RegisterConfiguration,
   RegisterConfigurations,
 } from "./register-configurations.ts";
+import type { RegisterLayout, RegisterOperation } from "./register-layout.ts";
 import { usefulMoves } from "./register-moves.ts";
 import type { Move } from "./register-order.ts";
 import { noUses, Uses } from "./register-uses.ts";
 
-/** The move of a configuration that lets a completion pass without using the write. */
-const noMove = -1;
-const noConfiguration = -1;
+/**
+ * The deepest configuration goes first, but each unanswered operation that it has used costs this many
+ * levels.
+ */
+const levelsPerUse = 4;
 /** The number of configurations at the same level that a new one is compared with. */
 const comparedMax = 32;
 /**
  * The search gives up after this many configurations without progress. On a short violated history, it should
  * not take longer than the general search that has to refute it.
  */
-const patienceMax = (levels: number): number => Math.min(5_000, 50 + (levels >> 2));
+const patienceMax = (levels: number): number => Math.min(5_000, 50 + Math.floor(levels / 4));
 /** The search also gives up after this many configurations in total. */
 const configurationsMax = (levels: number): number => 10_000 + 32 * levels;
 
@@ -53,18 +59,13 @@ export type RegisterResult =
 export class RegisterSearch {
   readonly #layout: RegisterLayout;
   readonly #uses: Uses;
-  readonly #visited: RegisterConfigurations = new RegisterConfigurations();
-  /** By level: the last configuration visited. `#visited.earlier` links it to the others of that level. */
-  readonly #latest: Int32Array;
-  readonly #waiting: RegisterAgenda;
-  /** The configurations that the last expansion has added. */
-  readonly #children: number[] = [];
+  readonly #visited: RegisterConfigurations;
+  readonly #agenda: BucketQueue = new BucketQueue();
 
   constructor(layout: RegisterLayout) {
     this.#layout = layout;
     this.#uses = new Uses(layout);
-    this.#latest = new Int32Array(layout.levels + 1).fill(noConfiguration);
-    this.#waiting = new RegisterAgenda(this.#visited, layout.levels);
+    this.#visited = new RegisterConfigurations(layout.levels.length);
   }
 
   /** The number of configurations visited so far. */
@@ -74,36 +75,108 @@ export class RegisterSearch {
 
   /** Undefined when it gave up. */
   run(): RegisterResult | undefined {
-    const { levels, initial, returning } = this.#layout;
-    if (levels === 0) return { outcome: "holds", moves: [] };
-    let deepest = 0;
-    let patience = patienceMax(levels);
-    const pending = this.#newlyPending(0, initial);
-    const start = { level: 0, value: initial, pending, consumed: 0, used: noUses, isCommitted: false };
-    this.#visit(start, noConfiguration, noMove);
-    for (;;) {
-      this.#scheduleChildren();
-      const configuration = this.#waiting.pop();
-      if (configuration === noConfiguration) return { outcome: "violated", unexplained: returning[deepest]! };
-      if (patience === 0 || this.#visited.size > configurationsMax(levels)) return undefined;
+    const { levels, initialValue: value } = this.#layout;
+    if (levels.length === 0) return { outcome: "holds", moves: [] };
+
+    const pending = this.#newlyPending(0, value);
+    this.#visit({ level: 0, value, pending, consumed: 0, used: noUses, isCommitted: false }, none, none);
+    this.#scheduleFrom(0);
+
+    let deepestLevel = 0;
+    let patience = patienceMax(levels.length);
+    for (let id = this.#agenda.pop(); id !== undefined; id = this.#agenda.pop()) {
+      if (patience === 0 || this.#visited.size > configurationsMax(levels.length)) return undefined;
+
+      const configuration = this.#visited.get(id);
+      if (configuration.level === levels.length) return { outcome: "holds", moves: this.#movesTo(id) };
+
       patience--;
-      const level = this.#visited.level[configuration]!;
-      if (level > deepest) {
-        deepest = level;
-        patience = patienceMax(levels);
+      if (configuration.level > deepestLevel) {
+        deepestLevel = configuration.level;
+        patience = patienceMax(levels.length);
       }
-      if (level === levels) return { outcome: "holds", moves: this.#movesTo(configuration) };
-      this.#expand(configuration);
+      this.#expand(id, configuration);
+    }
+    return { outcome: "violated", unexplained: levels[deepestLevel]!.completing.index };
+  }
+
+  /** Visits the successors: passing an optional write, and linearizing each useful operation. */
+  #expand(id: number, from: RegisterConfiguration): void {
+    const level = this.#layout.levels[from.level]!;
+    const firstChild = this.#visited.size;
+
+    // `#passCompletions` stops only at a pending operation or at an optional write. Marking that write as
+    // consumed lets it pass.
+    const isOptional = !isPending(from, level.completing);
+    if (isOptional && !from.isCommitted) {
+      this.#visit({ ...from, consumed: from.consumed | level.completing.bit }, id, none);
+    }
+    for (const move of usefulMoves(level, this.#uses, from)) {
+      this.#visit(this.#linearize(from, move, isOptional), id, move.index);
+    }
+
+    this.#scheduleFrom(firstChild);
+  }
+
+  /** The first of the new configurations is the most promising. The agenda prefers what is pushed last. */
+  #scheduleFrom(firstId: number): void {
+    for (let id = this.#visited.size - 1; id >= firstId; id--) {
+      const { level, used } = this.#visited.get(id);
+      const remainingLevels = this.#layout.levels.length - level;
+      this.#agenda.push(id, remainingLevels + levelsPerUse * this.#uses.size(used));
     }
   }
 
-  /** The most promising child is the first. It is pushed last, because the agenda prefers the latest. */
-  #scheduleChildren(): void {
-    while (this.#children.length > 0) {
-      const child = this.#children.pop()!;
-      const unansweredUsed = this.#uses.size(this.#visited.used[child]!);
-      this.#waiting.push(child, unansweredUsed);
+  /** The configuration that follows when a write or a cas takes effect. */
+  #linearize(
+    from: RegisterConfiguration,
+    move: RegisterOperation,
+    isCommitted: boolean,
+  ): RegisterConfiguration {
+    const isWrite = move.kind === "write";
+    let explainedBits = move.bit;
+    for (const other of this.#layout.levels[from.level]!.open) {
+      const isCoveredWrite = isWrite && other.kind === "write";
+      if (isCoveredWrite || isReadOf(other, move.newValue)) explainedBits |= other.bit;
     }
+
+    return {
+      level: from.level,
+      value: move.newValue,
+      pending: from.pending & ~explainedBits,
+      consumed: isWrite ? from.consumed | move.bit : from.consumed,
+      used: isAnswered(move) ? from.used : this.#uses.use(from.used, move),
+      isCommitted,
+    };
+  }
+
+  #visit(reached: RegisterConfiguration, parent: number, move: number): void {
+    const configuration = this.#passCompletions(reached);
+    if (!this.#isDominated(configuration)) this.#visited.add(configuration, parent, move);
+  }
+
+  /** Advances past the completions that leave nothing to decide. */
+  #passCompletions({
+    level,
+    value,
+    pending,
+    consumed,
+    used,
+    isCommitted,
+  }: RegisterConfiguration): RegisterConfiguration {
+    const { levels } = this.#layout;
+    const next = { level, value, pending, consumed, used, isCommitted };
+    while (next.level < levels.length) {
+      const { completing } = levels[next.level]!;
+      if (isPending(next, completing) || isUsableWrite(next, completing)) break;
+
+      // A later operation reuses the bit, and a commitment ends with the completion of its write.
+      next.consumed &= ~completing.bit;
+      next.isCommitted = false;
+      next.level++;
+      if (next.level < levels.length) next.pending |= this.#newlyPending(next.level, value);
+    }
+    return next;
   }
 
   /**
@@ -111,84 +184,23 @@ export class RegisterSearch {
    * left out, because it can be linearized at once.
    */
   #newlyPending(level: number, value: number): number {
-    const { called, bitOf, expected, kind } = this.#layout;
-    let pending = 0;
-    const end = called[level]!;
-    for (let at = level === 0 ? 0 : called[level - 1]!; at < end; at++)
-      if (kind[at] !== kinds.read || expected[at] !== value) pending |= bitOf[at]!;
-    return pending;
-  }
+    const { levels, operations } = this.#layout;
+    const begin = level === 0 ? 0 : levels[level - 1]!.calledCount;
+    const end = levels[level]!.calledCount;
 
-  /** Visits the successors: passing an optional write, and linearizing each useful operation. */
-  #expand(id: number): void {
-    const { returning, bitOf } = this.#layout;
-    const from = this.#visited.get(id);
-    const completingBit = bitOf[returning[from.level]!]!;
-    // `#passCompletions` stops only at a pending operation or at an optional write.
-    const isOptional = (from.pending & completingBit) === 0;
-    if (isOptional && !from.isCommitted)
-      this.#visit({ ...from, consumed: from.consumed | completingBit }, id, noMove);
-    for (const operation of usefulMoves(this.#layout, this.#uses, from))
-      this.#visit(this.#linearize(from, operation, isOptional), id, operation);
-  }
-
-  /** The configuration that follows when a write or a cas takes effect. */
-  #linearize(from: RegisterConfiguration, operation: number, isCommitted: boolean): RegisterConfiguration {
-    const { kind, expected, written, bitOf, isAnswered, open, openFrom } = this.#layout;
-    const { level } = from;
-    const value = written[operation]!;
-    const isWrite = kind[operation] === kinds.write;
-    const bit = bitOf[operation]!;
-
-    let pending = from.pending & ~bit;
-    for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {
-      const other = open[i]!;
-      const isCoveredWrite = isWrite && kind[other] === kinds.write;
-      const isSatisfiedRead = kind[other] === kinds.read && expected[other] === value;
-      if (isCoveredWrite || isSatisfiedRead) pending &= ~bitOf[other]!;
+    let bits = 0;
+    for (let index = begin; index < end; index++) {
+      const operation = operations[index]!;
+      if (!isReadOf(operation, value)) bits |= operation.bit;
     }
-
-    const consumed = isWrite ? from.consumed | bit : from.consumed;
-    const used = isAnswered[operation] === 1 ? from.used : this.#uses.use(from.used, operation);
-    return { level, value, pending, consumed, used, isCommitted };
-  }
-
-  #visit(reached: RegisterConfiguration, parent: number, move: number): void {
-    const configuration = this.#passCompletions(reached);
-    if (this.#isDominated(configuration)) return;
-    const id = this.#visited.add(configuration);
-    this.#visited.parent[id] = parent;
-    this.#visited.move[id] = move;
-    this.#visited.earlier[id] = this.#latest[configuration.level]!;
-    this.#latest[configuration.level] = id;
-    this.#children.push(id);
-  }
-
-  /** Advances past the completions that leave nothing to decide. */
-  #passCompletions(from: RegisterConfiguration): RegisterConfiguration {
-    const { levels, returning, bitOf, kind } = this.#layout;
-    const { value, used } = from;
-    let { level, pending, consumed } = from;
-    for (; level < levels; level++) {
-      const operation = returning[level]!;
-      const bit = bitOf[operation]!;
-      const isPending = (pending & bit) !== 0;
-      const isUsableWrite = kind[operation] === kinds.write && (consumed & bit) === 0;
-      if (isPending || isUsableWrite) break;
-      // A later operation reuses the bit.
-      consumed &= ~bit;
-      if (level + 1 < levels) pending |= this.#newlyPending(level + 1, value);
-    }
-    // A commitment is about one write, and ends with its completion.
-    const isCommitted = from.isCommitted && level === from.level;
-    return { level, value, pending, consumed, used, isCommitted };
+    return bits;
   }
 
   #isDominated(configuration: RegisterConfiguration): boolean {
-    let id = this.#latest[configuration.level]!;
-    for (let compared = 0; id !== noConfiguration && compared < comparedMax; compared++) {
+    let id = this.#visited.latestAtLevel(configuration.level);
+    for (let compared = 0; id !== none && compared < comparedMax; compared++) {
       if (this.#dominates(this.#visited.get(id), configuration)) return true;
-      id = this.#visited.earlier[id]!;
+      id = this.#visited.previousAtLevel(id);
     }
     return false;
   }
@@ -197,29 +209,31 @@ export class RegisterSearch {
   #dominates(strong: RegisterConfiguration, weak: RegisterConfiguration): boolean {
     if (strong.value !== weak.value) return false;
     // A pending cas is not only an obligation: it may also supply a value.
-    const casBits = this.#layout.casBits[weak.level]!;
+    const casBits = this.#layout.levels[weak.level]?.casBits ?? 0;
     if ((strong.pending & casBits) !== (weak.pending & casBits)) return false;
 
-    const hasMoreObligations =
-      !isSubset(strong.pending, weak.pending) || (strong.isCommitted && !weak.isCommitted);
-    if (hasMoreObligations) return false;
-    // It must have left every operation that `weak` can still use.
+    // It must have no further obligation, and must have left every operation that `weak` can still use.
+    if (!isSubset(strong.pending, weak.pending)) return false;
+    if (strong.isCommitted && !weak.isCommitted) return false;
     return isSubset(strong.consumed, weak.consumed) && this.#uses.isPrefix(strong.used, weak.used);
   }
 
-  #movesTo(configuration: number): Move[] {
+  #movesTo(goal: number): Move[] {
+    const visited = this.#visited;
     const moves: Move[] = [];
-    for (
-      let at = configuration;
-      this.#visited.parent[at] !== noConfiguration;
-      at = this.#visited.parent[at]!
-    ) {
-      const operation = this.#visited.move[at]!;
-      const level = this.#visited.level[this.#visited.parent[at]!]!;
-      if (operation !== noMove) moves.push({ operation, called: this.#layout.called[level]! });
+    for (let id = goal; id !== none; id = visited.parentOf(id)) {
+      const operation = visited.moveTo(id);
+      if (operation === none) continue;
+
+      const { level } = visited.get(visited.parentOf(id));
+      moves.push({ operation, calledCount: this.#layout.levels[level]!.calledCount });
     }
     return moves.reverse();
   }
+}
+
+function isReadOf({ kind, expectedValue }: RegisterOperation, value: number): boolean {
+  return kind === "read" && expectedValue === value;
 }
 
 function isSubset(bits: number, ofBits: number): boolean {

@@ -1,110 +1,122 @@
-import { kinds, type RegisterOperations } from "./register-layout.ts";
+import { IntRecords } from "../int-records.ts";
+import { isAnswered } from "../operations.ts";
+import {
+  noValue,
+  type RegisterLayout,
+  type RegisterLevel,
+  type RegisterOperation,
+} from "./register-layout.ts";
 
 /** The empty chain. */
 export const noUses = -1;
 
 const noSources: readonly number[] = [];
 
-/** A write is treated as a cas that expects this value. */
-const anyValue = -1;
+/** Unanswered operations that expect the same value and write the same value, in call order. */
+interface OperationClass {
+  readonly id: number;
+  readonly members: RegisterOperation[];
+}
+
+/** A link has the class that was used, how often the chain has used it so far, and the chain's length. */
+const link = { previous: 0, classId: 1, useCount: 2, length: 3 } as const;
 
 /**
- * The unanswered operations that a configuration has used. Among equivalent operations, the first one called
- * is used first. Uses are chains with shared prefixes, each identified by the number of its last link.
+ * Keeps track of the unanswered operations that each path of a register's search has used. The members of a
+ * class are interchangeable, so they are used in call order, and it suffices to count them.
+ *
+ * The uses of a path are a *chain*: a linked list from the latest use back to the first, which is known by
+ * the number of its last link. Paths that branch share the links from before.
  */
 export class Uses {
-  readonly #operations: RegisterOperations;
-  /** The unanswered operations in call order, by the `#key` of their effect. */
-  readonly #byEffect: Map<number, number[]> = new Map();
-  /** By value: the values from which an unanswered cas leads to it. */
-  readonly #sources: Map<number, number[]> = new Map();
-  /** By link: the previous link, which always has a lower number. */
-  readonly #before: number[] = [];
-  /** By link: the key of what was used, and how often the chain has used that key up to here. */
-  readonly #keys: number[] = [];
-  readonly #counts: number[] = [];
-  /** By link: the length of the chain. */
-  readonly #sizes: number[] = [];
+  readonly #valueCount: number;
+  readonly #classesByKey: Map<number, OperationClass> = new Map();
+  readonly #sourcesByValue: Map<number, number[]> = new Map();
+  readonly #links: IntRecords = new IntRecords(Object.keys(link).length);
 
-  constructor(operations: RegisterOperations) {
-    this.#operations = operations;
-    const { count, kind, isAnswered, expected, written } = operations;
-    for (let at = 0; at < count; at++) {
-      if (isAnswered[at] === 1 || kind[at] === kinds.idle) continue;
-      const key = this.#keyOf(at);
-      const equivalent = this.#byEffect.get(key);
-      if (equivalent !== undefined) {
-        equivalent.push(at);
-        continue;
-      }
-      this.#byEffect.set(key, [at]);
-      if (kind[at] === kinds.cas) this.#addSource(expected[at]!, written[at]!);
+  constructor({ operations, valueCount }: RegisterLayout) {
+    this.#valueCount = valueCount;
+    for (const operation of operations) {
+      if (isAnswered(operation) || operation.kind === "ignored") continue;
+      const { members } =
+        this.#findClass(operation.expectedValue, operation.newValue) ?? this.#addClass(operation);
+      members.push(operation);
     }
   }
 
-  #addSource(from: number, to: number): void {
-    const sources = this.#sources.get(to);
-    if (sources === undefined) this.#sources.set(to, [from]);
-    else sources.push(from);
+  #addClass({ kind, expectedValue, newValue }: RegisterOperation): OperationClass {
+    const newClass = { id: this.#classesByKey.size, members: [] };
+    this.#classesByKey.set(this.#keyOf(expectedValue, newValue), newClass);
+
+    if (kind === "cas") {
+      const sources = this.#sourcesByValue.get(newValue) ?? [];
+      sources.push(expectedValue);
+      this.#sourcesByValue.set(newValue, sources);
+    }
+    return newClass;
+  }
+
+  #findClass(expectedValue: number, newValue: number): OperationClass | undefined {
+    return this.#classesByKey.get(this.#keyOf(expectedValue, newValue));
+  }
+
+  #keyOf(expectedValue: number, newValue: number): number {
+    return expectedValue * this.#valueCount + newValue;
   }
 
   /** The values from which some unanswered cas, called or not yet, leads to a value. */
-  sources(to: number): readonly number[] {
-    return this.#sources.size === 0 ? noSources : (this.#sources.get(to) ?? noSources);
+  sources(value: number): readonly number[] {
+    return this.#sourcesByValue.get(value) ?? noSources;
   }
 
-  /** An unused write of a value among the first `called` operations; -1 if there is none. */
-  findWrite(uses: number, called: number, value: number): number {
-    return this.#unused(uses, called, this.#key(anyValue, value));
+  /** A write that the chain has not used, and that has been called by this level. */
+  findWrite(chain: number, level: RegisterLevel, value: number): RegisterOperation | undefined {
+    return this.#findUnused(chain, level, this.#findClass(noValue, value));
   }
 
   /** Like `findWrite`, for a cas from one value to another. */
-  findCas(uses: number, called: number, from: number, to: number): number {
-    return this.#sources.size === 0 ? -1 : this.#unused(uses, called, this.#key(from, to));
+  findCas(chain: number, level: RegisterLevel, from: number, to: number): RegisterOperation | undefined {
+    return this.#findUnused(chain, level, this.#findClass(from, to));
   }
 
-  /** The given uses plus one more. */
-  use(uses: number, operation: number): number {
-    const key = this.#keyOf(operation);
-    this.#counts.push(1 + this.#count(uses, key));
-    this.#keys.push(key);
-    this.#sizes.push(1 + this.size(uses));
-    return this.#before.push(uses) - 1;
+  #findUnused(
+    chain: number,
+    level: RegisterLevel,
+    wanted: OperationClass | undefined,
+  ): RegisterOperation | undefined {
+    const nextMember = wanted?.members[this.#countUses(chain, wanted)];
+    const isCalled = nextMember !== undefined && nextMember.index < level.calledCount;
+    return isCalled ? nextMember : undefined;
   }
 
-  /** The number of uses. */
-  size(uses: number): number {
-    return uses === noUses ? 0 : this.#sizes[uses]!;
-  }
-
-  /** True if the uses `few` are a prefix of `many`, and so are known to be among them. */
-  isPrefix(few: number, many: number): boolean {
-    let at = many;
-    while (at > few) at = this.#before[at]!;
-    return at === few;
-  }
-
-  #unused(uses: number, called: number, key: number): number {
-    const equivalent = this.#byEffect.get(key);
-    if (equivalent === undefined) return -1;
-    const operation = equivalent[this.#count(uses, key)];
-    return operation !== undefined && operation < called ? operation : -1;
-  }
-
-  #count(uses: number, key: number): number {
-    for (let at = uses; at !== noUses; at = this.#before[at]!)
-      if (this.#keys[at] === key) return this.#counts[at]!;
+  #countUses(chain: number, { id }: OperationClass): number {
+    const links = this.#links;
+    for (let prefix = chain; prefix !== noUses; prefix = links.get(prefix, link.previous)) {
+      if (links.get(prefix, link.classId) === id) return links.get(prefix, link.useCount);
+    }
     return 0;
   }
 
-  #keyOf(operation: number): number {
-    const { kind, expected, written } = this.#operations;
-    const from = kind[operation] === kinds.cas ? expected[operation]! : anyValue;
-    return this.#key(from, written[operation]!);
+  /** The chain with one more use. */
+  use(chain: number, { expectedValue, newValue }: RegisterOperation): number {
+    const usedClass = this.#findClass(expectedValue, newValue)!;
+    const longerChain = this.#links.append();
+    this.#links.set(longerChain, link.previous, chain);
+    this.#links.set(longerChain, link.classId, usedClass.id);
+    this.#links.set(longerChain, link.useCount, this.#countUses(chain, usedClass) + 1);
+    this.#links.set(longerChain, link.length, this.size(chain) + 1);
+    return longerChain;
   }
 
-  /** A unique number for the effect of changing one value to another. */
-  #key(from: number, to: number): number {
-    return (from + 1) * this.#operations.values + to;
+  size(chain: number): number {
+    return chain === noUses ? 0 : this.#links.get(chain, link.length);
+  }
+
+  /** True if one chain is the beginning of another, so that its uses are known to be among the other's. */
+  isPrefix(shorter: number, longer: number): boolean {
+    // A link is newer than its predecessor, so the numbers fall along a chain.
+    let prefix = longer;
+    while (prefix > shorter) prefix = this.#links.get(prefix, link.previous);
+    return prefix === shorter;
   }
 }

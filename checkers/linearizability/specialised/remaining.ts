@@ -1,12 +1,21 @@
 import type { TimedOperation } from "../operations.ts";
 import { TakenPlaces } from "./taken-places.ts";
 
-const none = -1;
+/** An operation, with its positions in the lists of `Remaining`. */
+interface Item extends Pick<TimedOperation, "call" | "return"> {
+  readonly index: number;
+  readonly value: string;
+  isTaken: boolean;
+  positionByReturn: number;
+  /** The call lists that contain it. An item of a sequence is in none. */
+  listings: readonly { readonly list: CallList; readonly position: number }[];
+  nextInSequence: Item | undefined;
+}
 
-/** Operations of one value, in call order; those before `first` are done. */
-interface Group {
-  readonly items: number[];
-  first: number;
+/** Items in call order. All those before `start` are taken. */
+interface CallList {
+  readonly items: Item[];
+  start: number;
 }
 
 export interface RemainingOptions {
@@ -20,162 +29,144 @@ export interface RemainingOptions {
 /**
  * The operations of one kind that a search has yet to put in order. Taking one can be undone.
  *
- * An *item* is the index of an operation. It is either *free*, or in a sequence, of which only the head can
- * be taken. Real time allows an item next only if it was called by the `deadline`, the earliest return of
- * those that remain. So items are listed in call order to find the candidates, and in return order to find
+ * Operations are given by their indexes. Each is either *free*, or in a sequence, of which only the head can
+ * be taken. Real time allows an operation next only if it was called by the `deadline`, the earliest return
+ * of those that remain. So they are listed in call order to find the candidates, and in return order to find
  * the deadline.
  */
 export class Remaining {
-  readonly #operations: readonly TimedOperation[];
-  readonly #isDone: Uint8Array;
-  /** All operations that are not in a sequence. */
-  readonly #free: Group = { items: [], first: 0 };
-  /** The same operations, by value. */
-  readonly #groups: Map<string, Group> = new Map();
-  readonly #values: string[] = [];
-  /** The next operation of each sequence, and each operation's successor in its sequence, or `none`. */
-  readonly #heads: Set<number> = new Set();
-  readonly #following: Int32Array;
-  /** By operation: its place among the free ones, in its group, and by return. */
-  readonly #placeAmongFree: Int32Array;
-  readonly #placeInGroup: Int32Array;
-  readonly #placeByReturn: Int32Array;
-  /** All operations, including those already taken, in return order. */
-  readonly byReturn: readonly number[];
-  /** The places in `byReturn` of the items that are done. */
-  readonly #taken = new TakenPlaces();
+  readonly #itemsByIndex: Item[] = [];
+  readonly #byReturn: readonly Item[];
+  /** The positions in `#byReturn` of the items that are taken. */
+  readonly #takenPositions = new TakenPlaces();
+  readonly #freeItems: CallList = { items: [], start: 0 };
+  readonly #freeItemsByValue: Map<string, CallList> = new Map();
+  readonly #sequenceHeads: Set<Item> = new Set();
 
   constructor(operations: readonly TimedOperation[], { wants, valueOf, sequenceOf }: RemainingOptions) {
-    const perOperation = (): Int32Array => new Int32Array(operations.length).fill(none);
-    this.#operations = operations;
-    this.#isDone = new Uint8Array(operations.length);
-    this.#following = perOperation();
-    this.#placeAmongFree = perOperation();
-    this.#placeInGroup = perOperation();
-    this.#placeByReturn = perOperation();
-    const all = [...operations.keys()].filter((at) => wants(operations[at]!));
-    const lastOf = new Map<number, number>();
-    for (const item of all) {
-      const operation = operations[item]!;
-      const value = valueOf(operation);
-      this.#values[item] = value;
+    const items: Item[] = [];
+    const lastBySequence = new Map<number, Item>();
+    for (const [index, operation] of operations.entries()) {
+      if (!wants(operation)) continue;
+      const item = newItem(index, operation, valueOf(operation));
+      items.push(item);
+      this.#itemsByIndex[index] = item;
+
       const sequence = sequenceOf?.(operation);
-      if (sequence === undefined) this.#setFree(item, value);
-      else {
-        const before = lastOf.get(sequence);
-        if (before === undefined) this.#heads.add(item);
-        else this.#following[before] = item;
-        lastOf.set(sequence, item);
+      if (sequence === undefined) {
+        this.#addFree(item);
+        continue;
       }
+      const predecessor = lastBySequence.get(sequence);
+      if (predecessor === undefined) this.#sequenceHeads.add(item);
+      else predecessor.nextInSequence = item;
+      lastBySequence.set(sequence, item);
     }
-    this.byReturn = all.sort((a, b) => this.#returnOf(a) - this.#returnOf(b) || a - b);
-    this.byReturn.forEach((item, place) => (this.#placeByReturn[item] = place));
+
+    this.#byReturn = items.sort((a, b) => a.return - b.return || a.index - b.index);
+    for (const [position, item] of this.#byReturn.entries()) item.positionByReturn = position;
   }
 
-  #setFree(item: number, value: string): void {
-    const group = this.#groups.get(value) ?? { items: [], first: 0 };
-    this.#groups.set(value, group);
-    this.#placeAmongFree[item] = this.#free.items.push(item) - 1;
-    this.#placeInGroup[item] = group.items.push(item) - 1;
+  #addFree(item: Item): void {
+    const listOfValue = this.#freeItemsByValue.get(item.value) ?? { items: [], start: 0 };
+    this.#freeItemsByValue.set(item.value, listOfValue);
+
+    item.listings = [this.#freeItems, listOfValue].map((list) => ({ list, position: list.items.length }));
+    for (const { list } of item.listings) list.items.push(item);
   }
 
   /** The operation that returns first; undefined when nothing is left. */
   get next(): number | undefined {
-    return this.byReturn[this.#taken.firstFree];
+    return this.#byReturn[this.#takenPositions.firstFree]?.index;
   }
 
-  /** When the first of them returns. */
+  /** When that one returns. */
   get deadline(): number {
-    return this.next === undefined ? Infinity : this.#returnOf(this.next);
+    return this.#byReturn[this.#takenPositions.firstFree]?.return ?? Infinity;
   }
 
   /** A key that is equal only for the same operations. */
   get key(): string {
-    return this.#taken.key;
+    return this.#takenPositions.key;
   }
 
-  valueOf(item: number): string {
-    return this.#values[item]!;
+  valueOf(operation: number): string {
+    return this.#itemsByIndex[operation]!.value;
   }
 
   /**
-   * The items that may be next; with `value`, only the free ones of that value. `time` is the rank that the
-   * search has reached.
+   * The operations that may be next; with `value`, only the free ones of that value. `time` is the rank that
+   * the search has reached.
    */
   possible(time: number, value?: string): readonly number[] {
-    const found: number[] = [];
-    if (value === undefined) {
-      for (const item of this.#heads) if (this.#callOf(item) <= this.deadline) found.push(item);
+    if (value !== undefined) {
+      const list = this.#freeItemsByValue.get(value);
+      return list === undefined ? [] : this.#candidatesIn(list, time).map(({ index }) => index);
     }
-    const group = value === undefined ? this.#free : this.#groups.get(value);
-    if (group !== undefined) this.#addCandidates(group, time, found);
-    return found;
+
+    const heads = [...this.#sequenceHeads].filter(({ call }) => call <= this.deadline);
+    return [...heads, ...this.#candidatesIn(this.#freeItems, time)].map(({ index }) => index);
   }
 
   /**
-   * Adds the items of a group that real time allows next. Items of one value are interchangeable. So one is
+   * The items of a list that real time allows next. Items of one value are interchangeable. So one is
    * left out if a rival is available as early and returns no later: taking the rival leaves more time.
    *
    * Of equal items with the intervals [0, 9] and [2, 5], only the second is tried from the time 2 on. Before
    * that both are, because the first can take effect sooner.
    */
-  #addCandidates(group: Group, time: number, found: number[]): void {
-    while (this.#isDone[group.items[group.first]!] === 1) group.first++;
-    // For each value: the position in `found` of its last candidate.
-    const rivals = new Map<string, number>();
-    for (let place = group.first; place < group.items.length; place++) {
-      const item = group.items[place]!;
-      const call = this.#callOf(item);
-      if (call > this.deadline) break;
-      if (this.#isDone[item] === 1) continue;
+  #candidatesIn(list: CallList, time: number): Item[] {
+    const { deadline } = this;
+    while (list.items[list.start]?.isTaken === true) list.start++;
 
-      const value = this.#values[item]!;
-      const rivalAt = rivals.get(value);
-      const losesToRival = rivalAt !== undefined && this.#returnOf(found[rivalAt]!) <= this.#returnOf(item);
-      if (losesToRival) continue;
-      const replacesRival = rivalAt !== undefined && call <= time;
-      if (replacesRival) {
-        found[rivalAt] = item;
-      } else {
-        rivals.set(value, found.length);
-        found.push(item);
-      }
+    const candidates: Item[] = [];
+    const lastCandidateByValue = new Map<string, Item>();
+    for (let position = list.start; position < list.items.length; position++) {
+      const item = list.items[position]!;
+      if (item.call > deadline) break;
+      if (item.isTaken) continue;
+
+      const rival = lastCandidateByValue.get(item.value);
+      if (rival !== undefined && rival.return <= item.return) continue;
+
+      if (rival !== undefined && item.call <= time) candidates[candidates.lastIndexOf(rival)] = item;
+      else candidates.push(item);
+      lastCandidateByValue.set(item.value, item);
     }
+    return candidates;
   }
 
-  take(item: number): void {
-    this.#isDone[item] = 1;
-    this.#advanceSequence(item);
-    this.#taken.add(this.#placeByReturn[item]!);
+  take(operation: number): void {
+    const item = this.#itemsByIndex[operation]!;
+    item.isTaken = true;
+    this.#takenPositions.add(item.positionByReturn);
+
+    this.#sequenceHeads.delete(item);
+    if (item.nextInSequence !== undefined) this.#sequenceHeads.add(item.nextInSequence);
   }
 
   /** Puts back the operation that was taken last. */
-  restore(item: number): void {
-    this.#isDone[item] = 0;
-    const isInSequence = this.#placeAmongFree[item] === none;
-    if (isInSequence) {
-      this.#heads.delete(this.#following[item]!);
-      this.#heads.add(item);
-    } else {
-      this.#free.first = Math.min(this.#free.first, this.#placeAmongFree[item]!);
-      const group = this.#groups.get(this.#values[item]!)!;
-      group.first = Math.min(group.first, this.#placeInGroup[item]!);
-    }
-    this.#taken.delete(this.#placeByReturn[item]!);
-  }
+  restore(operation: number): void {
+    const item = this.#itemsByIndex[operation]!;
+    item.isTaken = false;
+    this.#takenPositions.delete(item.positionByReturn);
+    for (const { list, position } of item.listings) list.start = Math.min(list.start, position);
 
-  /** If the item is in a sequence, its successor becomes the next one. */
-  #advanceSequence(item: number): void {
-    if (!this.#heads.delete(item)) return;
-    const following = this.#following[item]!;
-    if (following !== none) this.#heads.add(following);
+    const isInSequence = item.listings.length === 0;
+    if (isInSequence) this.#sequenceHeads.add(item);
+    if (item.nextInSequence !== undefined) this.#sequenceHeads.delete(item.nextInSequence);
   }
+}
 
-  #callOf(item: number): number {
-    return this.#operations[item]!.call;
-  }
-
-  #returnOf(item: number): number {
-    return this.#operations[item]!.return;
-  }
+function newItem(index: number, operation: TimedOperation, value: string): Item {
+  return {
+    index,
+    value,
+    call: operation.call,
+    return: operation.return,
+    isTaken: false,
+    positionByReturn: 0,
+    listings: [],
+    nextInSequence: undefined,
+  };
 }

@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { orderByPoints, type Point } from "./points.ts";
 
@@ -21,172 +21,161 @@ const lookupsMax = 10_000_000;
 export const distinctSet: SpecialisedAlgorithm = {
   name: "set, added once",
   source: "after Lee & Mathur, OOPSLA 2025 (arXiv 2410.04581), sets",
-  decide: (operations, initial) => {
-    if ((initial as readonly Json[]).length > 0) return undefined;
-    const elements = new Set(
-      operations.filter(({ f }) => f !== "read").map(({ argument }) => JSON.stringify(argument)),
-    );
-    const reads = operations.filter(({ f }) => f === "read").length;
-    if (reads === 0 && elements.size === 1) return decideElement(operations);
-    if (reads * elements.size > lookupsMax) return undefined;
-    return refuteElements(operations, elements);
-  },
+  decide: decideSet,
 };
+
+/** An operation on one element. Its times are *ranks*: positions in the order of the events. */
+interface Access extends Pick<TimedOperation, "f" | "result" | "call" | "return"> {
+  readonly index: number;
+}
+
+interface WholeRead extends Access {
+  /** As JSON; none if the response is unknown. */
+  readonly elements: ReadonlySet<string>;
+}
+
+function decideSet(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined {
+  if ((initial as readonly Json[]).length > 0) return undefined;
+
+  const byElement = new Map<string, Access[]>();
+  const reads: Access[] = [];
+  for (const [index, { f, argument, result, call, return: returned }] of operations.entries()) {
+    const access = { index, f, result, call, return: returned };
+    if (f === "read") {
+      reads.push(access);
+      continue;
+    }
+    const element = JSON.stringify(argument);
+    const accesses = byElement.get(element) ?? [];
+    accesses.push(access);
+    byElement.set(element, accesses);
+  }
+
+  if (reads.length === 0 && byElement.size === 1) return decideElement([...byElement.values()].flat());
+  if (reads.length * byElement.size > lookupsMax) return undefined;
+  return refuteElements(byElement, reads.map(withElements));
+}
+
+function withElements(read: Access): WholeRead {
+  const values = Array.isArray(read.result) ? read.result : [];
+  return { ...read, elements: new Set(values.map((value) => JSON.stringify(value))) };
+}
 
 /**
  * Looks for an element that has no explanation by itself. Finding none proves nothing, because a whole read
  * must see all elements at the same moment.
  */
 function refuteElements(
-  operations: readonly TimedOperation[],
-  elements: ReadonlySet<string>,
+  byElement: ReadonlyMap<string, readonly Access[]>,
+  reads: readonly WholeRead[],
 ): SpecialisedDecision | undefined {
-  const shown = operations.map(({ f, result }) =>
-    f === "read" && Array.isArray(result) ? new Set(result.map((value) => JSON.stringify(value))) : undefined,
-  );
-  const byElement = new Map<string, number[]>([...elements].map((element) => [element, []]));
-  const reads: number[] = [];
-  operations.forEach(({ f, argument }, at) => {
-    if (f === "read") reads.push(at);
-    else byElement.get(JSON.stringify(argument))!.push(at);
-  });
   // A read that shows an element which no other operation names.
-  const phantomRead = shown.findIndex((keys) => [...(keys ?? [])].some((key) => !elements.has(key)));
-  if (phantomRead !== -1 && isAnswered(operations, phantomRead))
-    return { verdict: "violated", involved: [phantomRead] };
+  const phantomRead = reads.find(({ elements }) => [...elements].some((element) => !byElement.has(element)));
+  if (phantomRead !== undefined && isAnswered(phantomRead)) return violation(phantomRead);
 
-  for (const [element, elementOperations] of byElement) {
-    const indexes = [...elementOperations, ...reads].sort((a, b) => a - b);
-    const argument = operations[elementOperations[0]!]!.argument;
-    const projected = indexes.map((at): TimedOperation => {
-      const operation = operations[at]!;
-      if (operation.f !== "read") return operation;
-      return { ...operation, f: "contains", argument, result: shown[at]?.has(element) };
-    });
-    const decision = decideElement(projected);
-    if (decision?.verdict === "violated")
-      return {
-        verdict: "violated",
-        involved: decision.involved?.map((at) => indexes[at]!) ?? indexes,
-      };
+  for (const [element, accesses] of byElement) {
+    const lookups = reads.map((read) => ({ ...read, f: "contains", result: read.elements.has(element) }));
+    const decision = decideElement([...accesses, ...lookups].sort((a, b) => a.index - b.index));
+    if (decision?.verdict === "violated") return decision;
   }
   return undefined;
 }
 
-/** The order of the operations on an element that take effect at the same rank. */
-const phases = { missedBefore: 0, add: 1, found: 2, remove: 3, missedAfter: 4 };
-
-/** The indexes of the operations on one element. Lookups have either `found` or `missed` it. */
-interface ElementOperations {
-  readonly add: number | undefined;
-  readonly remove: number | undefined;
-  readonly found: readonly number[];
-  readonly missed: readonly number[];
+/** The operations on one element. A lookup is a hit if it found the element, and else a miss. */
+interface ElementHistory {
+  readonly add: Access | undefined;
+  readonly remove: Access | undefined;
+  readonly hits: readonly Access[];
+  readonly misses: readonly Access[];
 }
 
-/**
- * Finds the shortest interval, from the rank `added` to the rank `removed`, in which the element must have
- * been present. No lookup that missed it may lie inside. A rank is a position in the order of the events.
- */
-function decideElement(operations: readonly TimedOperation[]): SpecialisedDecision | undefined {
-  const parts = classifyOperations(operations);
-  if (parts === undefined) return undefined;
-  const { add, remove, found, missed } = parts;
-  if (add === undefined) return decideNeverAdded(operations, parts);
-  const call = (at: number): number => callOf(operations, at);
-  const returned = (at: number): number => returnOf(operations, at);
-  const precedes = (a: number, b: number): boolean => returned(a) < call(b);
+/** Finds the shortest interval in which the element must have been present. No miss may lie inside. */
+function decideElement(accesses: readonly Access[]): SpecialisedDecision | undefined {
+  const history = classify(accesses);
+  if (history === undefined) return undefined;
+  const { add, remove, hits, misses } = history;
+  if (add === undefined) return decideNeverAdded(history);
 
   // The element is present at the latest when this operation returns.
-  const firstWitness = found.reduce((first, at) => (returned(at) < returned(first) ? at : first), add);
+  const firstWitness = hits.reduce((first, hit) => (hit.return < first.return ? hit : first), add);
   if (precedes(firstWitness, add)) return violation(add, firstWitness);
-  const added = returned(firstWitness);
   if (remove === undefined) {
-    const lateMiss = missed.find((at) => precedes(firstWitness, at));
+    const lateMiss = misses.find((miss) => precedes(firstWitness, miss));
     if (lateMiss !== undefined) return violation(add, firstWitness, lateMiss);
-    return linearize(operations, parts, added, Infinity);
+    return linearize(history, { from: firstWitness.return, until: Infinity });
   }
 
   // The element is present at least until this operation is called.
-  const lastWitness = found.reduce((last, at) => (call(at) > call(last) ? at : last), remove);
+  const lastWitness = hits.reduce((last, hit) => (hit.call > last.call ? hit : last), remove);
   if (precedes(remove, lastWitness)) return violation(add, remove, lastWitness);
   if (precedes(remove, add)) return violation(add, remove);
-  const removed = call(lastWitness);
-  if (added > removed) {
+
+  if (firstWitness.return > lastWitness.call) {
     // All these operations overlap, so the element need only be present for one moment. No miss fits in that.
-    const moment = Math.max(removed, call(add));
-    return linearize(operations, parts, moment, moment);
+    const moment = Math.max(lastWitness.call, add.call);
+    return linearize(history, { from: moment, until: moment });
   }
 
-  const wrongMiss = missed.find((at) => precedes(firstWitness, at) && precedes(at, lastWitness));
+  const wrongMiss = misses.find((miss) => precedes(firstWitness, miss) && precedes(miss, lastWitness));
   if (wrongMiss !== undefined) return violation(add, remove, firstWitness, lastWitness, wrongMiss);
-  return linearize(operations, parts, added, removed);
-}
-
-/** Nobody can have found or removed an element that was never added. */
-function decideNeverAdded(
-  operations: readonly TimedOperation[],
-  { remove, found, missed }: ElementOperations,
-): SpecialisedDecision {
-  if (found.length > 0) return violation(found[0]!);
-  if (remove !== undefined && isAnswered(operations, remove)) return violation(remove);
-  return {
-    verdict: "holds",
-    order: missed.toSorted((a, b) => callOf(operations, a) - callOf(operations, b)),
-  };
-}
-
-function violation(...involved: number[]): SpecialisedDecision {
-  return { verdict: "violated", involved };
-}
-
-function linearize(
-  operations: readonly TimedOperation[],
-  parts: ElementOperations,
-  added: number,
-  removed: number,
-): SpecialisedDecision {
-  const points: Point[] = [{ rank: added, phase: phases.add, operation: parts.add! }];
-  if (parts.remove !== undefined)
-    points.push({ rank: removed, phase: phases.remove, operation: parts.remove });
-  for (const operation of parts.found)
-    points.push({ rank: Math.max(callOf(operations, operation), added), phase: phases.found, operation });
-  for (const operation of parts.missed) {
-    const call = callOf(operations, operation);
-    if (call <= added) points.push({ rank: call, phase: phases.missedBefore, operation });
-    else points.push({ rank: Math.max(call, removed), phase: phases.missedAfter, operation });
-  }
-  return { verdict: "holds", order: orderByPoints(points) };
+  return linearize(history, { from: firstWitness.return, until: lastWitness.call });
 }
 
 /**
  * Undefined if the element may have been added or removed twice, or a response leaves open whether it was.
  */
-function classifyOperations(operations: readonly TimedOperation[]): ElementOperations | undefined {
-  let add: number | undefined;
-  let remove: number | undefined;
-  const found: number[] = [];
-  const missed: number[] = [];
-  for (let at = 0; at < operations.length; at++) {
-    const { f, result } = operations[at]!;
-    if (f === "contains") {
-      if (isAnswered(operations, at)) (result === true ? found : missed).push(at);
-    } else if (f === "add") {
-      if (add !== undefined || result === false) return undefined;
-      add = at;
-    } else {
-      if (remove !== undefined || (result !== true && isAnswered(operations, at))) return undefined;
-      remove = at;
-    }
-  }
+function classify(accesses: readonly Access[]): ElementHistory | undefined {
+  const [add, secondAdd] = accesses.filter(({ f }) => f === "add");
+  const [remove, secondRemove] = accesses.filter(({ f }) => f === "remove");
+  const hasAnsweredRemove = remove !== undefined && isAnswered(remove);
+  if (secondAdd !== undefined || secondRemove !== undefined) return undefined;
+  if (add?.result === false) return undefined;
+  if (hasAnsweredRemove && remove.result !== true) return undefined;
+
+  const lookups = accesses.filter((access) => access.f === "contains" && isAnswered(access));
+  const hits = lookups.filter(({ result }) => result === true);
+  const misses = lookups.filter(({ result }) => result !== true);
+
   // An unanswered addition that was never observed need not have happened.
-  const wasObserved = found.length > 0 || (remove !== undefined && isAnswered(operations, remove));
-  if (add !== undefined && !isAnswered(operations, add) && !wasObserved)
-    return { add: undefined, remove: undefined, found, missed };
-  return { add, remove, found, missed };
+  const hasUnansweredAdd = add !== undefined && !isAnswered(add);
+  const wasObserved = hits.length > 0 || hasAnsweredRemove;
+  if (hasUnansweredAdd && !wasObserved) return { add: undefined, remove: undefined, hits, misses };
+  return { add, remove, hits, misses };
 }
 
-const callOf = (operations: readonly TimedOperation[], at: number): number => operations[at]!.call;
-const returnOf = (operations: readonly TimedOperation[], at: number): number => operations[at]!.return;
-const isAnswered = (operations: readonly TimedOperation[], at: number): boolean =>
-  returnOf(operations, at) !== Infinity;
+/** Nobody can have found or removed an element that was never added. */
+function decideNeverAdded({ remove, hits, misses }: ElementHistory): SpecialisedDecision {
+  if (hits[0] !== undefined) return violation(hits[0]);
+  if (remove !== undefined && isAnswered(remove)) return violation(remove);
+  return { verdict: "holds", order: misses.toSorted((a, b) => a.call - b.call).map(({ index }) => index) };
+}
+
+/** The order of the operations on an element that take effect at the same rank. */
+const phases = { missBefore: 0, add: 1, hit: 2, remove: 3, missAfter: 4 };
+
+function linearize(
+  { add, remove, hits, misses }: ElementHistory,
+  presence: { from: number; until: number },
+): SpecialisedDecision {
+  const points: Point[] = [];
+  const place = ({ index }: Access, rank: number, phase: number): void => {
+    points.push({ rank, phase, operation: index });
+  };
+
+  if (add !== undefined) place(add, presence.from, phases.add);
+  if (remove !== undefined) place(remove, presence.until, phases.remove);
+  for (const hit of hits) place(hit, Math.max(hit.call, presence.from), phases.hit);
+  for (const miss of misses) {
+    if (miss.call <= presence.from) place(miss, miss.call, phases.missBefore);
+    else place(miss, Math.max(miss.call, presence.until), phases.missAfter);
+  }
+  return { verdict: "holds", order: orderByPoints(points) };
+}
+
+function precedes(first: Access, second: Access): boolean {
+  return first.return < second.call;
+}
+
+function violation(...involved: Access[]): SpecialisedDecision {
+  return { verdict: "violated", involved: involved.map(({ index }) => index) };
+}

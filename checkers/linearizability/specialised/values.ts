@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, type TimedOperation } from "../operations.ts";
 
 /*
  * Prepares the history of a container, such as a queue, for a specialised check. If no value is put in twice,
@@ -56,8 +56,8 @@ export function groupByValue(
   const takes = new Map<string, number>();
   const empties: number[] = [];
   const openTakes: number[] = [];
-  for (let index = 0; index < operations.length; index++) {
-    const operation = operations[index]!;
+
+  for (const [index, operation] of operations.entries()) {
     const { f, argument, result } = operation;
     if (f !== putName && f !== takeName) return undefined;
     if (f === putName) {
@@ -74,9 +74,7 @@ export function groupByValue(
       if (key === "null") return undefined;
       const earlierTake = takes.get(key);
       if (earlierTake !== undefined) {
-        // The value was taken twice. That proves nothing if a take is unanswered, or if a second put follows.
-        const areBothAnswered = isAnswered(operation) && isAnswered(operations[earlierTake]!);
-        if (!areBothAnswered || countCalls(operations, putName, key) > 1) return undefined;
+        if (!isDuplicateDelivery(operations[earlierTake]!, operation, operations, putName)) return undefined;
         return { involved: [puts.get(key), earlierTake, index].filter((each) => each !== undefined) };
       }
       takes.set(key, index);
@@ -87,13 +85,18 @@ export function groupByValue(
   return "involved" in values ? values : { values, empties, openTakes };
 }
 
-function isAnswered(operation: TimedOperation): boolean {
-  return operation.return !== Infinity;
-}
+/** Two takes of one value prove nothing if one of them is unanswered, or if the value is also put twice. */
+function isDuplicateDelivery(
+  firstTake: TimedOperation,
+  secondTake: TimedOperation,
+  operations: readonly TimedOperation[],
+  putName: string,
+): boolean {
+  if (!isAnswered(firstTake) || !isAnswered(secondTake)) return false;
 
-function countCalls(operations: readonly TimedOperation[], name: string, argumentJson: string): number {
-  return operations.filter(({ f, argument }) => f === name && JSON.stringify(argument) === argumentJson)
-    .length;
+  const key = JSON.stringify(firstTake.result);
+  const puts = operations.filter(({ f, argument }) => f === putName && JSON.stringify(argument) === key);
+  return puts.length <= 1;
 }
 
 /** Finds a contradiction instead if a value was taken before it was put. The maps have indexes by value. */
