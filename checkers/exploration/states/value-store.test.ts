@@ -39,7 +39,7 @@ it("compares both halves of a hash", () => {
     { lo: 0, hi: 1 },
     { lo: 2 ** 20, hi: 0 },
   ];
-  expect(hashes.map((hash) => table.find(hash))).toEqual([0, -1, -1]);
+  expect(hashes.map((hash) => table.find(hash))).toEqual([0, undefined, undefined]);
 });
 
 it("gives another worker frozen values with separate parts, whose fields keep their order", () => {
