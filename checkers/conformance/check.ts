@@ -48,13 +48,13 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const recorded = sorted.filter(({ action }) => action === "pass").length;
   const examined = byModel.checked + (byRules?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
-  const counts = {
+  const counts: Record<string, number> = {
     messages: byModel.checked,
     steps,
     "choices of DIFF, TRUNC or SNAP": byModel.syncModes,
-    ...(byRules === undefined ? {} : { "by the rules of the broadcast": byRules.checked }),
-    "not checked": coverage.skipped,
   };
+  if (byRules !== undefined) counts["by the rules of the broadcast"] = byRules.checked;
+  counts["not checked"] = coverage.skipped;
 
   const [deviation] = deviations;
   if (deviation !== undefined) {
@@ -160,12 +160,11 @@ function truncatedRange({ details }: WrongMessage): Pick<Finding, "zxid" | "last
 function findEndOfReliableRecord(events: readonly MessageEvent[]): RecordEnd | undefined {
   const event = events.find(({ action }) => action === "undecoded" || action === "drop");
   if (event === undefined) return undefined;
-  const { timeMs, action, from, to } = event;
-  return action === "drop"
-    ? { timeMs, reason: `a message from ${serverName(from)} to ${serverName(to)} was dropped on purpose` }
-    : {
-        timeMs,
-        reason: `${serverName(from)} sent ${serverName(to)} what cannot be decoded`,
-        isUnreadable: true,
-      };
+
+  const { timeMs, action } = event;
+  const sender = serverName(event.from);
+  const receiver = serverName(event.to);
+  if (action === "drop")
+    return { timeMs, reason: `a message from ${sender} to ${receiver} was dropped on purpose` };
+  return { timeMs, reason: `${sender} sent ${receiver} what cannot be decoded`, isUnreadable: true };
 }

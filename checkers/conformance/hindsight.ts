@@ -22,8 +22,8 @@ export interface RecordedTerm {
 
 /** A report, or the moment from which a disk can change again. */
 type DiskMark =
-  | { readonly at: number; readonly kind: "vote" | "ACKEPOCH"; readonly report: DiskReport }
-  | { readonly at: number; readonly kind: "changes" };
+  | { readonly position: number; readonly kind: "vote" | "ACKEPOCH"; readonly report: DiskReport }
+  | { readonly position: number; readonly kind: "changes" };
 
 /**
  * What later messages reveal. No message shows what a server wrote just before it died, but its next vote
@@ -32,17 +32,20 @@ type DiskMark =
  * For example, a follower receives the proposals 1:4 and 1:5, and dies without an ACK. It may have logged
  * none, one or both. If it later votes for itself with 1:4, the model must log exactly the first.
  *
- * The constructor reads all messages once, and the public methods only look up. A *moment* (`at`, `begin`)
- * is a position among the events.
+ * The constructor reads all messages once, and the public methods only look up. A *moment* (`position`,
+ * `begin`) is a position among the events.
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];
   /** By leader and epoch. */
   readonly #terms = new Map<string, RecordedTerm>();
   /** By server, in order: what its messages reveal about its disk. */
-  readonly #disks = new Map<number, DiskMark[]>();
+  readonly #diskMarks = new Map<number, DiskMark[]>();
   /** By server, in order: the highest epoch that it can have accepted before each of its handshakes. */
-  readonly #accepted = new Map<number, { readonly at: number; readonly epochMax: number }[]>();
+  readonly #acceptedEpochBounds = new Map<
+    number,
+    { readonly position: number; readonly epochMax: number }[]
+  >();
   /** By server: its current epoch, as far as the constructor has read. It exposes stale votes. */
   readonly #currentEpochs = new Map<number, number>();
 
@@ -52,13 +55,13 @@ export class Hindsight {
     voters: number,
   ) {
     this.#links = [...links.values()];
-    for (const [at, event] of events.entries()) {
+    for (const [position, event] of events.entries()) {
       const link = links.get(event.link);
-      if (link !== undefined) this.#updateTerm(event, at, link);
+      if (link !== undefined) this.#updateTerm(event, position, link);
       if (event.action !== "pass") continue;
-      if (link !== undefined) this.#addHandshake(event, at);
+      if (link !== undefined) this.#addHandshake(event, position);
       // An observer receives the vote of the previous election (`FastLeaderElection.WorkerReceiver`).
-      if (event.type === "NOTIFICATION" && event.to <= voters) this.#addVote(event, at);
+      if (event.type === "NOTIFICATION" && event.to <= voters) this.#addVote(event, position);
     }
   }
 
@@ -73,8 +76,8 @@ export class Hindsight {
    */
   diskAfter(server: number, begin: number): DiskReport | undefined {
     let vote: DiskReport | undefined;
-    for (const mark of this.#disks.get(server) ?? []) {
-      if (mark.at <= begin) continue;
+    for (const mark of this.#diskMarks.get(server) ?? []) {
+      if (mark.position <= begin) continue;
       if (mark.kind === "changes") break;
       const { zxid, currentEpoch = vote?.currentEpoch } = mark.report;
       if (mark.kind === "ACKEPOCH") return { zxid, currentEpoch };
@@ -88,65 +91,67 @@ export class Hindsight {
   /**
    * The highest epoch that a server can have accepted by now, according to its next handshake; 0 if none.
    */
-  acceptedMax(server: number, at: number): number {
-    return this.#accepted.get(server)?.find((mark) => mark.at >= at)?.epochMax ?? 0;
+  acceptedMax(server: number, position: number): number {
+    return this.#acceptedEpochBounds.get(server)?.find((mark) => mark.position >= position)?.epochMax ?? 0;
   }
 
   /**
    * True if a server may report the start of an epoch as its last zxid. It has then led that epoch, or was
    * synchronized to that zxid.
    */
-  mayReportEpochStart(server: number, start: ZabZxid, at: number): boolean {
+  mayReportEpochStart(server: number, start: ZabZxid, position: number): boolean {
     return this.#links.some(({ leader, learner, epoch, sync, begin }) => {
       const hasLed = leader === server && epoch === epochPart(start);
       const hasReceived = learner === server && sync.mode !== "DIFF" && isSameZxid(sync.zxid, start);
-      return begin < at && (hasLed || hasReceived);
+      return begin < position && (hasLed || hasReceived);
     });
   }
 
   /** Begins a term at its first LEADERINFO, and extends it with each later message. */
-  #updateTerm({ type, zxid: hex }: MessageEvent, at: number, link: LearnerConnection): void {
+  #updateTerm({ type, zxid: hex }: MessageEvent, position: number, link: LearnerConnection): void {
     const { leader, epoch } = link;
     if (epoch === undefined || hex === undefined) return;
     const term = this.termOf(link);
     if (term === undefined) {
-      if (type === "LEADERINFO") this.#beginTerm(leader, epoch, at);
+      if (type === "LEADERINFO") this.#beginTerm(leader, epoch, position);
       return;
     }
 
     const zxid = parseZxid(hex);
-    term.end = at;
+    term.end = position;
     if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
     // DIFF, TRUNC and SNAP name a committed transaction, too.
-    const namesCommitted = type === "COMMIT" || at === link.sync.begin;
+    const namesCommitted = type === "COMMIT" || position === link.sync.begin;
     if (namesCommitted && isLater(zxid, term.lastCommitted)) term.lastCommitted = zxid;
   }
 
-  #beginTerm(leader: number, epoch: number, at: number): void {
+  #beginTerm(leader: number, epoch: number, position: number): void {
     const start: ZabZxid = [epoch, 0];
     this.#terms.set(termKey(leader, epoch), {
       epoch,
-      begin: at,
-      end: at,
+      begin: position,
+      end: position,
       lastProposed: start,
       lastCommitted: start,
     });
-    add(this.#disks, leader, { at, kind: "changes" });
+    add(this.#diskMarks, leader, { position, kind: "changes" });
     // A leader chooses an epoch above the one that it has accepted.
-    add(this.#accepted, leader, { at, epochMax: epoch - 1 });
+    add(this.#acceptedEpochBounds, leader, { position, epochMax: epoch - 1 });
   }
 
-  #addHandshake(event: MessageEvent, at: number): void {
+  #addHandshake(event: MessageEvent, position: number): void {
     const { type, from, to, zxid = "0" } = event;
     const [epoch, counter] = parseZxid(zxid);
-    if (type === "FOLLOWERINFO") add(this.#accepted, from, { at, epochMax: epoch });
-    if (type === "ACKEPOCH") add(this.#disks, from, { at, kind: type, report: parseDiskReport(event) });
-    if (type === "DIFF" || type === "TRUNC" || type === "SNAP") add(this.#disks, to, { at, kind: "changes" });
+    if (type === "FOLLOWERINFO") add(this.#acceptedEpochBounds, from, { position, epochMax: epoch });
+    if (type === "ACKEPOCH")
+      add(this.#diskMarks, from, { position, kind: type, report: parseDiskReport(event) });
+    if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
+      add(this.#diskMarks, to, { position, kind: "changes" });
     const acknowledgesNewLeader = type === "ACK" && counter === 0;
     if (acknowledgesNewLeader) this.#currentEpochs.set(from, epoch);
   }
 
-  #addVote(event: MessageEvent, at: number): void {
+  #addVote(event: MessageEvent, position: number): void {
     const { from, details } = event;
     // Only a server's vote for itself describes its own disk.
     if (details?.["state"] !== "LOOKING" || details["leader"] !== String(from)) return;
@@ -155,7 +160,7 @@ export class Hindsight {
     // A vote that could not be sent arrives after reconnecting, and may be stale.
     if (currentEpoch < (this.#currentEpochs.get(from) ?? 0)) return;
     this.#currentEpochs.set(from, currentEpoch);
-    add(this.#disks, from, { at, kind: "vote", report });
+    add(this.#diskMarks, from, { position, kind: "vote", report });
   }
 }
 

@@ -91,13 +91,13 @@ export class ModelLeader {
 
   /** The followers whose CEPOCH waits and names a lower epoch than this one, the highest first. */
   followersBelow(epoch: number): readonly Server[] {
-    const acceptedEpoch = (follower: Server): number => {
+    const greetings: { follower: Server; acceptedEpoch: number }[] = [];
+    for (const follower of this.#links.keys()) {
       const message = this.#nextFrom(follower);
-      return message?.type === "CEPOCH" ? message.epoch : Infinity;
-    };
-    return [...this.#links.keys()]
-      .filter((follower) => acceptedEpoch(follower) < epoch)
-      .toSorted((a, b) => acceptedEpoch(b) - acceptedEpoch(a));
+      if (message?.type !== "CEPOCH" || message.epoch >= epoch) continue;
+      greetings.push({ follower, acceptedEpoch: message.epoch });
+    }
+    return greetings.sort((a, b) => b.acceptedEpoch - a.acceptedEpoch).map(({ follower }) => follower);
   }
 
   /**
@@ -125,24 +125,33 @@ export class ModelLeader {
    * follower that is ahead counts only after the others have formed a quorum (`Leader.waitForEpochAck`).
    */
   countPromises(): void {
-    const own = candidateOf(this.#model.state, this.#server);
-    const ahead: Server[] = [];
+    const ownLog = candidateOf(this.#model.state, this.#server);
+    const followersAhead: Server[] = [];
     for (const [follower, link] of this.#links) {
       const message = this.#nextFrom(follower);
-      if (message?.type !== "ACK-E" || link.requiredZxid === undefined) continue;
-      if (message.promise !== null && isMoreRecent(message.promise, own)) ahead.push(follower);
+      const hasShownAckEpoch = link.requiredZxid !== undefined;
+      if (message?.type !== "ACK-E" || !hasShownAckEpoch) continue;
+
+      if (message.promise !== null && isMoreRecent(message.promise, ownLog)) followersAhead.push(follower);
       else this.#model.take("CountPromise", this.#server, follower);
     }
-    if (this.awaits !== "ACK-E")
-      for (const follower of ahead) this.#model.take("CountPromise", this.#server, follower);
+
+    const lacksQuorum = this.awaits === "ACK-E";
+    if (lacksQuorum) return;
+    for (const follower of followersAhead) this.#model.take("CountPromise", this.#server, follower);
   }
 
   /** The leader writes its own epoch, and serves if a quorum has done so. True if it serves. */
   serve(): boolean {
-    if (this.#model.state.delivered[this.#server] !== null) return true;
+    if (this.#isServing()) return true;
+
     this.#model.take("AcceptHistory", this.#server);
     this.#model.take("CountSynced", this.#server, this.#server);
     logUpTo(this.#model, this.#server, zeroZxid);
+    return this.#isServing();
+  }
+
+  #isServing(): boolean {
     return this.#model.state.delivered[this.#server] !== null;
   }
 

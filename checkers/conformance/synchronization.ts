@@ -39,12 +39,14 @@ export function checkSyncStart(
     return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
   if (mode !== "TRUNC") return undefined;
 
-  const firstCut = history.at(lengthUpTo(history, zxid))?.zxid;
-  if (firstCut === undefined) return undefined;
-  const isInitialHistory = epochPart(firstCut) !== epoch;
-  const learnerHadIt = epochPart(firstCut) === epochPart(zxid) && !isLater(firstCut, peerLastZxid);
+  // TRUNC is wrong if it cuts off a transaction of the initial history that the learner had.
+  const firstCutOff = history.at(lengthUpTo(history, zxid))?.zxid;
+  if (firstCutOff === undefined) return undefined;
+
+  const isInitialHistory = epochPart(firstCutOff) !== epoch;
+  const learnerHadIt = epochPart(firstCutOff) === epochPart(zxid) && !isLater(firstCutOff, peerLastZxid);
   if (!isInitialHistory || !learnerHadIt) return undefined;
-  return { kind: "sync-omits-transactions", details: { zxid: firstCut, learner, mode } };
+  return { kind: "sync-omits-transactions", details: { zxid: firstCutOff, learner, mode } };
 }
 
 /** The start of an epoch names all that came before it. */
@@ -113,25 +115,36 @@ export function checkSyncContents(
   { learner, sync, epoch = 0, requiredZxid = zeroZxid }: LearnerConnection,
 ): WrongMessage | undefined {
   const mode = sync.mode!;
-  const kept = mode === "DIFF" ? sync.peerLastZxid : sync.zxid;
-  let length = lengthUpTo(history, kept);
-  if (!containsZxid(history, kept))
-    return { kind: "sync-keeps-transactions", details: { zxid: kept, learner, mode } };
+  const omits = (zxid: ZabZxid): WrongMessage => ({
+    kind: "sync-omits-transactions",
+    details: { zxid, learner, mode },
+  });
+
+  const lastKept = mode === "DIFF" ? sync.peerLastZxid : sync.zxid;
+  if (!containsZxid(history, lastKept)) {
+    return { kind: "sync-keeps-transactions", details: { zxid: lastKept, learner, mode } };
+  }
 
   // The proposals must continue the history without a gap.
-  for (const zxid of sync.proposals.filter((proposal) => isLater(proposal, kept))) {
-    const wanted = history.at(length++)?.zxid;
-    if (wanted === undefined || isLater(wanted, zxid))
+  const keptLength = lengthUpTo(history, lastKept);
+  const newProposals = sync.proposals.filter((proposal) => isLater(proposal, lastKept));
+  for (const [offset, zxid] of newProposals.entries()) {
+    const expectedZxid = history.at(keptLength + offset)?.zxid;
+    if (expectedZxid === undefined || isLater(expectedZxid, zxid)) {
       return { kind: "sync-keeps-transactions", details: { case: "gives-unknown", zxid, learner } };
-    if (isLater(zxid, wanted))
-      return { kind: "sync-omits-transactions", details: { zxid: wanted, learner, mode } };
+    }
+    if (isLater(zxid, expectedZxid)) return omits(expectedZxid);
   }
 
   // The first transaction that was not sent must lie beyond all that the learner needs.
-  const lacking = history.at(length)?.zxid;
-  const ends: readonly ZabZxid[] = [[epoch, 0], requiredZxid, sync.zxid];
-  const isDue = lacking !== undefined && ends.some((end) => !isLater(lacking, end));
-  return isDue ? { kind: "sync-omits-transactions", details: { zxid: lacking, learner, mode } } : undefined;
+  const firstUnsent = history.at(keptLength + newProposals.length)?.zxid;
+  if (firstUnsent === undefined) return undefined;
+
+  const endOfInitialHistory: ZabZxid = [epoch, 0];
+  const isBeyondNeeds = [endOfInitialHistory, requiredZxid, sync.zxid].every((end) =>
+    isLater(firstUnsent, end),
+  );
+  return isBeyondNeeds ? undefined : omits(firstUnsent);
 }
 
 /**
@@ -154,10 +167,11 @@ export function checkSyncMode(
     const peerLast = makeZxid(...peerLastZxid);
     return releases.flatMap((release) => logs.map((log) => firstSyncPacket(release, log, last, peerLast)));
   });
-  const isExpected = choices.some(
-    (choice) => choice.type === mode && (mode !== "TRUNC" || choice.zxid === makeZxid(...zxid)),
-  );
-  if (isExpected) return undefined;
+
+  // Only for TRUNC must the zxid agree, too.
+  const choicesOfMode = choices.filter(({ type }) => type === mode);
+  if (choicesOfMode.some((choice) => mode !== "TRUNC" || choice.zxid === makeZxid(...zxid))) return undefined;
+
   return {
     kind: "wrong-sync-mode",
     details: { learner, mode, zxid, peerLastZxid, expected: choices[0]!.type },
@@ -170,16 +184,17 @@ export function checkSyncMode(
  * the choice: the last one that the learner shares, the first that it lacks, and the leader's last.
  */
 function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
-  const shared = lengthUpTo(applied, peerLastZxid);
-  const positions = [...new Set([shared - 1, shared, applied.length - 1])].filter(
-    (at) => at >= 0 && at < applied.length,
-  );
-  const whole = positions.map((at) => makeZxid(...applied.at(at)!.zxid));
-  const isRecent =
-    epochPart(peerLastZxid) === epoch &&
-    !isEpochStart(peerLastZxid) &&
-    applied.length - shared < rememberedMin;
-  const lastShared = applied.at(shared - 1);
-  const isSurelyInMemory = isRecent && lastShared !== undefined && epochPart(lastShared.zxid) === epoch;
-  return isSurelyInMemory ? [whole] : [whole, []];
+  const sharedLength = lengthUpTo(applied, peerLastZxid);
+  const decisivePositions = new Set([sharedLength - 1, sharedLength, applied.length - 1]);
+  const logReachingLearner = [...decisivePositions]
+    .filter((position) => position >= 0 && position < applied.length)
+    .map((position) => makeZxid(...applied.at(position)!.zxid));
+
+  const lastShared = applied.at(sharedLength - 1);
+  const endsInThisEpoch = epochPart(peerLastZxid) === epoch && !isEpochStart(peerLastZxid);
+  const sharesThisEpoch = lastShared !== undefined && epochPart(lastShared.zxid) === epoch;
+  const lacksFew = applied.length - sharedLength < rememberedMin;
+
+  const surelyReachesLearner = endsInThisEpoch && sharesThisEpoch && lacksFew;
+  return surelyReachesLearner ? [logReachingLearner] : [logReachingLearner, []];
 }
