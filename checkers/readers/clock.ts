@@ -30,12 +30,23 @@ const gapMinNs = 10_000;
 export function inNanoseconds(times: readonly WrittenTime[]): (number | undefined)[] {
   const first = times.find((time) => time !== undefined);
   if (first === undefined) return times.map(() => undefined);
-  const last = times.findLast((time) => time !== undefined) as number | string;
-  const since = elapsedSince(first);
-  const unitNs = unitOf(Number(first), since(last) / times.length);
-  if (unitNs === undefined && typeof first === "number")
-    return times.map((time) => (time === undefined ? time : Math.round(Number(time))));
-  return times.map((time) => (time === undefined ? time : Math.round(since(time) * (unitNs ?? 1))));
+
+  const last = times.findLast((time) => time !== undefined) ?? first;
+  const convert = converterFor(first, last, times.length);
+  return times.map((time) => (time === undefined ? undefined : Math.round(convert(time))));
+}
+
+function converterFor(
+  first: number | string,
+  last: number | string,
+  eventCount: number,
+): (time: number | string) => number {
+  const sinceFirst = elapsedSince(first);
+  const unitNs = unitOf(Number(first), sinceFirst(last) / eventCount);
+  if (unitNs !== undefined) return (time) => sinceFirst(time) * unitNs;
+
+  // Any other clock counts nanoseconds. It is shifted only if it is written as text, as long integers are.
+  return typeof first === "string" ? sinceFirst : Number;
 }
 
 /**
@@ -52,9 +63,12 @@ function unitOf(first: number, gap: number): number | undefined {
 
 /** Returns a function that subtracts `first` from a time. Beyond 2^53 it uses bigints, to stay exact. */
 function elapsedSince(first: number | string): (time: number | string) => number {
-  const origin = Number.isSafeInteger(first) ? undefined : integerOf(first);
+  const roundedDifference = (time: number | string): number => Number(time) - Number(first);
+  const origin = integerOf(first);
+  if (origin === undefined || Number.isSafeInteger(first)) return roundedDifference;
+
   return (time) => {
-    const exact = origin === undefined ? undefined : integerOf(time);
-    return exact === undefined ? Number(time) - Number(first) : Number(exact - (origin as bigint));
+    const integer = integerOf(time);
+    return integer === undefined ? roundedDifference(time) : Number(integer - origin);
   };
 }

@@ -2,9 +2,13 @@ import { exactInteger } from "../../model/history/index.ts";
 
 // The patterns are those of clojure.lang.EdnReader.
 
-/** The groups are the sign, then one of 42, 0x2A, 052, or the radix and the digits of 2r101010. */
-const integer =
-  /^([-+]?)(?:(0|[1-9][0-9]*)|0[xX]([0-9A-Fa-f]+)|0([0-7]+)|([1-9][0-9]?)[rR]([0-9A-Za-z]+))N?$/;
+const integerForms = [
+  "(?<decimal>0|[1-9][0-9]*)", // 42
+  "0[xX](?<hex>[0-9A-Fa-f]+)", // 0x2A
+  "0(?<octal>[0-7]+)", // 052
+  "(?<radix>[1-9][0-9]?)[rR](?<digits>[0-9A-Za-z]+)", // 2r101010
+];
+const integer = new RegExp(`^(?<sign>[-+]?)(?:${integerForms.join("|")})N?$`);
 const ratio = /^([-+]?[0-9]+)\/([0-9]+)$/;
 /** 1.5 or 1e3, and the suffix M of an exact decimal. The lookahead rejects a bad octal such as 089. */
 const float = /^(?![-+]?0[0-9]+M?$)([-+]?[0-9]+(?:\.[0-9]*)?(?:[eE][-+]?[0-9]+)?)(M?)$/;
@@ -20,23 +24,25 @@ const exactDigits = 15;
  */
 export function readNumber(token: string): number | string | undefined {
   const isTooLong = token.length > digitsMax;
-  const integerMatch = integer.exec(token);
-  if (integerMatch !== null) return isTooLong ? undefined : readInteger(integerMatch);
+  const integerParts = integer.exec(token)?.groups;
+  if (integerParts !== undefined) return isTooLong ? undefined : readInteger(integerParts);
 
   const [, numerator, denominator] = ratio.exec(token) ?? [];
   if (numerator === undefined || denominator === undefined) return readFloat(token);
   return isTooLong ? undefined : reduceRatio(BigInt(numerator.replace("+", "")), BigInt(denominator));
 }
 
-function readInteger(match: RegExpExecArray): number | string | undefined {
-  const [, sign, decimal, hex, octal, radix, digits] = match;
-  let magnitude: bigint | undefined;
-  if (decimal !== undefined) magnitude = BigInt(decimal);
-  else if (hex !== undefined) magnitude = BigInt(`0x${hex}`);
-  else if (octal !== undefined) magnitude = BigInt(`0o${octal}`);
-  else magnitude = inRadix(digits as string, Number(radix));
+function readInteger(parts: Record<string, string>): number | string | undefined {
+  const magnitude = readMagnitude(parts);
   if (magnitude === undefined) return undefined;
-  return exactInteger(sign === "-" ? -magnitude : magnitude);
+  return exactInteger(parts["sign"] === "-" ? -magnitude : magnitude);
+}
+
+function readMagnitude({ decimal, hex, octal, radix, digits }: Record<string, string>): bigint | undefined {
+  if (decimal !== undefined) return BigInt(decimal);
+  if (hex !== undefined) return BigInt(`0x${hex}`);
+  if (octal !== undefined) return BigInt(`0o${octal}`);
+  return inRadix(digits!, Number(radix));
 }
 
 function readFloat(token: string): number | string | undefined {
@@ -57,9 +63,9 @@ function significantDigits(decimal: string): string {
 function inRadix(digits: string, radix: number): bigint | undefined {
   let value = 0n;
   for (const digit of digits) {
-    const worth = Number.parseInt(digit, 36);
-    if (radix > 36 || worth >= radix) return undefined;
-    value = value * BigInt(radix) + BigInt(worth);
+    const digitValue = Number.parseInt(digit, 36);
+    if (radix > 36 || digitValue >= radix) return undefined;
+    value = value * BigInt(radix) + BigInt(digitValue);
   }
   return value;
 }
@@ -73,7 +79,6 @@ function greatestCommonDivisor(a: bigint, b: bigint): bigint {
 function reduceRatio(numerator: bigint, denominator: bigint): number | string | undefined {
   if (denominator === 0n) return undefined;
   const divisor = greatestCommonDivisor(denominator, numerator < 0n ? -numerator : numerator);
-  const above = numerator / divisor;
-  const below = denominator / divisor;
-  return below === 1n ? exactInteger(above) : `${above}/${below}`;
+  const isWhole = divisor === denominator;
+  return isWhole ? exactInteger(numerator / divisor) : `${numerator / divisor}/${denominator / divisor}`;
 }

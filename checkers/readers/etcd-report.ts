@@ -16,6 +16,19 @@ interface LocatedEvent {
   readonly line: number;
 }
 
+/** One line of a report. */
+interface ReportedOperation {
+  readonly process: number;
+  readonly f: string;
+  readonly argument: Json;
+  readonly response: { readonly [name: string]: unknown };
+  readonly callTime: number | string;
+  readonly returnTime: number | string;
+}
+
+const neverReturned = 0;
+const firstRevision = 1;
+
 /**
  * Reads the operations of a report of etcd's robustness tests (`client-N/operations.json`: one JSON object on
  * each line, with ClientId, Input, Call, Output, Return; times in ns). Several files make one history: write
@@ -46,67 +59,74 @@ export class EtcdReportReader implements HistoryReader {
 
   end(): ParsedHistory {
     this.#lines.end((line) => this.#readLine(line));
-    if (this.#located.length === 0)
-      throw this.#inputError(1, "there is no operation; expected etcd's report");
     const located = this.#located;
+    if (located.length === 0)
+      throw this.#inputError("there is no operation; expected etcd's report", { line: 1 });
+
     sortAndNumber(located);
-    const warnings =
-      this.#files.size === 1
-        ? [
-            `${this.#file}: one file of operations; a report has one for each client, give its directory to check all`,
-          ]
-        : [];
     const events = located.map(({ event }) => event);
+    const locate: ParsedHistory["locate"] = ({ index }) => {
+      const source = located[index];
+      return source === undefined ? this.#file : `${source.file}:${source.line}`;
+    };
+
+    const hasAllClients = this.#files.size > 1;
+    const advice = "a report has one for each client, give its directory to check all";
+    const warnings = hasAllClients ? [] : [`${this.#file}: one file of operations; ${advice}`];
     return {
       format: "etcd-report",
       events,
       warnings,
-      isExcerpt: lacksRequests(events, { hasAllClients: this.#files.size > 1 }),
-      locate: ({ index }) => {
-        const place = located[index];
-        return place === undefined ? this.#file : `${place.file}:${place.line}`;
-      },
+      isExcerpt: lacksRequests(events, { hasAllClients }),
+      locate,
     };
   }
 
   #readLine(text: string): void {
     if (text.trim() === "") return;
-    const line = this.#lines.line;
+    const { process, f, argument, response, callTime, returnTime } = this.#parseOperation(text);
+
+    // Without a response, the operation may still take effect. If the server refused it, nothing happened.
+    const isAnswered = returnTime !== neverReturned && !hasText(response["Error"]);
+    if (isAnswered && hasText(response["ClientError"])) return;
+    if (isAnswered && Number(returnTime) < Number(callTime)) {
+      throw this.#inputError(`time goes backwards: Return ${returnTime} is before Call ${callTime}`);
+    }
+
+    this.#files.add(this.#file);
+    this.#addEvent(callTime, { process, type: "invoke", f, value: argument });
+    if (isAnswered) this.#addEvent(returnTime, { process, type: "ok", f, value: response as Json });
+  }
+
+  #parseOperation(text: string): ReportedOperation {
     let parsed: unknown;
     try {
       parsed = parseExactJson(text);
     } catch {
-      throw this.#inputError(line, "this is not valid JSON");
-    }
-    const { ClientId: client, Input: input, Call: call, Output: output, Return: end } = fields(parsed);
-    if (typeof client !== "number" || !isTime(call) || !isTime(end)) {
-      throw this.#inputError(line, "ClientId, Call or Return is not a number");
+      throw this.#inputError("this is not valid JSON");
     }
 
-    const request = fields(input);
+    const { ClientId: process, Input, Call: callTime, Output, Return: returnTime } = fields(parsed);
+    if (typeof process !== "number" || !isTime(callTime) || !isTime(returnTime)) {
+      throw this.#inputError("ClientId, Call or Return is not a number");
+    }
+
+    const request = fields(Input);
     const f = request["Type"];
-    if (typeof f !== "string") throw this.#inputError(line, "Input.Type is missing");
-    // A request of the type "txn" has its argument in the field "Txn".
-    const argument = request[f.charAt(0).toUpperCase() + f.slice(1)] as Json | undefined;
-    const response = fields(output);
-    // Without a response, the operation may still take effect.
-    const isOpen = end === 0 || textOrNone(response["Error"]) !== "";
-    // The server refused the request, so nothing happened.
-    if (!isOpen && textOrNone(response["ClientError"]) !== "") return;
-    if (!isOpen && Number(end) < Number(call))
-      throw this.#inputError(line, `time goes backwards: Return ${end} is before Call ${call}`);
+    if (typeof f !== "string") throw this.#inputError("Input.Type is missing");
 
-    this.#files.add(this.#file);
-    this.#addEvent(client, call, "invoke", f, withoutZeros(argument ?? null));
-    if (!isOpen) this.#addEvent(client, end, "ok", f, withoutZeros(response as Json));
+    // A request of the type "txn" has its argument in the field "Txn".
+    const argumentField = f.charAt(0).toUpperCase() + f.slice(1);
+    const argument = (request[argumentField] ?? null) as Json;
+    return { process, f, argument, response: fields(Output), callTime, returnTime };
   }
 
-  #addEvent(process: number, time: number | string, type: "invoke" | "ok", f: string, value: Json): void {
-    const event: Unnumbered = { index: 0, time: 0, process, type, f, value };
+  #addEvent(time: number | string, { process, type, f, value }: Omit<Event, "index" | "time">): void {
+    const event: Unnumbered = { index: 0, time: 0, process, type, f, value: withoutZeros(value) };
     this.#located.push({ event, time, file: this.#file, line: this.#lines.line });
   }
 
-  #inputError(line: number, what: string): InputError {
+  #inputError(what: string, { line }: { readonly line: number } = this.#lines): InputError {
     return new InputError(
       `${this.#file}:${line}: ${what}; expected {"ClientId", "Input", "Call", "Output", "Return"}`,
       "give operations.json of etcd's robustness tests, or the directory of the report",
@@ -132,8 +152,8 @@ function fields(value: unknown): { readonly [name: string]: unknown } {
   return typeof value === "object" && value !== null ? (value as { readonly [name: string]: unknown }) : {};
 }
 
-function textOrNone(value: unknown): string {
-  return typeof value === "string" ? value : "";
+function hasText(value: unknown): boolean {
+  return typeof value === "string" && value !== "";
 }
 
 /**
@@ -142,11 +162,15 @@ function textOrNone(value: unknown): string {
  * revision is a defect.
  */
 function lacksRequests(events: readonly Event[], { hasAllClients }: { hasAllClients: boolean }): boolean {
-  let begun = 0;
+  let revisionMax = firstRevision;
   for (const { type, value } of events) {
-    if (type === "invoke") begun++;
-    const revision = type === "ok" ? Number(fields(value)["Revision"] ?? 0) : 0;
-    if (revision > 1 + begun) return true;
+    if (type === "invoke") {
+      revisionMax++;
+      continue;
+    }
+
+    const revision = Number(fields(value)["Revision"] ?? 0);
+    if (revision > revisionMax) return true;
     if (revision > 0 && hasAllClients) return false;
   }
   return false;
@@ -158,14 +182,14 @@ function inOrder({ event: a }: LocatedEvent, { event: b }: LocatedEvent): number
 }
 
 const nothing: Json = Object.freeze({});
+const zeroValues: readonly Json[] = [null, 0, "", false];
 
 /** Leaves out fields that are zero or empty: the model of etcd treats an absent field as zero or empty. */
 function withoutZeros(value: Json): Json {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return (value as readonly Json[]).map(withoutZeros);
-  const kept = Object.entries(value).filter(
-    ([, field]) => field !== null && field !== 0 && field !== "" && field !== false,
-  );
+
+  const kept = Object.entries(value).filter(([, field]) => !zeroValues.includes(field));
   if (kept.length === 0) return nothing;
   return Object.fromEntries(kept.map(([name, field]) => [name, withoutZeros(field)]));
 }

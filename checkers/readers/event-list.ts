@@ -16,12 +16,17 @@ export interface ForeignEvent extends Evidence {
 
 type MutableEvent = { -readonly [field in keyof Event]: Event[field] };
 
-/** The location of an event. */
-interface Place {
+/** What the file says about an event's position. */
+interface SourcePosition {
   readonly line: number;
   /** Its number in the file, if it has one. */
   readonly index: number | undefined;
   readonly time: WrittenTime;
+}
+
+/** The event gets its own index and time only when all entries are known. */
+interface Entry extends SourcePosition {
+  readonly event: MutableEvent;
 }
 
 /** A process that reports faults, and whose events belong to no client's operation. */
@@ -41,210 +46,209 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
  */
 export class EventList {
   readonly #file: string;
-  #events: MutableEvent[] = [];
-  /** The place of each event, at the same position. */
-  #places: Place[] = [];
+  readonly #entries: Entry[] = [];
 
   constructor(file: string) {
     this.#file = file;
   }
 
   get length(): number {
-    return this.#events.length;
+    return this.#entries.length;
   }
 
-  add(event: ForeignEvent, place: Place): void {
+  add(foreign: ForeignEvent, { line, index, time }: SourcePosition): void {
+    const { process, type, f } = foreign;
     // A drain that returns a set says nothing about the order of the queue, but a plain array would.
-    const value = inKeyOrder(
-      event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
-    );
-    const { process, type, f } = event;
+    const isUnorderedDrain = f === "drain" && wasSet(foreign.value);
+    const value = inKeyOrder(isUnorderedDrain ? { unordered: foreign.value } : foreign.value);
+
     // With a small integer as its first time, V8 would rebuild each event when it gets the real one.
-    const copy = { index: 0, time: Number.NaN, process, type, f, value };
-    for (const field in event)
-      if (!(field in copy)) Object.assign(copy, { [field]: event[field as keyof Evidence] });
-    this.#events.push(copy);
-    this.#places.push(place);
+    const event = { index: 0, time: Number.NaN, process, type, f, value };
+    for (const field in foreign) {
+      if (!(field in event)) Object.assign(event, { [field]: foreign[field as keyof Evidence] });
+    }
+    this.#entries.push({ event, line, index, time });
   }
 
   /** Throws InputError for events that break a rule of histories. */
   end(format: Format, readerWarnings: readonly string[]): ParsedHistory {
-    const warnings = [...readerWarnings];
-    const firstIndex = this.#places[0]?.index ?? 0;
-    const hasIndexes = this.length > 0 && this.#hasIndexes();
-    this.#setTimes(warnings);
+    const file = this.#file;
+    const backwardJumps = assignTimes(this.#entries);
+
     // Only numbers that start at 0 prove that the file has the beginning of the history.
-    const mayBeginLate = !hasIndexes || firstIndex > 0;
-    const begunBefore = this.#insertMissingInvocations(mayBeginLate, warnings);
+    const isNumbered = hasAscendingIndexes(this.#entries);
+    const firstIndex = this.#entries[0]?.index ?? 0;
+    const uninvoked = findUninvoked(this.#entries, { mayBeginLate: !isNumbered || firstIndex > 0 });
+    const entries = withMissingInvocations(this.#entries, uninvoked);
+    const begunBefore = uninvoked.earlyCompletions.length;
+
     // The inserted invocations need free numbers below the first one. Otherwise all events are renumbered.
-    const keepsIndexes = hasIndexes && firstIndex >= begunBefore;
     const firstInsertedIndex = firstIndex - begunBefore;
-    this.#events.forEach((event, at) => {
-      if (keepsIndexes) event.index = this.#places[at]?.index ?? firstInsertedIndex + at;
-      else event.index = at;
+    const keepsIndexes = isNumbered && firstInsertedIndex >= 0;
+    entries.forEach(({ event, index }, position) => {
+      event.index = keepsIndexes ? (index ?? firstInsertedIndex + position) : position;
     });
 
-    const indexes = this.#events.map(({ index }) => index);
-    const lineOf = (index: number): number => this.#places[firstAtLeast(indexes, index)]?.line ?? 0;
-    const locate = ({ index }: Pick<Event, "index">): string => `${this.#file}:${lineOf(index)}`;
+    const events = entries.map(({ event }) => event);
+    const lineOf = lineFinder(entries);
+    const locate = ({ index }: Pick<Event, "index">): string => `${file}:${lineOf(index)}`;
     const rules = new HistoryRules(locate);
-    for (const event of this.#events) if (event.process !== bystander) rules.check(event);
-    const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(this.#file);
-    const isExcerpt = begunBefore > 0 || lacksFirstEvents;
-    // Numbers that are not in the file would not help a user to find an event.
-    const namesEventsByLine = !keepsIndexes && this.#hasOneEventPerLine();
-    return {
-      format,
-      events: this.#events,
-      warnings,
-      isExcerpt,
-      ...(begunBefore === 0 ? {} : { begunBefore }),
-      locate,
-      ...(namesEventsByLine ? { lineOf } : {}),
-    };
-  }
-
-  /** Whether the file numbers its events, in ascending order. */
-  #hasIndexes(): boolean {
-    let last = -1;
-    return this.#places.every(({ index }) => {
-      const isNext = index !== undefined && index > last;
-      last = index ?? last;
-      return isNext;
-    });
-  }
-
-  #hasOneEventPerLine(): boolean {
-    return this.#places.every(({ line }, at) => line !== this.#places[at - 1]?.line);
-  }
-
-  /** Gives the events strictly ascending times, and warns if the file's times do not confirm their order. */
-  #setTimes(warnings: string[]): void {
-    const times = inNanoseconds(this.#places.map(({ time }) => time));
-    let greatestRead = -Infinity;
-    let lastAssigned = -Infinity;
-    let backwardJumps = 0;
-    let firstJumpLine = 0;
-    let ties = 0;
-    this.#events.forEach((event, at) => {
-      // An event without a time comes 1 ns after the one before it.
-      const time = times[at] ?? (at === 0 ? 0 : lastAssigned + 1);
-      if (time < greatestRead) {
-        if (backwardJumps === 0) firstJumpLine = this.#places[at]?.line ?? 0;
-        backwardJumps++;
-      }
-      if (times[at] !== undefined && this.#isTiedWithResponse(at)) ties++;
-      greatestRead = Math.max(greatestRead, time);
-      // A coarse clock gives several events one time; their lines still give their order.
-      event.time = time <= lastAssigned ? lastAssigned + 1 : time;
-      lastAssigned = event.time;
-    });
-
-    if (ties > 0) {
-      const problem = `invocations that have the time of the response before them: ${ties}`;
-      warnings.push(
-        `${this.#file}: ${problem}; the order of the lines counts, so it must be that of the events`,
-      );
+    for (const event of events) {
+      if (event.process !== bystander) rules.check(event);
     }
-    if (backwardJumps === 0) return;
-    const repeats = backwardJumps > 1 ? ` and ${backwardJumps - 1} times more` : "";
-    warnings.push(
-      `${this.#file}:${firstJumpLine}: time goes backwards here${repeats}; the events are taken in the order of their lines`,
+
+    const warnings = [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)];
+    const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(file);
+    let history: ParsedHistory = { format, events, warnings, isExcerpt: lacksFirstEvents, locate };
+    if (begunBefore > 0) history = { ...history, isExcerpt: true, begunBefore };
+    // Numbers that are not in the file would not help a user to find an event, so its line names it.
+    if (!keepsIndexes && hasOneEventPerLine(entries)) history = { ...history, lineOf };
+    return history;
+  }
+
+  *#warnings(
+    backwardJumps: readonly Entry[],
+    { earlyCompletions, strayInfos }: Uninvoked,
+  ): Generator<string> {
+    const file = this.#file;
+    const ties = this.#entries.filter((entry, position) =>
+      isTiedWithResponse(entry, this.#entries[position - 1]),
     );
-  }
-
-  /**
-   * True for an invocation with the time of the response before it. Only such a tie matters, because its
-   * order decides whether two operations overlap.
-   */
-  #isTiedWithResponse(at: number): boolean {
-    const followsResponse = this.#events[at]?.type === "invoke" && this.#events[at - 1]?.type !== "invoke";
-    return followsResponse && this.#places[at]?.time === this.#places[at - 1]?.time;
-  }
-
-  /**
-   * Inserts the missing invocations before all events, and returns their number. An `info` that completes
-   * nothing is skipped, because it may report anything.
-   */
-  #insertMissingInvocations(mayBeginLate: boolean, warnings: string[]): number {
-    const { begunBefore, stray } = findUninvoked(this.#events, mayBeginLate);
-    if (stray.size > 0) {
-      const problem = `${stray.size} info events that complete no operation were left out`;
-      warnings.push(`${this.#file}: ${problem}`);
+    if (ties.length > 0) {
+      const problem = `invocations that have the time of the response before them: ${ties.length}`;
+      yield `${file}: ${problem}; the order of the lines counts, so it must be that of the events`;
     }
-    if (begunBefore.size > 0) {
-      const problem = `${begunBefore.size} operations have no invocation: they count as begun before the first event`;
-      warnings.push(`${this.#file}: ${problem}`);
-    }
-    if (stray.size + begunBefore.size === 0) return 0;
 
-    const isKept = (_: unknown, at: number): boolean => !stray.has(at);
-    const time = this.#events[0]?.time ?? 0;
-    const exampleArguments = firstArguments(this.#events);
-    const invocations = [...begunBefore].map((at) => {
-      const completion = this.#events[at] as MutableEvent;
-      return invocationOf(completion, exampleArguments.get(completion.f), time);
-    });
-    const places = [...begunBefore].map((at): Place => ({
-      ...(this.#places[at] as Place),
-      index: undefined,
-    }));
-    this.#events = invocations.concat(this.#events.filter(isKept));
-    this.#places = places.concat(this.#places.filter(isKept));
-    return begunBefore.size;
+    const [firstJump, ...otherJumps] = backwardJumps;
+    if (firstJump !== undefined) {
+      const repeats = otherJumps.length > 0 ? ` and ${otherJumps.length} times more` : "";
+      const problem = `time goes backwards here${repeats}`;
+      yield `${file}:${firstJump.line}: ${problem}; the events are taken in the order of their lines`;
+    }
+
+    if (strayInfos.size > 0)
+      yield `${file}: ${strayInfos.size} info events that complete no operation were left out`;
+    if (earlyCompletions.length > 0) {
+      const problem = `${earlyCompletions.length} operations have no invocation`;
+      yield `${file}: ${problem}: they count as begun before the first event`;
+    }
   }
 }
 
 /**
- * The positions of completions that lack an invocation. If the file may begin late, the first event of a
- * process was `begunBefore`. Any other `info` is `stray`. The rest are errors, which `HistoryRules` reports.
+ * Gives the events strictly ascending times. Returns the entries whose own time is before an earlier one's.
  */
-function findUninvoked(
-  events: readonly Event[],
-  mayBeginLate: boolean,
-): { begunBefore: ReadonlySet<number>; stray: ReadonlySet<number> } {
-  const open = new Set<number | string>();
-  const seen = new Set<number | string>();
-  const begunBefore = new Set<number>();
-  const stray = new Set<number>();
-  events.forEach(({ process, type }, at) => {
-    // Named processes may report something that nobody invoked.
-    const isReport = type === "info" && typeof process === "string";
-    if (type !== "invoke" && !open.has(process) && !isReport) {
-      if (mayBeginLate && !seen.has(process)) begunBefore.add(at);
-      else if (type === "info") stray.add(at);
-    }
-    if (type === "invoke") open.add(process);
-    else open.delete(process);
-    seen.add(process);
+function assignTimes(entries: readonly Entry[]): Entry[] {
+  const fileTimes = inNanoseconds(entries.map(({ time }) => time));
+  const backwardJumps: Entry[] = [];
+  let greatestTime = -Infinity;
+
+  entries.forEach((entry, position) => {
+    // An event comes at least 1 ns after the one before it, also if the clock is coarse or it has no time.
+    const earliestTime = position === 0 ? (fileTimes[0] ?? 0) : entries[position - 1]!.event.time + 1;
+    const time = fileTimes[position] ?? earliestTime;
+    entry.event.time = Math.max(time, earliestTime);
+
+    if (time < greatestTime) backwardJumps.push(entry);
+    else greatestTime = time;
   });
-  return { begunBefore, stray };
+  return backwardJumps;
+}
+
+/**
+ * True for an invocation with the time of the response before it. Only such a tie matters, because its order
+ * decides whether two operations overlap.
+ */
+function isTiedWithResponse({ event, time }: Entry, previous: Entry | undefined): boolean {
+  if (time === undefined || previous?.time !== time) return false;
+  return event.type === "invoke" && previous.event.type !== "invoke";
+}
+
+function hasAscendingIndexes(entries: readonly Entry[]): boolean {
+  let leastNextIndex = 0;
+  for (const { index } of entries) {
+    if (index === undefined || index < leastNextIndex) return false;
+    leastNextIndex = index + 1;
+  }
+  return entries.length > 0;
+}
+
+function hasOneEventPerLine(entries: readonly Entry[]): boolean {
+  return entries.every(({ line }, position) => line !== entries[position - 1]?.line);
+}
+
+/** Returns a function from an event's index to its line. */
+function lineFinder(entries: readonly Entry[]): (index: number) => number {
+  const indexes = entries.map(({ event }) => event.index);
+  return (index) => entries[firstAtLeast(indexes, index)]?.line ?? 0;
+}
+
+/** The completions that lack an invocation and are tolerated. `HistoryRules` reports any others as errors. */
+interface Uninvoked {
+  /** Each is the first event of its process, in a file that may begin after its invocation. */
+  readonly earlyCompletions: readonly Entry[];
+  /** They are left out, because an `info` may report anything. */
+  readonly strayInfos: ReadonlySet<Entry>;
+}
+
+function findUninvoked(entries: readonly Entry[], { mayBeginLate }: { mayBeginLate: boolean }): Uninvoked {
+  const earlyCompletions: Entry[] = [];
+  const strayInfos = new Set<Entry>();
+  const lastTypeByProcess = new Map<number | string, EventType>();
+
+  for (const entry of entries) {
+    const { process, type } = entry.event;
+    const previousType = lastTypeByProcess.get(process);
+    lastTypeByProcess.set(process, type);
+    if (type === "invoke" || previousType === "invoke") continue;
+    // Named processes may report something that nobody invoked.
+    if (type === "info" && typeof process === "string") continue;
+
+    if (mayBeginLate && previousType === undefined) earlyCompletions.push(entry);
+    else if (type === "info") strayInfos.add(entry);
+  }
+  return { earlyCompletions, strayInfos };
+}
+
+function withMissingInvocations(
+  entries: readonly Entry[],
+  { earlyCompletions, strayInfos }: Uninvoked,
+): readonly Entry[] {
+  if (earlyCompletions.length === 0 && strayInfos.size === 0) return entries;
+
+  const { time } = entries[0]!.event;
+  const examples = firstArguments(entries);
+  const error = "not in the file, which begins later";
+  const invocations = earlyCompletions.map((completion): Entry => {
+    const { process, f } = completion.event;
+    const value = guessArgument(completion.event, examples.get(f));
+    return {
+      ...completion,
+      index: undefined,
+      event: { index: 0, time, process, type: "invoke", f, value, error },
+    };
+  });
+  return invocations.concat(entries.filter((entry) => !strayInfos.has(entry)));
 }
 
 /** The argument of the first invocation of each function. */
-function firstArguments(events: readonly Event[]): ReadonlyMap<string, Json> {
+function firstArguments(entries: readonly Entry[]): ReadonlyMap<string, Json> {
   const byFunction = new Map<string, Json>();
-  for (const { type, f, value } of events)
-    if (type === "invoke" && !byFunction.has(f)) byFunction.set(f, value);
+  for (const { event } of entries) {
+    if (event.type === "invoke" && !byFunction.has(event.f)) byFunction.set(event.f, event.value);
+  }
   return byFunction;
 }
 
 /**
- * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as
- * the value of a read, is not an argument.
+ * The completion of a write repeats its argument, but that of a read has a result instead. Another invocation
+ * of the same function, the `example`, shows which is the case.
  */
-function invocationOf(
-  { process, f, value }: MutableEvent,
-  example: Json | undefined,
-  time: number,
-): MutableEvent {
+function guessArgument({ f, value }: Event, example: Json | undefined): Json {
+  if (example === undefined) return f === "read" ? null : value;
+  if (example === null) return null;
+
   // Jepsen invokes the read of one key with [key, null].
-  const isKeyed =
-    Array.isArray(example) && example.length === 2 && example[1] === null && Array.isArray(value);
-  const asksForValue = example === undefined ? f === "read" : example === null;
-  let argument = value;
-  if (isKeyed) argument = [value[0] as Json, null];
-  else if (asksForValue) argument = null;
-  const error = "not in the file, which begins later";
-  return { index: 0, time, process, type: "invoke", f, value: argument, error };
+  const isKeyedRead = Array.isArray(example) && example.length === 2 && example[1] === null;
+  return isKeyedRead && Array.isArray(value) ? [value[0] as Json, null] : value;
 }

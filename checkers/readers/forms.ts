@@ -19,6 +19,19 @@ function skipPlain(text: string, from: number): number {
   return plain.lastIndex;
 }
 
+/** A form that has begun. It may span lines. */
+interface OpenForm {
+  readonly line: number;
+  text: string;
+  openBrackets: number;
+  isInString: boolean;
+}
+
+/** How the file arranges its forms, as far as it has been read. */
+type Arrangement =
+  | { readonly kind: "unknown" | "sequence" | "closed list" }
+  | { readonly kind: "open list"; readonly closingBracket: string };
+
 /**
  * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or
  * list. The text is EDN or JSON: the class knows just enough of both to find where a map ends.
@@ -28,107 +41,111 @@ function skipPlain(text: string, from: number): number {
  * prefixes of EDN need the parser: `^{:a 1} {:f :read}` is one form, and `#_{:f :read}` is none.
  */
 export class TopForms {
-  /** The text of the current form so far, which may span lines. */
-  #form: string = "";
-  /** The number of its brackets that are open. */
-  #depth: number = 0;
-  #inString: boolean = false;
-  #startLine: number = 0;
-  /** The bracket that closes the vector or list around all forms; "closed" after it. */
-  #outerBracket: string | undefined;
-  #formSeen: boolean = false;
+  /** Undefined between forms. */
+  #form: OpenForm | undefined;
+  #arrangement: Arrangement = { kind: "unknown" };
 
   /** The length of the current form so far. */
   get pending(): number {
-    return this.#form.length;
+    return this.#form?.text.length ?? 0;
   }
 
   /** Whether one vector or list holds all forms. */
   get isList(): boolean {
-    return this.#outerBracket !== undefined;
+    return this.#arrangement.kind === "open list" || this.#arrangement.kind === "closed list";
   }
 
   /** What is still open at the end of the file, and the line where it began. */
   get unfinished(): { readonly what: string; readonly line: number } | undefined {
-    if (this.#form.length > 0 && extentOf(this.#form) !== "nothing")
-      return { what: this.#inString ? "a text" : "a map", line: this.#startLine };
-    return this.#outerBracket === "]" || this.#outerBracket === ")"
-      ? { what: "the list of all events", line: 1 }
-      : undefined;
+    const form = this.#form;
+    if (form !== undefined && extentOf(form.text) !== "nothing") {
+      return { what: form.isInString ? "a text" : "a map", line: form.line };
+    }
+    return this.#arrangement.kind === "open list" ? { what: "the list of all events", line: 1 } : undefined;
   }
 
   /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
-    let isInForm = this.#form.length > 0;
-    // Where the part of the form begins that is not in `#form` yet.
-    let from = 0;
-    for (let at = 0; at < text.length; at++) {
-      if (isInForm) at = skipPlain(text, at);
-      const c = text.charCodeAt(at);
-      if (this.#inString) {
-        if (c === ascii.backslash) at++;
-        else if (c === ascii.quote) this.#inString = false;
+    let offset = 0;
+    for (;;) {
+      if (this.#form !== undefined) {
+        const end = extendForm(this.#form, text, offset);
+        if (end === "end of line") return undefined;
+        this.#emitIfWhole(this.#form, take);
+        offset = end;
         continue;
       }
-      if (c === ascii.semicolon) {
-        // A comment inside a form is left out of its text.
-        if (isInForm) this.#append(`${text.slice(from, at)}\n`);
-        return undefined;
-      }
-      if (!isInForm) {
-        if (isWhitespace(c)) continue;
-        const problem = this.#takeBetweenForms(text[at] as string);
-        if (problem !== undefined) return problem;
-        const beginsForm = c === ascii.openBrace || c === ascii.hash || c === ascii.caret;
-        if (!beginsForm) continue;
-        isInForm = true;
-        from = at;
-        this.#startLine = number;
-        this.#formSeen = true;
-      }
 
-      if (c === ascii.quote) this.#inString = true;
-      else if (c === ascii.backslash) at++;
-      else if (opensCollection(c)) this.#depth++;
-      else if (closesCollection(c)) {
-        this.#depth = Math.max(0, this.#depth - 1);
-        if (this.#depth > 0) continue;
-        this.#append(text.slice(from, at + 1));
-        const hasEnded = this.#emit(take);
-        isInForm = !hasEnded;
-        from = at + 1;
-      }
+      while (offset < text.length && isWhitespace(text.charCodeAt(offset))) offset++;
+      if (offset === text.length || text[offset] === ";") return undefined;
+
+      const character = text.charAt(offset);
+      const problem = this.#updateArrangement(character);
+      if (problem !== undefined) return problem;
+
+      if (beginsForm(character)) this.#form = { line: number, text: "", openBrackets: 0, isInString: false };
+      else offset++;
     }
-    if (isInForm) this.#append(`${text.slice(from)}\n`);
+  }
+
+  /** All brackets of the form are closed. It stays open if they were only those of a prefix. */
+  #emitIfWhole({ text, line }: OpenForm, take: (form: TopForm) => void): void {
+    const extent = prefixed.test(text) ? extentOf(text) : "whole";
+    if (extent === "part") return;
+
+    this.#form = undefined;
+    if (extent === "whole") take({ text, line });
+  }
+
+  /** Takes a character outside of all forms. Returns an error if it may not stand there. */
+  #updateArrangement(character: string): string | undefined {
+    const arrangement = this.#arrangement;
+    if (arrangement.kind === "closed list")
+      return `expected nothing after the list of all events, not '${character}'`;
+
+    if (beginsForm(character)) {
+      if (arrangement.kind === "unknown") this.#arrangement = { kind: "sequence" };
+    } else if (arrangement.kind === "unknown" && "[(".includes(character)) {
+      this.#arrangement = { kind: "open list", closingBracket: character === "[" ? "]" : ")" };
+    } else if (arrangement.kind === "open list" && character === arrangement.closingBracket) {
+      this.#arrangement = { kind: "closed list" };
+    } else {
+      return `expected a map, not '${character}'`;
+    }
     return undefined;
   }
+}
 
-  /** Emits the form that has ended. Returns false if only its first part has ended. */
-  #emit(take: (form: TopForm) => void): boolean {
-    const text = this.#form;
-    const extent = prefixed.test(text) ? extentOf(text) : "whole";
-    if (extent === "part") return false;
-    this.#form = "";
-    if (extent === "whole") take({ text, line: this.#startLine });
-    return true;
-  }
+function beginsForm(character: string): boolean {
+  return character === "{" || character === "#" || character === "^";
+}
 
-  #append(text: string): void {
-    this.#form += text;
-  }
+/**
+ * Appends a line, from `start` on, to a form until all its brackets are closed. Returns the offset after the
+ * last bracket. A comment is left out.
+ */
+function extendForm(form: OpenForm, line: string, start: number): number | "end of line" {
+  let offset = start;
+  while (offset < line.length) {
+    offset = skipPlain(line, offset);
+    const code = line.charCodeAt(offset);
+    if (code === ascii.semicolon && !form.isInString) break;
 
-  /** Tracks the brackets of the outer list. Returns an error if the character may not stand between forms. */
-  #takeBetweenForms(c: string): string | undefined {
-    if (this.#outerBracket === "closed") return `expected nothing after the list of all events, not '${c}'`;
-    if (c === "{" || c === "#" || c === "^") return undefined;
-    if ((c === "[" || c === "(") && this.#outerBracket === undefined && !this.#formSeen) {
-      this.#outerBracket = c === "[" ? "]" : ")";
-      return undefined;
+    // A backslash hides the next character, both in a string and in a character literal.
+    offset += code === ascii.backslash ? 2 : 1;
+    if (code === ascii.quote) form.isInString = !form.isInString;
+    if (form.isInString) continue;
+
+    if (opensCollection(code)) form.openBrackets++;
+    if (!closesCollection(code)) continue;
+
+    form.openBrackets = Math.max(0, form.openBrackets - 1);
+    if (form.openBrackets === 0) {
+      form.text += line.slice(start, offset);
+      return offset;
     }
-    if (c === this.#outerBracket) {
-      this.#outerBracket = "closed";
-      return undefined;
-    }
-    return `expected a map, not '${c}'`;
   }
+
+  form.text += `${line.slice(start, offset)}\n`;
+  return "end of line";
 }

@@ -1,12 +1,4 @@
 export { formats, type Format, type ParsedHistory } from "./history-reader.ts";
-export {
-  chunksOf,
-  isCaptureFile,
-  isWholeHistory,
-  readEdnValue,
-  readHistory,
-  textBytesOf,
-  unpackedChunksOf,
-  type FileHistory,
-} from "./read-file.ts";
+export { isWholeHistory, readEdnValue, readHistory, textBytesOf, type FileHistory } from "./read-file.ts";
+export { chunksOf, isCaptureFile, unpackedChunksOf } from "./file-chunks.ts";
 export { endPipes, isPipe } from "./pipes.ts";

@@ -2,7 +2,7 @@ import { InputError } from "../../model/errors.ts";
 import { isStat, parseExactJson } from "../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../model/index.ts";
 import { omitUndefined } from "../omit-undefined.ts";
-import { isTime } from "./clock.ts";
+import { isTime, type WrittenTime } from "./clock.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
@@ -44,19 +44,30 @@ export class JepsenMapsReader implements HistoryReader {
 
   end(): ParsedHistory {
     this.#lines.end((line) => this.#readLine(line));
-    const { unfinished } = this.#forms;
-    const warnings: string[] = [];
-    if (unfinished !== undefined) {
-      const what = `the file ends within ${unfinished.what} that begins here`;
-      // A program that writes one event on each line may have been cut off in the last one.
-      const isLastLine = unfinished.line === this.#lines.line && !this.#forms.isList;
-      const isTorn = this.#format === "jepsen-json" && isLastLine && this.#list.length > 0;
-      if (!isTorn) throw this.#inputError(unfinished.line, `${what}; expected its end`);
-      warnings.push(`${this.#file}:${unfinished.line}: ${what}; it was left out`);
+    const warnings = this.#checkEndOfFile();
+    if (this.#list.length === 0) {
+      const firstLine = 1;
+      throw this.#inputError(
+        firstLine,
+        `there is no event; expected a history in ${notation[this.#format].name}`,
+      );
     }
-    if (this.#list.length === 0)
-      throw this.#inputError(1, `there is no event; expected a history in ${notation[this.#format].name}`);
     return this.#list.end(this.#format, warnings);
+  }
+
+  /** Throws if the file ends within a form, unless that is only a torn last line. Returns the warnings. */
+  #checkEndOfFile(): string[] {
+    const { unfinished, isList } = this.#forms;
+    if (unfinished === undefined) return [];
+    const problem = `the file ends within ${unfinished.what} that begins here`;
+
+    // A program that writes one event on each line may have been cut off in the last one.
+    const isJsonLines = this.#format === "jepsen-json" && !isList;
+    const lacksOnlyLastLine = unfinished.line === this.#lines.line && this.#list.length > 0;
+    if (isJsonLines && lacksOnlyLastLine)
+      return [`${this.#file}:${unfinished.line}: ${problem}; it was left out`];
+
+    throw this.#inputError(unfinished.line, `${problem}; expected its end`);
   }
 
   #readLine(text: string): void {
@@ -71,10 +82,10 @@ export class JepsenMapsReader implements HistoryReader {
   #readForm({ text, line }: TopForm): void {
     const parsed = this.#parse(text, line);
     if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
+
     const map = withoutNamespace(parsed as Fields);
-    const history = map["type"] === undefined ? historyIn(map) : undefined;
-    if (history === undefined) return this.#addEvent(map, line);
-    for (const event of history) this.#addEvent(withoutNamespace(event), line);
+    const events = historyIn(map)?.map(withoutNamespace) ?? [map];
+    for (const event of events) this.#addEvent(event, line);
   }
 
   #parse(text: string, line: number): unknown {
@@ -96,44 +107,49 @@ export class JepsenMapsReader implements HistoryReader {
       );
     }
 
-    const type = this.#eventType(map, line);
-    const process = typeof map["process"] === "number" ? map["process"] : this.#nameOf(map["process"]);
-    if (process === undefined) throw this.#fieldError(map, "process", line, "a number or a name");
-    const f = this.#nameOf(map["f"]);
-    if (f === undefined) throw this.#fieldError(map, "f", line, "the operation's name");
-    const time = map["time"] ?? undefined;
-    if (time !== undefined && !isTime(time))
-      throw this.#fieldError(map, "time", line, "a number of nanoseconds");
+    const type = this.#readType(map, line);
+    const process = this.#readProcess(map, line);
+    const f = this.#readFunction(map, line);
+    const time = this.#readTime(map, line);
 
     const { index, key, value = null } = map;
-    this.#list.add(
-      {
-        process,
-        type,
-        f,
-        value: key === undefined ? value : { key, value },
-        ...evidenceOf(map),
-      },
-      {
-        line,
-        // Jepsen gives the time -1 to events that have none.
-        time: Number(time) < 0 ? undefined : time,
-        index: Number.isSafeInteger(index) ? (index as number) : undefined,
-      },
-    );
+    const event = { process, type, f, value: key === undefined ? value : { key, value }, ...evidenceOf(map) };
+    this.#list.add(event, { line, time, index: ifInteger(index) });
   }
 
-  #eventType(map: Fields, line: number): EventType {
-    const written = this.#nameOf(map["type"]);
-    const type = eventTypes.has(written) ? written : written?.toLowerCase();
-    if (eventTypes.has(type)) return type as EventType;
-    throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
+  #readType(map: Fields, line: number): EventType {
+    const name = this.#nameOf(map["type"]);
+    const type = eventTypes.has(name) ? name : name?.toLowerCase();
+    if (!eventTypes.has(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
+    return type as EventType;
   }
 
-  /** A keyword or text as a name. */
+  #readProcess(map: Fields, line: number): number | string {
+    const process = typeof map["process"] === "number" ? map["process"] : this.#nameOf(map["process"]);
+    if (process === undefined) throw this.#fieldError(map, "process", line, "a number or a name");
+    return process;
+  }
+
+  #readFunction(map: Fields, line: number): string {
+    const f = this.#nameOf(map["f"]);
+    if (f === undefined) throw this.#fieldError(map, "f", line, "the operation's name");
+    return f;
+  }
+
+  #readTime(map: Fields, line: number): WrittenTime {
+    const { time = null } = map;
+    if (time === null) return undefined;
+    if (!isTime(time)) throw this.#fieldError(map, "time", line, "a number of nanoseconds");
+
+    // Jepsen gives the time -1 to events that have none.
+    return Number(time) < 0 ? undefined : time;
+  }
+
+  /** "read" for the keyword `:read` or the text "read"; undefined if there is no name. */
   #nameOf(value: Json | undefined): string | undefined {
-    if (typeof value !== "string" || value === "" || value === ":") return undefined;
-    return this.#texts.internSlice(value, value.startsWith(":") ? 1 : 0, value.length);
+    if (typeof value !== "string") return undefined;
+    const nameStart = value.startsWith(":") ? 1 : 0;
+    return nameStart < value.length ? this.#texts.internSlice(value, nameStart, value.length) : undefined;
   }
 
   #fieldError(map: Fields, field: string, line: number, expected: string): InputError {
@@ -167,6 +183,9 @@ function withoutNamespace(map: Fields): Fields {
 
 /** The events of a map that holds a whole history; undefined if it holds none. */
 function historyIn(map: Fields): readonly Fields[] | undefined {
+  const isEvent = map["type"] !== undefined;
+  if (isEvent) return undefined;
+
   const list = [map["history"], map["events"], map["operations"], map["ops"]].find(Array.isArray);
   const isHistory = list?.every((item) => isRecord(item));
   return isHistory === true ? (list as readonly Fields[]) : undefined;
@@ -174,16 +193,31 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
 
 /** The extra fields of this project's own events, if a history without its header has them. */
 function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence | undefined {
-  if ((error ?? zxid ?? xid ?? server ?? session ?? stat) === undefined) return undefined;
-  const hasStructuredError = error !== undefined && error !== null && typeof error !== "string";
+  const anyEvidence = error ?? zxid ?? xid ?? server ?? session ?? stat;
+  if (anyEvidence === undefined) return undefined;
+
   return omitUndefined({
-    zxid: Number.isSafeInteger(zxid) ? (zxid as number) : undefined,
-    server: typeof server === "string" ? server : undefined,
-    session: typeof session === "string" ? session : undefined,
-    xid: Number.isSafeInteger(xid) ? (xid as number) : undefined,
+    zxid: ifInteger(zxid),
+    server: ifText(server),
+    session: ifText(session),
+    xid: ifInteger(xid),
     stat: isStat(stat) ? stat : undefined,
-    error: hasStructuredError ? quoteValue(error) : (error ?? undefined),
+    error: errorText(error),
   });
+}
+
+function ifInteger(value: Json | undefined): number | undefined {
+  return Number.isSafeInteger(value) ? (value as number) : undefined;
+}
+
+function ifText(value: Json | undefined): string | undefined {
+  return typeof value === "string" ? value : undefined;
+}
+
+/** An error may be any value, such as `[:timeout 5]`. */
+function errorText(error: Json | undefined): string | undefined {
+  if (error === undefined || error === null) return undefined;
+  return ifText(error) ?? quoteValue(error);
 }
 
 function quoteValue(value: Json | undefined): string {

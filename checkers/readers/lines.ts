@@ -11,9 +11,8 @@ const lineFeed = 10;
 export class Lines {
   readonly #file: string;
   readonly #decoder = new TextDecoder("utf-8", { fatal: true });
-  /** The pieces of the line that has not ended yet. */
-  #rest: string[] = [];
-  #restLength: number = 0;
+  /** The beginning of the line that has not ended yet. */
+  #unfinishedLine: string = "";
   #line: number = 0;
 
   constructor(file: string) {
@@ -27,39 +26,30 @@ export class Lines {
 
   /** Calls `take` for each whole line, without its line feed. */
   write(chunk: Uint8Array, take: (line: string) => void): void {
-    this.#split(this.#decode(chunk, true), take);
+    this.#split(this.#decode(chunk, { stream: true }), take);
   }
 
   /** Emits a last line that has no line feed. */
   end(take: (line: string) => void): void {
-    this.#split(this.#decode(new Uint8Array(0), false), take);
-    if (this.#restLength > 0) this.#emit(this.#takeRest(""), take);
+    this.#split(this.#decode(new Uint8Array(0), { stream: false }), take);
+    if (this.#unfinishedLine !== "") this.#endLine(take);
   }
 
   #split(text: string, take: (line: string) => void): void {
-    let from = 0;
-    for (let feed = text.indexOf("\n"); feed !== -1; feed = text.indexOf("\n", from)) {
-      this.#emit(this.#takeRest(text.slice(from, feed)), take);
-      from = feed + 1;
+    for (const [position, piece] of text.split("\n").entries()) {
+      const followsLineFeed = position > 0;
+      if (followsLineFeed) this.#endLine(take);
+
+      this.#unfinishedLine += piece;
+      this.#refuseEndless(this.#unfinishedLine.length);
     }
-    if (from === text.length) return;
-    this.#rest.push(text.slice(from));
-    this.#restLength += text.length - from;
-    this.#refuseEndless(this.#restLength);
   }
 
-  #emit(line: string, take: (line: string) => void): void {
-    this.#refuseEndless(line.length);
+  #endLine(take: (line: string) => void): void {
+    const line = this.#unfinishedLine;
+    this.#unfinishedLine = "";
     this.#line++;
     take(line.endsWith("\r") ? line.slice(0, -1) : line);
-  }
-
-  #takeRest(last: string): string {
-    if (this.#restLength === 0) return last;
-    const whole = this.#rest.join("") + last;
-    this.#rest = [];
-    this.#restLength = 0;
-    return whole;
   }
 
   #refuseEndless(length: number): void {
@@ -70,7 +60,8 @@ export class Lines {
     );
   }
 
-  #decode(chunk: Uint8Array, stream: boolean): string {
+  /** `stream` is true if further chunks follow, so that this one may end within a character. */
+  #decode(chunk: Uint8Array, { stream }: { stream: boolean }): string {
     if (chunk.includes(0)) throw this.#notText(chunk, "a NUL byte");
     try {
       return this.#decoder.decode(chunk, { stream });
@@ -81,17 +72,23 @@ export class Lines {
 
   /** The error for a chunk that is not text. It names the first line with a bad byte. */
   #notText(chunk: Uint8Array, what: string): InputError {
-    let line = this.#line + 1;
-    for (let from = 0; from <= chunk.length; line++) {
-      const feed = chunk.indexOf(lineFeed, from);
-      const end = feed === -1 ? chunk.length : feed;
-      const bytes = chunk.subarray(from, end);
-      if (feed === -1 || bytes.includes(0) || !isUtf8(bytes)) break;
-      from = end + 1;
-    }
+    const line = this.#line + 1 + countValidLines(chunk);
     return new InputError(
       `${this.#file}:${line}: the line holds ${what}; expected a history as text in UTF-8`,
       "is the file damaged, or text of another encoding? copy it again, or convert it with iconv",
     );
   }
+}
+
+/** The number of whole lines of text with which a chunk begins. */
+function countValidLines(chunk: Uint8Array): number {
+  let count = 0;
+  let rest = chunk;
+  while (rest.includes(lineFeed)) {
+    const line = rest.subarray(0, rest.indexOf(lineFeed));
+    if (line.includes(0) || !isUtf8(line)) break;
+    count++;
+    rest = rest.subarray(line.length + 1);
+  }
+  return count;
 }

@@ -1,15 +1,13 @@
-import { closeSync, existsSync, fstatSync, readSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../model/errors.ts";
-import { isCapture } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
-import { bytesAt, openFile, unreadable } from "./open-file.ts";
-import { pipeChunks } from "./pipes.ts";
-import { isPacked, unpackChunks, unpackedBytesOf, isGzip } from "./unpack.ts";
+import { unpackedChunksOf } from "./file-chunks.ts";
+import { bytesAt, unreadable } from "./open-file.ts";
+import { unpackedBytesOf } from "./unpack.ts";
 
-const chunkBytes = 1 << 20;
 /** The number of bytes at the beginning of a file from which its format is detected. */
 const detectionBytes = 64 * 1024;
 
@@ -142,82 +140,10 @@ async function readReport(directory: string, clients: readonly string[]): Promis
   return { ...reader.end(), file: directory };
 }
 
-/** Like `chunksOf`, for a file that may be compressed by gzip. */
-export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  const pipe = peekedPipes.get(path);
-  peekedPipes.delete(path);
-  return pipe ?? (isPacked(path) ? unpackChunks(path) : chunksOf(path));
-}
-
-/**
- * A pipe can be read only once, but `isCaptureFile` must see its beginning before a reader is chosen. So it
- * leaves the whole stream here, by path, and the next `unpackedChunksOf` takes it instead of opening the
- * pipe.
- */
-const peekedPipes = new Map<string, AsyncIterable<Uint8Array>>();
-
-/** The first unpacked chunk of a pipe. `unpackedChunksOf` delivers it again. */
-async function peek(path: string): Promise<Uint8Array | undefined> {
-  const raw = await withFirst(pipeChunks(path));
-  const { first, all } = isGzip(raw.first) ? await withFirst(unpackChunks(path, raw.all)) : raw;
-  peekedPipes.set(path, all);
-  return first;
-}
-
-/** Reads the first chunk. `all` delivers it again, and then the others. */
-async function withFirst(
-  chunks: AsyncIterableIterator<Uint8Array>,
-): Promise<{ readonly first: Uint8Array | undefined; readonly all: AsyncIterable<Uint8Array> }> {
-  const first = (await chunks.next()).value as Uint8Array | undefined;
-  async function* all(): AsyncGenerator<Uint8Array> {
-    if (first !== undefined) yield first;
-    yield* chunks;
-  }
-  return { first, all: all() };
-}
-
 function isDirectory(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch (error) {
     throw unreadable(path, error);
   }
-}
-
-/**
- * Delivers a file's bytes, piece by piece; each piece overwrites the one before. Throws InputError if the
- * file can't be read.
- */
-export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> {
-  const descriptor = openFile(path);
-  try {
-    // A pipe reports the size 0.
-    const { size } = fstatSync(descriptor);
-    const buffer = new Uint8Array(size === 0 ? chunkBytes : Math.min(chunkBytes, size));
-    const readNext = (): number => {
-      try {
-        return readSync(descriptor, buffer);
-      } catch (error) {
-        throw unreadable(path, error);
-      }
-    };
-    for (let read = readNext(); read > 0; read = readNext()) yield buffer.subarray(0, read);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-/** True for a file or a pipe with a packet capture, which may be compressed. */
-export async function isCaptureFile(path: string): Promise<boolean> {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined || found.isDirectory()) return false;
-  if (!found.isFile()) return isCapture((await peek(path)) ?? new Uint8Array());
-  try {
-    if (!isPacked(path)) return isCapture(bytesAt(path, 0, 4));
-    for await (const chunk of unpackChunks(path)) return isCapture(chunk);
-  } catch (error) {
-    // Reading it as a history reports that.
-    if (!(error instanceof InputError)) throw error;
-  }
-  return false;
 }

@@ -1,7 +1,7 @@
 import { EventError, InputError } from "../../../model/errors.ts";
 import { HistoryLines, type TornLine, type Partiality } from "../../../model/history/index.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
-import { chunksOf } from "../../readers/read-file.ts";
+import { chunksOf } from "../../readers/file-chunks.ts";
 import { FiledEvents } from "./filed-events.ts";
 import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
