@@ -7,7 +7,8 @@ import {
   oneLeader,
 } from "../../model/recipes/index.ts";
 import { epochOf, formatZxid } from "../../model/zxid.ts";
-import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
+import { checkOverlaps } from "../recipes/holders.ts";
+import { type Overlap } from "../recipes/overlaps.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";

@@ -35,33 +35,57 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
     "double-barrier",
     "Nobody enters or leaves a barrier before all others are there.",
   );
-  const operations = pairOperations(events)
-    .filter(({ f, completion }) => (f === "enter" || f === "leave") && completion?.type !== "fail")
-    .map((operation) =>
-      isRefusal(operation.completion?.value) ? { ...operation, completion: undefined } : operation,
+  const operations = barrierOperations(events);
+
+  const losses = lossesOf(events);
+  const mayHaveNoZnode = ({ process, completion }: Operation): boolean => {
+    if (completion?.type !== "ok") return true;
+    return losses.has(process) || losses.has(completion.session ?? process);
+  };
+  const mayHaveExpired = expiryTest(events, operations);
+
+  for (const [name, group] of groupBy(operations, ({ invocation }) => barrierName(invocation.value))) {
+    const entries = group.filter(({ f }) => f === "enter");
+    const exits = group.filter(({ f }) => f === "leave");
+    const size = inferSize(entries.length > 0 ? entries : exits);
+    const dropouts = entries.filter(mayHaveNoZnode).length;
+
+    checkRounds(
+      { key: `enter ${name}`, operations: entries, ...size, dropouts: 0, mayHaveExpired: () => false },
+      guarantee,
     );
-  const lost = lossesOf(events);
+    checkRounds({ key: `leave ${name}`, operations: exits, ...size, dropouts, mayHaveExpired }, guarantee);
+  }
+  return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
+}
+
+/**
+ * The entries and exits that did not fail. A refused one has begun but not passed, so it loses its
+ * completion.
+ */
+function barrierOperations(events: readonly Event[]): Operation[] {
+  const operations: Operation[] = [];
+  for (const operation of pairOperations(events)) {
+    const { f, completion } = operation;
+    if (f !== "enter" && f !== "leave") continue;
+    if (completion?.type === "fail") continue;
+    operations.push(isRefusal(completion?.value) ? { ...operation, completion: undefined } : operation);
+  }
+  return operations;
+}
+
+function expiryTest(events: readonly Event[], operations: readonly Operation[]): Phase["mayHaveExpired"] {
   const hasSessions = operations.some(
     ({ f, invocation }) => f === "leave" && invocation.session !== undefined,
   );
-  const alive = hasSessions ? signsOfLife(events) : new Map<string, number>();
-  /** True if the operation is a leave whose session may have ended by the event at `index`. */
-  const mayBeGone = ({ f, invocation: { session } }: Operation, index: number): boolean =>
-    f === "leave" && session !== undefined && (alive.get(session) ?? -1) <= index;
-  /** True if an `enter` did not succeed, or if its participant has lost a session. */
-  const mayHaveNoZnode = ({ process, completion }: Operation): boolean =>
-    completion?.type !== "ok" || lost.has(process) || lost.has(completion.session ?? process);
+  if (!hasSessions) return () => false;
 
-  const barriers = groupBy(operations, ({ invocation }) => barrierName(invocation.value));
-  for (const [name, group] of barriers) {
-    const entering = group.filter(({ f }) => f === "enter");
-    const leaving = group.filter(({ f }) => f === "leave");
-    const gone = entering.filter(mayHaveNoZnode).length;
-    const size = inferSize(entering.length > 0 ? entering : leaving);
-    checkRounds({ key: `enter ${name}`, operations: entering, ...size, gone: 0 }, mayBeGone, guarantee);
-    checkRounds({ key: `leave ${name}`, operations: leaving, ...size, gone }, mayBeGone, guarantee);
-  }
-  return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
+  const lastSignBySession = signsOfLife(events);
+  return ({ invocation: { session } }, index) => {
+    if (session === undefined) return false;
+    const lastSign = lastSignBySession.get(session);
+    return lastSign === undefined || lastSign <= index;
+  };
 }
 
 /** The entries to a barrier, or the exits from it. */
@@ -70,66 +94,82 @@ interface Phase extends BarrierSize {
   /** In call order. */
   readonly operations: readonly Operation[];
   /** The number of participants that nobody has to wait for. */
-  readonly gone: number;
+  readonly dropouts: number;
+  /** True if an operation's session may have ended by the event with this index. */
+  readonly mayHaveExpired: (operation: Operation, index: number) => boolean;
 }
 
 /** Assigns the operations to rounds, and reports the first one that returns before its round is full. */
-function checkRounds(
-  phase: Phase,
-  mayBeGone: (operation: Operation, index: number) => boolean,
-  guarantee: GuaranteeCheck,
-): void {
-  const { operations, size, gone } = phase;
-  const returned = operations.filter(({ completion }) => completion?.type === "ok");
-  if (returned.length === 0) return;
+function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
+  const passes = phase.operations.filter(({ completion }) => completion?.type === "ok");
+  if (passes.length === 0) return;
   guarantee.checked();
 
-  returned.sort((a, b) => returnIndex(a) - returnIndex(b));
-  // The operations that have begun and have no round yet, by their return.
-  const waiting = new MinHeap(returnIndex);
+  const arrivals = new Arrivals(phase.operations);
   /** Operations that the others did not wait for. They do not form a round of their own. */
   const excused = new Set<Operation>();
-  let begun = 0;
-  let goneLeft = gone;
-  for (const operation of returned) {
-    const passedAt = returnIndex(operation);
-    while (begun < operations.length && operations[begun]!.invocation.index <= passedAt) {
-      waiting.push(operations[begun]!);
-      begun++;
-    }
+  let unusedDropouts = phase.dropouts;
 
+  for (const operation of passes.sort((a, b) => returnIndex(a) - returnIndex(b))) {
     if (excused.has(operation)) continue;
-    const arrived = takeRound(waiting, passedAt, size);
-    if (arrived === undefined) continue;
+    const passIndex = returnIndex(operation);
+    const arrivedCount = arrivals.takeRound(passIndex, phase.size);
+    if (arrivedCount === "in an earlier round") continue;
 
-    // A participant that is gone explains one empty place, in one round.
-    const missing = size - arrived;
-    if (missing <= goneLeft) {
-      goneLeft -= missing;
+    // A dropout explains one empty place, in one round.
+    const emptyPlaces = phase.size - arrivedCount;
+    if (emptyPlaces <= unusedDropouts) {
+      unusedDropouts -= emptyPlaces;
       continue;
     }
-    // Those that begin later explain the rest, if their sessions may have ended by now.
-    const absent = operations.slice(begun).filter((other) => mayBeGone(other, passedAt));
-    if (missing <= goneLeft + absent.length) {
-      for (const other of absent) excused.add(other);
-      continue;
+
+    // Latecomers explain the rest, if their sessions may have ended by now.
+    const { latecomers } = arrivals;
+    const expiredLatecomers = latecomers.filter((other) => phase.mayHaveExpired(other, passIndex));
+    if (emptyPlaces > unusedDropouts + expiredLatecomers.length) {
+      const lateInvocations = latecomers.slice(0, lateShown).map(({ invocation }) => invocation);
+      guarantee.broken(reportEarlyPass(phase, operation, arrivedCount, lateInvocations));
+      return;
     }
-    const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
-    guarantee.broken(reportEarlyPass(phase, operation, arrived, late));
-    return;
+    for (const other of expiredLatecomers) excused.add(other);
   }
 }
 
-/**
- * Removes the operation that returns at `passedAt` and those that return next, up to `size` in all. Returns
- * their number, or undefined if an earlier round has taken that operation.
- */
-function takeRound(waiting: MinHeap<Operation>, passedAt: number, size: number): number | undefined {
-  if (waiting.popUntil(passedAt) === undefined) return undefined;
-  for (let arrived = 1; ; arrived++) {
-    if (arrived >= size) return arrived;
-    const next = waiting.popUntil(Infinity);
-    if (next === undefined) return arrived;
+/** Lets operations arrive in call order, and hands them out in rounds. */
+class Arrivals {
+  readonly #operations: readonly Operation[];
+  /** The operations that have begun and have no round yet, by their return. */
+  readonly #waiting = new MinHeap(returnIndex);
+  #begunCount = 0;
+
+  constructor(operations: readonly Operation[]) {
+    this.#operations = operations;
+  }
+
+  /** The operations that had not begun at the last `takeRound`. */
+  get latecomers(): readonly Operation[] {
+    return this.#operations.slice(this.#begunCount);
+  }
+
+  /**
+   * Takes the operation that returns at `passIndex` and those that return next. Returns how many there are.
+   */
+  takeRound(passIndex: number, sizeMax: number): number | "in an earlier round" {
+    this.#admitUpTo(passIndex);
+    if (this.#waiting.popUntil(passIndex) === undefined) return "in an earlier round";
+
+    let count = 1;
+    while (count < sizeMax && this.#waiting.popUntil(Infinity) !== undefined) count++;
+    return count;
+  }
+
+  #admitUpTo(index: number): void {
+    while (this.#begunCount < this.#operations.length) {
+      const next = this.#operations[this.#begunCount]!;
+      if (next.invocation.index > index) return;
+      this.#waiting.push(next);
+      this.#begunCount++;
+    }
   }
 }
 
@@ -185,15 +225,13 @@ interface BarrierSize {
  * barrier was used once.
  */
 function inferSize(operations: readonly Operation[]): BarrierSize {
-  let named = Infinity;
-  const processes = new Set<number | string>();
-  for (const { process, invocation } of operations) {
-    processes.add(process);
-    const size = (invocation.value as { readonly size?: Json } | null)?.size;
-    if (typeof size === "number" && size >= 1 && size < named) named = size;
-  }
-  if (named !== Infinity) return { size: named, doubt: undefined };
-  const isUsedAgain = processes.size < operations.length;
-  const doubt = isUsedAgain ? "reused-barrier" : undefined;
-  return { size: processes.size, doubt };
+  const declaredSizes = operations
+    .map(({ invocation }) => (invocation.value as { readonly size?: Json } | null)?.size)
+    .filter((size): size is number => typeof size === "number" && size >= 1);
+  if (declaredSizes.length > 0)
+    return { size: declaredSizes.reduce((a, b) => Math.min(a, b)), doubt: undefined };
+
+  const processCount = new Set(operations.map(({ process }) => process)).size;
+  const isReused = processCount < operations.length;
+  return { size: processCount, doubt: isReused ? "reused-barrier" : undefined };
 }

@@ -6,7 +6,7 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
-import { certainHolds } from "./locks.ts";
+import { certainHolds } from "./lock-holds.ts";
 
 /*
  * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they

@@ -73,26 +73,35 @@ function withAcknowledgedCreates(
   history: ZookeeperHistory,
   parent: string,
 ): readonly Candidacy[] {
-  const all = new Map(
-    candidacies.map((candidacy) => [`${candidacy.path} ${candidacy.createdAt}`, candidacy]),
-  );
-  for (const { op, outcome, zxid, created: path } of history.answered) {
-    if (op !== "create" || outcome !== "ok" || zxid <= 0) continue;
+  const keyOf = ({ path, createdAt }: Candidacy): string => `${path} ${createdAt}`;
+  const byKey = new Map(candidacies.map((candidacy) => [keyOf(candidacy), candidacy]));
+
+  for (const step of history.answered) {
+    if (step.op !== "create" || !hasSucceededWithZxid(step)) continue;
+    const path = step.created;
     const sequence = sequenceNumber(nodeName(path));
-    if (sequence === undefined || parentPath(path) !== parent || all.has(`${path} ${zxid}`)) continue;
-    all.set(`${path} ${zxid}`, { path, sequence, createdAt: zxid, exact: true });
+    if (sequence === undefined || parentPath(path) !== parent) continue;
+
+    const candidacy: Candidacy = { path, sequence, createdAt: step.zxid, exact: true };
+    if (!byKey.has(keyOf(candidacy))) byKey.set(keyOf(candidacy), candidacy);
   }
-  return [...all.values()];
+  return [...byKey.values()];
+}
+
+function hasSucceededWithZxid({ outcome, zxid }: Step): boolean {
+  return outcome === "ok" && zxid > 0;
 }
 
 /** The events that show a greater zxid than all earlier events. */
 function eventsWithNewZxid(events: readonly Event[]): Event[] {
-  let newest: Zxid = -1;
-  return events.filter(({ zxid = -1 }) => {
-    if (zxid <= newest) return false;
-    newest = zxid;
-    return true;
-  });
+  const selected: Event[] = [];
+  let leastNewZxid: Zxid = 0;
+  for (const event of events) {
+    if (event.zxid === undefined || event.zxid < leastNewZxid) continue;
+    selected.push(event);
+    leastNewZxid = event.zxid + 1;
+  }
+  return selected;
 }
 
 /**
@@ -103,8 +112,9 @@ function eventsWithNewZxid(events: readonly Event[]): Event[] {
  */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
   const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
-  const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
+  const steps = history.steps.filter((step) => step.path === guard && hasSucceededWithZxid(step));
   steps.sort((a, b) => a.zxid - b.zxid);
+
   let newest: { readonly token: Zxid; readonly step: Step } | undefined;
   for (const step of steps) {
     const data = step.op === "setData" || step.op === "getData" ? step.data : undefined;

@@ -1,5 +1,5 @@
 import type { Event, Operation, Zxid } from "../../model/index.ts";
-import { firstAtLeast } from "../ascending.ts";
+import { firstAtLeast, firstThat } from "../ascending.ts";
 import type { DetailsOf } from "../sentences/index.ts";
 
 /** The states that a list of members may show. */
@@ -18,70 +18,80 @@ export interface Absence {
   readonly why: DetailsOf<"absent-member-listed">["why"];
 }
 
-interface SortedOperations {
-  readonly leaves: Leaves;
-  /** The joins with a known zxid, in the order of these zxids. */
-  readonly joins: readonly Operation[];
-  readonly joinZxids: readonly Zxid[];
-  /** By join, in call order: the time by which it and all earlier joins had certainly happened. */
-  readonly doneBy: readonly number[];
+/**
+ * All times in this file are indexes of events. This is the time of something that the history never shows.
+ */
+const never = Infinity;
+
+interface Join {
+  readonly operation: Operation;
+  /** The time by which it had certainly happened. */
+  readonly doneBy: number;
+  /** The same, for this join together with all that were called before it. */
+  readonly allDoneBy: number;
 }
 
-/**
- * The joins and leaves of one member that did not fail. All times are indexes of events.
- *
- * Use it in three stages: `add` every operation in call order, then `markListed` for every list, then ask
- * questions. The first question sorts the operations, and later changes would not be seen.
- */
+/** The joins and leaves of one member of a group, and what they allow a list of members to show. */
 export class Member {
-  /** By join: the time of its invocation. */
-  readonly #joinBegun: number[] = [];
-  /** By join: the time by which it had certainly happened; Infinity if nothing shows that. */
-  readonly #joinDone: number[] = [];
-  /** The invocation of the first join whose zxid is unknown. */
-  #firstJoinWithoutZxid = Infinity;
-  /** In call order, like the two arrays above. */
-  readonly #joins: Operation[] = [];
-  readonly #joinsWithZxid: Operation[] = [];
-  readonly #leaves: Operation[] = [];
-  #sorted: SortedOperations | undefined;
-  /** The first response to a join; Infinity if there is none. */
-  joinedAt: number = Infinity;
-  /** The first call of a leave; Infinity if there is none. */
-  leavesAt: number = Infinity;
-
-  add(operation: Operation): void {
-    const { f, invocation, completion } = operation;
-    const isAnswered = completion?.type === "ok";
-    if (f === "leave") {
-      this.leavesAt = Math.min(this.leavesAt, invocation.index);
-      if (isAnswered) this.#leaves.push(operation);
-      return;
-    }
-    const done = isAnswered ? completion.index : Infinity;
-    this.#joins.push(operation);
-    this.#joinBegun.push(invocation.index);
-    this.#joinDone.push(done);
-    this.joinedAt = Math.min(this.joinedAt, done);
-    if (isAnswered && (completion.zxid ?? 0) > 0) this.#joinsWithZxid.push(operation);
-    else this.#firstJoinWithoutZxid = Math.min(this.#firstJoinWithoutZxid, invocation.index);
-  }
+  /** The first response to a join. */
+  readonly joinedAt: number;
+  /** The first call of a leave. */
+  readonly leavesAt: number;
+  /** In call order. */
+  readonly #joins: Join[] = [];
+  readonly #joinCalls: readonly number[];
+  readonly #firstJoinWithoutZxid: number;
+  readonly #joinsByZxid: readonly Operation[];
+  readonly #leavesByZxid: readonly Operation[];
+  /** For each response to a leave: the last-called leave among those answered by then. */
+  readonly #leaveResponses: { readonly time: number; readonly lastCalled: Operation }[] = [];
 
   /**
-   * Notes that a list answered at this index shows the member. If only one join had begun, that join has
-   * happened. Call it after all joins are added.
+   * `operations` did not fail, and are in call order. `listTimes`: the responses of the lists that show it.
    */
-  markListed(index: number): void {
-    if (this.countJoinsBefore(index) === 1) this.#joinDone[0] = Math.min(this.#joinDone[0]!, index);
+  constructor(operations: readonly Operation[], listTimes: readonly number[]) {
+    const joins = operations.filter(({ f }) => f === "join");
+    const leaves = operations.filter(({ f }) => f === "leave");
+    this.joinedAt = earliestOf(joins.map(responseTime));
+    this.leavesAt = earliestOf(leaves.map(callTime));
+    this.#joinCalls = joins.map(callTime);
+
+    this.#firstJoinWithoutZxid = earliestOf(joins.filter((join) => !hasZxid(join)).map(callTime));
+    this.#joinsByZxid = sortedByZxid(joins);
+    this.#leavesByZxid = sortedByZxid(leaves);
+
+    this.#indexJoins(joins, listTimes);
+    this.#indexLeaves(leaves);
   }
 
-  /** Joins that had begun before an event. */
-  countJoinsBefore(before: number): number {
-    return firstAtLeast(this.#joinBegun, before);
+  #indexJoins(joins: readonly Operation[], listTimes: readonly number[]): void {
+    // If a list shows the member when only one join has begun, that join has happened, answered or not.
+    const firstJoinShownAt = earliestOf(listTimes.filter((time) => this.countJoinsBefore(time) === 1));
+
+    let allDoneBy = 0;
+    for (const operation of joins) {
+      const shownAt = operation === joins[0] ? firstJoinShownAt : never;
+      const doneBy = Math.min(responseTime(operation), shownAt);
+      allDoneBy = Math.max(allDoneBy, doneBy);
+      this.#joins.push({ operation, doneBy, allDoneBy });
+    }
+  }
+
+  #indexLeaves(leaves: readonly Operation[]): void {
+    let lastCalled: Operation | undefined;
+    for (const leave of leaves.filter(isAnswered).sort((a, b) => responseTime(a) - responseTime(b))) {
+      if (lastCalled === undefined || callTime(leave) > callTime(lastCalled)) lastCalled = leave;
+      this.#leaveResponses.push({ time: responseTime(leave), lastCalled });
+    }
+  }
+
+  /** The number of joins that had begun before a time. */
+  countJoinsBefore(time: number): number {
+    return firstAtLeast(this.#joinCalls, time);
   }
 
   get firstBegun(): number {
-    return this.#joinBegun[0] ?? Infinity;
+    return this.#joinCalls[0] ?? never;
   }
 
   /**
@@ -89,18 +99,12 @@ export class Member {
    * list reflects all joins that were done before `since`, and `ownJoin`, so these do not count.
    */
   mayRejoin(since: number, until: number, ownJoin: Operation | undefined): boolean {
-    const { doneBy } = this.#inOrder;
-    for (let at = this.countJoinsBefore(until) - 1; at >= 0; at--) {
-      if (doneBy[at]! < since) return false;
-      if (this.#joinDone[at]! >= since && this.#joins[at] !== ownJoin) return true;
+    for (let position = this.countJoinsBefore(until) - 1; position >= 0; position--) {
+      const { operation, doneBy, allDoneBy } = this.#joins[position]!;
+      if (allDoneBy < since) return false;
+      if (doneBy >= since && operation !== ownJoin) return true;
     }
     return false;
-  }
-
-  /** The time by which all joins that had begun before an event had certainly happened. */
-  #allJoinsDoneAt(before: number): number {
-    const begun = this.countJoinsBefore(before);
-    return begun === 0 ? -1 : this.#inOrder.doneBy[begun - 1]!;
   }
 
   /**
@@ -112,63 +116,54 @@ export class Member {
    * that leave. It must if the leave was answered before `since`, or is the session's own. If a join overlaps
    * the leave, either may have come last, and only their zxids can decide.
    */
-  findAbsence(shown: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
-    const done = this.#allJoinsDoneAt(shown.until);
-    for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
-      if (leave !== undefined && done < leave.invocation.index) return { operation: leave, why: "left" };
+  findAbsence({ since, until, zxid }: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
+    const lastJoin = this.#joins[this.countJoinsBefore(until) - 1];
+    const answeredLeave = lastWhere(this.#leaveResponses, ({ time }) => time < since)?.lastCalled;
+    for (const leave of [ownLeave, answeredLeave]) {
+      if (leave === undefined) continue;
+      const followsAllJoins = lastJoin === undefined || lastJoin.allDoneBy < callTime(leave);
+      if (followsAllJoins) return { operation: leave, why: "left" };
     }
-    const knowsZxids = shown.zxid > 0 && this.#firstJoinWithoutZxid > shown.until;
-    return knowsZxids ? this.#absentAt(shown.zxid) : undefined;
+
+    const knowsAllZxids = zxid > 0 && this.#firstJoinWithoutZxid > until;
+    return knowsAllZxids ? this.#findAbsenceAt(zxid) : undefined;
   }
 
-  /** Like `findAbsence`, by zxids, if the zxids of all joins are known. */
-  #absentAt(zxid: Zxid): Absence | undefined {
-    const { leaves, joins, joinZxids } = this.#inOrder;
-    // The last join up to this zxid.
-    const join = joins[firstAtLeast(joinZxids, zxid + 1) - 1];
-    if (join === undefined) return joins[0] && { operation: joins[0], why: "joined-by-zxid" };
-    const leave = leaves.latestUpTo(zxid);
-    if (leave === undefined || zxidOf(leave) < zxidOf(join)) return undefined;
-    return { operation: leave, why: "left-by-zxid" };
-  }
+  /** The member is absent at a zxid if it joins only later, or has left since its last join. */
+  #findAbsenceAt(zxid: Zxid): Absence | undefined {
+    const [firstJoin] = this.#joinsByZxid;
+    if (firstJoin === undefined) return undefined;
 
-  get #inOrder(): SortedOperations {
-    if (this.#sorted !== undefined) return this.#sorted;
-    const joins = this.#joinsWithZxid.toSorted((a, b) => zxidOf(a) - zxidOf(b));
-    const doneBy: number[] = [];
-    for (const done of this.#joinDone) doneBy.push(Math.max(done, doneBy.at(-1) ?? done));
-    this.#sorted = { leaves: new Leaves(this.#leaves), joins, joinZxids: joins.map(zxidOf), doneBy };
-    return this.#sorted;
+    const isApplied = (operation: Operation): boolean => zxidOf(operation) <= zxid;
+    const lastJoin = lastWhere(this.#joinsByZxid, isApplied);
+    if (lastJoin === undefined) return { operation: firstJoin, why: "joined-by-zxid" };
+
+    const lastLeave = lastWhere(this.#leavesByZxid, isApplied);
+    if (lastLeave === undefined || zxidOf(lastLeave) < zxidOf(lastJoin)) return undefined;
+    return { operation: lastLeave, why: "left-by-zxid" };
   }
 }
 
-/** Answered leaves of a member, by their responses and by their zxids. */
-class Leaves {
-  readonly #answered: number[];
-  /** By answer: the last-called leave among those up to it. */
-  readonly #latest: Operation[] = [];
-  readonly #byZxid: readonly Operation[];
-  readonly #zxids: number[];
+/** A binary search. The items that pass the test must come first. */
+function lastWhere<T>(items: readonly T[], passes: (item: T) => boolean): T | undefined {
+  const passingCount = firstThat(items.length, (position) => !passes(items[position]!));
+  return items[passingCount - 1];
+}
 
-  constructor(leaves: readonly Operation[]) {
-    const answered = leaves.toSorted((a, b) => completionOf(a).index - completionOf(b).index);
-    this.#answered = answered.map((leave) => completionOf(leave).index);
-    for (const leave of answered) {
-      const last = this.#latest.at(-1);
-      this.#latest.push(last !== undefined && last.invocation.index > leave.invocation.index ? last : leave);
-    }
-    this.#byZxid = leaves.filter((leave) => zxidOf(leave) > 0).sort((a, b) => zxidOf(a) - zxidOf(b));
-    this.#zxids = this.#byZxid.map(zxidOf);
-  }
+function earliestOf(times: readonly number[]): number {
+  return times.reduce((earliest, time) => Math.min(earliest, time), never);
+}
 
-  /** The last-called leave among those answered before an event. */
-  latestBefore(index: number): Operation | undefined {
-    return this.#latest[firstAtLeast(this.#answered, index) - 1];
-  }
+function isAnswered({ completion }: Operation): boolean {
+  return completion?.type === "ok";
+}
 
-  latestUpTo(zxid: Zxid): Operation | undefined {
-    return this.#byZxid[firstAtLeast(this.#zxids, zxid + 1) - 1];
-  }
+function callTime({ invocation }: Operation): number {
+  return invocation.index;
+}
+
+function responseTime(operation: Operation): number {
+  return isAnswered(operation) ? completionOf(operation).index : never;
 }
 
 export function completionOf(operation: Operation): Event {
@@ -177,4 +172,12 @@ export function completionOf(operation: Operation): Event {
 
 function zxidOf(operation: Operation): Zxid {
   return operation.completion?.zxid ?? 0;
+}
+
+function hasZxid(operation: Operation): boolean {
+  return isAnswered(operation) && zxidOf(operation) > 0;
+}
+
+function sortedByZxid(operations: readonly Operation[]): Operation[] {
+  return operations.filter(hasZxid).sort((a, b) => zxidOf(a) - zxidOf(b));
 }

@@ -2,6 +2,7 @@ import { type Event, EventError, type Json, type Operation, pairOperations } fro
 import type { RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
+import { groupBy } from "../group-by.ts";
 import { completionOf, Member } from "./member.ts";
 import { MissingMembers } from "./missing-members.ts";
 import { placeOfEvent } from "../event-names.ts";
@@ -26,25 +27,55 @@ export function checkMembership(events: readonly Event[]): Verdict[] {
   return [check.run().verdict("member lists have no client before it joined, or after it left", "lists")];
 }
 
-/** What a session has seen. Times are indexes of events, and -1 means "before the history". */
-interface Session {
-  /**
-   * The greatest index of an invocation whose write it is known to have seen: it is never shown an older
-   * state.
-   */
-  since: number;
-  /** The number of its lists so far, without those that overlapped another of its requests. */
-  lists: number;
-  /** For each member: how often it has newly appeared, and the number of the last list that showed it. */
-  readonly seen: Map<string, { appearances: number; lastList: number }>;
+/** Times are indexes of events. */
+const beforeHistory = -1;
+
+/** A list that overlapped no other request of its session, so that its place among them is known. */
+interface SequentialList {
+  /** The members that it has rightly shown. */
+  readonly names: ReadonlySet<string>;
+  /** Its state was no older than this time. */
+  readonly freshness: number;
+  readonly responseTime: number;
+}
+
+/** What a session has seen. */
+class Session {
+  /** The latest invocation whose write it is known to have seen. It is never shown an older state. */
+  freshness = beforeHistory;
+  lastResponseTime = beforeHistory;
+  previousList: SequentialList | undefined;
   /** Its own last answered join and leave of each member. */
-  readonly joins: Map<string, Operation>;
-  readonly leaves: Map<string, Operation>;
-  /** When it last got a response. */
-  answered: number;
-  /** What `since` was when it saw its last list, and when that was answered. */
-  listedSince: number;
-  listedAt: number;
+  readonly joins = new Map<string, Operation>();
+  readonly leaves = new Map<string, Operation>();
+  /** How often each member has newly appeared: twice in the lists [a], [a], [], [a]. */
+  readonly #appearances = new Map<string, number>();
+
+  noteWrite(operation: Operation): void {
+    this.freshness = Math.max(this.freshness, operation.invocation.index);
+    const byMember = operation.f === "join" ? this.joins : this.leaves;
+    byMember.set(memberNameOf(operation), operation);
+  }
+
+  /**
+   * Notes that the next sequential list, answered at `until`, shows a member. Returns false if no join can
+   * explain that: each new appearance needs a join of its own, which must come after the previous list.
+   */
+  noteAppearance(name: string, member: Member, until: number): boolean {
+    const { previousList } = this;
+    if (previousList?.names.has(name) === true) return true;
+
+    const appearances = (this.#appearances.get(name) ?? 0) + 1;
+    this.#appearances.set(name, appearances);
+    if (appearances > member.countJoinsBefore(until)) return false;
+    if (previousList === undefined) return true;
+
+    // A session sees its own writes, so the previous list already reflected a join that it had made before.
+    const ownJoin = this.joins.get(name);
+    const isOwnJoinReflected =
+      ownJoin !== undefined && completionOf(ownJoin).index < previousList.responseTime;
+    return member.mayRejoin(previousList.freshness, until, isOwnJoinReflected ? ownJoin : undefined);
+  }
 }
 
 class MembershipCheck {
@@ -53,45 +84,29 @@ class MembershipCheck {
     "A list of members has everybody who has joined, and nobody who has left.",
   );
   readonly #operations: readonly Operation[];
-  readonly #members = new Map<string, Member>();
+  readonly #members: ReadonlyMap<string, Member>;
+  readonly #missingMembers: MissingMembers;
   readonly #sessions = new Map<string, Session>();
 
   constructor(operations: readonly Operation[]) {
     this.#operations = operations.filter(({ completion }) => completion?.type !== "fail");
-    for (const operation of this.#operations) {
-      if (operation.f !== "join" && operation.f !== "leave") continue;
-      const name = JSON.stringify(operation.invocation.value);
-      let member = this.#members.get(name);
-      if (member === undefined) this.#members.set(name, (member = new Member()));
-      member.add(operation);
-    }
-    for (const { f, completion } of this.#operations) {
-      if (f !== "members" || completion?.type !== "ok") continue;
-      for (const name of parseMembers(completion)) this.#members.get(name)?.markListed(completion.index);
-    }
+    this.#members = collectMembers(this.#operations);
+    this.#missingMembers = new MissingMembers(this.#members.values());
   }
 
   run(): GuaranteeCheck {
-    const missing = new MissingMembers(this.#members.values());
     const answered = this.#operations.filter(({ completion }) => completion?.type === "ok");
     answered.sort((a, b) => completionOf(a).index - completionOf(b).index);
+
     for (const operation of answered) {
-      const { f, invocation } = operation;
-      const completion = completionOf(operation);
       const session = this.#sessionOf(operation);
-      if (f === "members") {
-        this.#guarantee.checked();
-        const listed = parseMembers(completion);
-        this.#checkList(operation, session, listed);
-        const known = [...listed].flatMap((name) => this.#members.get(name) ?? []);
-        const count = missing.countMissing(operation, known);
-        if (count > 0) this.#guarantee.count("members missing from stale lists", count);
-      } else if (f === "join" || f === "leave") {
-        session.since = Math.max(session.since, invocation.index);
-        const byMember = f === "join" ? session.joins : session.leaves;
-        byMember.set(JSON.stringify(invocation.value), operation);
+      if (isWrite(operation)) session.noteWrite(operation);
+      if (operation.f === "members") {
+        const names = parseMembers(completionOf(operation));
+        this.#checkList(operation, session, names);
+        this.#countMissing(operation, names);
       }
-      session.answered = completion.index;
+      session.lastResponseTime = completionOf(operation).index;
     }
     return this.#guarantee;
   }
@@ -101,44 +116,53 @@ class MembershipCheck {
    * leaves, and then b joins. The list [a] is merely stale. But [a, b] is wrong: b moves `since` past a's
    * leave.
    */
-  #checkList(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
-    const until = completionOf(operation).index;
-    // If requests of a session overlap, the order of their responses is unknown.
-    const isSequential = session.answered < operation.invocation.index;
-    // The list's state is no older than the first join of any member in it.
-    let since = isSequential ? session.since : -1;
-    for (const name of listed) {
-      const member = this.#members.get(name);
-      if (member === undefined || member.countJoinsBefore(until) === 0)
-        this.#broken({ kind: "member-never-joined", details: { member: name } }, operation);
-      else since = Math.max(since, member.firstBegun);
-    }
+  #checkList(list: Operation, session: Session, names: ReadonlySet<string>): void {
+    this.#guarantee.checked();
+    const { index: until, zxid = 0 } = completionOf(list);
+    const members = this.#resolveNames(list, names);
 
-    // Each member must exist in some state between these bounds.
-    const shown = { since, until, zxid: operation.completion?.zxid ?? 0 };
-    if (isSequential) session.lists++;
-    for (const name of listed) {
-      const member = this.#members.get(name);
-      if (member === undefined || member.countJoinsBefore(until) === 0) continue;
-      const absence = member.findAbsence(shown, isSequential ? session.leaves.get(name) : undefined);
+    // If requests of a session overlap, their order is unknown, so what the session has seen proves nothing.
+    const isSequential = session.lastResponseTime < list.invocation.index;
+    let since = isSequential ? session.freshness : beforeHistory;
+    // The list's state is no older than the first join of any member in it.
+    for (const member of members.values()) since = Math.max(since, member.firstBegun);
+
+    const possibleNames = new Set<string>();
+    for (const [name, member] of members) {
+      const ownLeave = isSequential ? session.leaves.get(name) : undefined;
+      const absence = member.findAbsence({ since, until, zxid }, ownLeave);
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
         const details = { member: name, why: absence.why, shownBy: placeOfEvent(completion ?? invocation) };
-        this.#broken({ kind: "absent-member-listed", details }, operation, [invocation, completion]);
-      } else if (isSequential) {
-        const appearances = recordAppearance(session, name);
-        if (appearances === undefined) continue;
-        // Each new appearance needs a join of its own, and that must come after the previous list.
-        const hasEnoughJoins = appearances <= member.countJoinsBefore(until);
-        if (!hasEnoughJoins || !mayJoinAfterPreviousList(session, name, member, until))
-          this.#broken({ kind: "member-returns", details: { member: name } }, operation);
+        this.#broken({ kind: "absent-member-listed", details }, list, [invocation, completion]);
+        continue;
+      }
+
+      possibleNames.add(name);
+      if (isSequential && !session.noteAppearance(name, member, until)) {
+        this.#broken({ kind: "member-returns", details: { member: name } }, list);
       }
     }
 
-    session.since = Math.max(session.since, since);
-    if (!isSequential) return;
-    session.listedSince = session.since;
-    session.listedAt = until;
+    session.freshness = Math.max(session.freshness, since);
+    if (isSequential) session.previousList = { names: possibleNames, freshness: since, responseTime: until };
+  }
+
+  /** The members of a list that had begun to join. It reports the others. */
+  #resolveNames(list: Operation, names: ReadonlySet<string>): ReadonlyMap<string, Member> {
+    const members = new Map<string, Member>();
+    for (const name of names) {
+      const member = this.#members.get(name);
+      if (member !== undefined && member.firstBegun < completionOf(list).index) members.set(name, member);
+      else this.#broken({ kind: "member-never-joined", details: { member: name } }, list);
+    }
+    return members;
+  }
+
+  #countMissing(list: Operation, names: ReadonlySet<string>): void {
+    const listedMembers = [...names].flatMap((name) => this.#members.get(name) ?? []);
+    const count = this.#missingMembers.countMissing(list, listedMembers);
+    if (count > 0) this.#guarantee.count("members missing from stale lists", count);
   }
 
   #broken(
@@ -151,22 +175,31 @@ class MembershipCheck {
 
   #sessionOf({ process, completion }: Operation): Session {
     const name = completion?.session ?? `process ${typeof process} ${process}`;
-    let session = this.#sessions.get(name);
-    if (session === undefined) {
-      session = {
-        since: -1,
-        lists: 0,
-        seen: new Map(),
-        joins: new Map(),
-        leaves: new Map(),
-        answered: -1,
-        listedSince: -1,
-        listedAt: -1,
-      };
-      this.#sessions.set(name, session);
-    }
+    const session = this.#sessions.get(name) ?? new Session();
+    this.#sessions.set(name, session);
     return session;
   }
+}
+
+function collectMembers(operations: readonly Operation[]): ReadonlyMap<string, Member> {
+  const writesByName = [...groupBy(operations.filter(isWrite), memberNameOf)];
+  const listTimesByName = new Map<string, number[]>(writesByName.map(([name]) => [name, []]));
+  for (const { f, completion } of operations) {
+    if (f !== "members" || completion?.type !== "ok") continue;
+    for (const name of parseMembers(completion)) listTimesByName.get(name)?.push(completion.index);
+  }
+
+  return new Map(
+    writesByName.map(([name, writes]) => [name, new Member(writes, listTimesByName.get(name)!)]),
+  );
+}
+
+function isWrite({ f }: Operation): boolean {
+  return f === "join" || f === "leave";
+}
+
+function memberNameOf({ invocation }: Operation): string {
+  return JSON.stringify(invocation.value);
 }
 
 /** Throws InputError for a response that is not a list. */
@@ -178,35 +211,4 @@ function parseMembers({ value, index }: Event): ReadonlySet<string> {
     `members answered ${JSON.stringify(value)}; expected a list`,
     "The operation members must return the list of current members.",
   );
-}
-
-/**
- * Records that the session's newest list shows a member. Returns how often it has newly appeared by now:
- * twice in the lists [a], [a], [], [a]. Undefined if the previous list showed it, too.
- */
-function recordAppearance({ seen, lists }: Session, name: string): number | undefined {
-  const before = seen.get(name);
-  if (before !== undefined && before.lastList === lists - 1) {
-    before.lastList = lists;
-    return undefined;
-  }
-  const appearances = (before?.appearances ?? 0) + 1;
-  seen.set(name, { appearances, lastList: lists });
-  return appearances;
-}
-
-/**
- * Whether a member can have joined after the state that the session's previous list showed, if it has one.
- */
-function mayJoinAfterPreviousList(
-  { lists, listedSince, listedAt, joins }: Session,
-  name: string,
-  member: Member,
-  until: number,
-): boolean {
-  if (lists === 1) return true;
-  // A session sees its own writes, so the previous list already reflected a join that it had made before.
-  const ownJoin = joins.get(name);
-  const precedesPreviousList = ownJoin !== undefined && completionOf(ownJoin).index < listedAt;
-  return member.mayRejoin(listedSince, until, precedesPreviousList ? ownJoin : undefined);
 }

@@ -120,18 +120,20 @@ type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {
 /** If a client's attempts to get its turn keep failing, they count as one operation that does not end. */
 function operationsOfClients(events: readonly Event[], settling: Event): readonly ClientOperation[] {
   const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
-  const waits = groupBy(
-    operations.filter(({ f }) => isWaiting(f)),
-    ({ process }) => process,
-  );
-  const endsWithoutFaults = ({ completion }: Operation): boolean =>
+  const attempts = operations.filter(({ f }) => isWaiting(f));
+  const endsAfterFaults = ({ completion }: Operation): boolean =>
     completion !== undefined && completion.index > settling.index;
-  const keepFailing = (attempts: readonly Operation[]): boolean =>
-    attempts.filter(endsWithoutFaults).length > failuresMax;
-  const futile = [...waits.values()].map(sinceLastSuccess).filter(keepFailing);
-  const merged = new Set(futile.flat());
-  const endless = futile.map(([first]) => ({ ...first!, completion: undefined }));
-  return [...endless, ...operations.filter((operation) => !merged.has(operation))];
+
+  const endlessWaits: ClientOperation[] = [];
+  const mergedAttempts = new Set<Operation>();
+  for (const attemptsOfClient of groupBy(attempts, ({ process }) => process).values()) {
+    const failures = sinceLastSuccess(attemptsOfClient);
+    if (failures.filter(endsAfterFaults).length <= failuresMax) continue;
+
+    endlessWaits.push({ ...failures[0]!, completion: undefined });
+    for (const failure of failures) mergedAttempts.add(failure);
+  }
+  return [...endlessWaits, ...operations.filter((operation) => !mergedAttempts.has(operation))];
 }
 
 function sinceLastSuccess(attempts: readonly Operation[]): readonly Operation[] {
@@ -153,17 +155,17 @@ function pendingProgramRequest(
 
 /** The ephemeral znodes that the final reads show, and their owners. */
 function ephemeralsAfter(events: readonly Event[], end: Event): readonly OwnedZnode[] {
-  const clients = new Map(
-    events.flatMap(({ f, process, value }) =>
-      f === "session" ? [[value, nameOfProcess(process)] as const] : [],
-    ),
-  );
+  const sessionEvents = events.filter(({ f }) => f === "session");
+  const clientBySession = new Map(sessionEvents.map(({ value, process }) => [value, nameOfProcess(process)]));
+  const finalResponses = events.filter(({ index, type }) => index > end.index && type === "ok");
+
   const owners = new Map<string, OwnedZnode>();
-  for (const { type, value } of events.filter(({ index }) => index > end.index)) {
+  for (const { value } of finalResponses) {
     const { path, stat } = fieldsOf(value);
-    const owner = fieldsOf(stat)["ephemeralOwner"];
-    if (type === "ok" && typeof path === "string" && typeof owner === "string" && owner !== noOwner)
-      owners.set(path, { name: nodeName(path), session: owner, client: clients.get(owner) });
+    const session = fieldsOf(stat)["ephemeralOwner"];
+    const isEphemeral = typeof session === "string" && session !== noOwner;
+    if (!isEphemeral || typeof path !== "string") continue;
+    owners.set(path, { name: nodeName(path), session, client: clientBySession.get(session) });
   }
   return [...owners.values()];
 }

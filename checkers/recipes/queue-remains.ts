@@ -69,13 +69,17 @@ function collectElements(operations: readonly Operation[]): Elements {
     doubtful: new Set(),
   };
   for (const { f, invocation, completion } of operations) {
-    const element = String(f === "enqueue" ? invocation.value : completion?.value);
-    if (f === "enqueue" && completion?.type !== "fail") {
+    if (completion?.type === "fail") continue;
+
+    if (f === "enqueue") {
+      const element = String(invocation.value);
       elements.enqueued.set(element, invocation);
       if (completion?.type === "ok") elements.acknowledged.set(element, completion);
-    } else if (f === "dequeue" && completion?.type === "ok" && completion.value !== null) {
-      elements.dequeued.set(element, completion);
-    } else if (f === "dequeue" && completion?.type === "info") elements.doubtful.add(element);
+    } else if (f === "dequeue" && completion !== undefined) {
+      const element = String(completion.value);
+      if (completion.type === "info") elements.doubtful.add(element);
+      else if (completion.value !== null) elements.dequeued.set(element, completion);
+    }
   }
   return elements;
 }

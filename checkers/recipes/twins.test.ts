@@ -12,7 +12,8 @@ import {
 import { operationsOf } from "../linearizability/operations.ts";
 import { isLinearizableSlowly } from "../linearizability/testing/slow-twin.ts";
 import { checkBarriers } from "./barriers.ts";
-import { checkQueue, checkUniqueIds } from "./collections.ts";
+import { checkQueue } from "./collections.ts";
+import { checkUniqueIds } from "./unique-ids.ts";
 import { endings, histories, type ScriptedCall, outcome } from "./testing/histories.ts";
 import { checkLocks } from "./locks.ts";
 import { checkMembership } from "./membership.ts";

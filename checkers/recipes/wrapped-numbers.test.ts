@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { candidatesPath, elementOf, inSequence } from "../../model/recipes/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { brokenIn, client, SmallHistory, statAt } from "../zookeeper/testing/small-history.ts";
-import { checkUniqueIds } from "./collections.ts";
+import { checkUniqueIds } from "./unique-ids.ts";
 import { checkLeadership } from "./leadership.ts";
 
 /*
