@@ -51,6 +51,9 @@ test("an expression reads the state as JavaScript does", () => {
     "Math.max(...now.log) - now.log.at(-1)",
     "now.log.reduce((sum, each) => sum + each, 0) % 4",
     "now.missing?.deeper ?? -1",
+    "now.missing?.deeper.deepest ?? -1",
+    "now.missing?.log.at(now.missing.index).zxid",
+    "now.log?.slice(1).length",
     "Object.entries(now.role).every(([name, role]) => name === s1 && role !== 'LOOKING')",
   ];
   for (const text of cases) {
@@ -145,6 +148,34 @@ test("a constant keeps its meaning as an operand, and a variable may lack a valu
   };
   expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [s1 as Value, 2])).toEqual([
     "(state.log.length + 2) * 2 <= 9",
+  ]);
+});
+
+test("an inlined ternary keeps its meaning", () => {
+  const effect = (state: State, next: State, _: string, count: number) => {
+    const log = count > 1 ? state.log : [];
+    if (log[0] === 7) return disabled;
+    const isReady = count > 1 ? state.acks.has(1) : false;
+    if (!isReady && count > 5) return disabled;
+    next.last = { zxid: count };
+  };
+  expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [s1 as Value, 2])).toEqual([
+    "(2 > 1 ? state.log : [])[0] !== 7",
+    "(2 > 1 ? state.acks.has(1) : false) || 2 <= 5",
+  ]);
+});
+
+test("the keys of an object are not variables", () => {
+  const effect = (state: State, next: State, _: string, zxid: number) => {
+    if (Object.is(state.last, { zxid })) return disabled;
+    if (Object.is(state.last, { zxid: zxid + 1 })) return disabled;
+    if ([state.last].some(({ zxid }) => zxid > 0)) return disabled;
+    next.last = { zxid };
+  };
+  expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [s1 as Value, 2])).toEqual([
+    "!Object.is(state.last, { zxid: 2 })",
+    "!Object.is(state.last, { zxid: 2 + 1 })",
+    "![state.last].some(({ zxid }) => zxid > 0)",
   ]);
 });
 

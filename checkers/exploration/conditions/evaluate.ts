@@ -30,8 +30,10 @@ const methods = {
   collection: names("get has"),
 } as const;
 
+type Callable = (...args: never[]) => unknown;
+
 /** Functions that every expression can use. */
-const functions: { readonly [name: string]: (...args: never[]) => unknown } = {
+const functions: { readonly [name: string]: Callable } = {
   "Object.keys": Object.keys,
   "Object.values": Object.values,
   "Object.entries": Object.entries,
@@ -66,6 +68,15 @@ function names(text: string): ReadonlySet<string> {
   return new Set(text.split(" "));
 }
 
+/** If `a` is missing in `a?.b.c`, the rest of the chain is skipped. Each skipped link has this value. */
+const skipped = Symbol("skipped");
+
+/** A link is a member access or a call. `target` is the value to its left. */
+function isSkipped(link: SyntaxNode, target: unknown): boolean {
+  const isMissing = target === null || target === undefined;
+  return target === skipped || (link["optional"] === true && isMissing);
+}
+
 /** One call of `evaluate`. It counts the nodes, including those in callbacks. */
 class Evaluation {
   #evaluatedNodes = 0;
@@ -75,8 +86,11 @@ class Evaluation {
     const part = (field: string): unknown => this.evaluate(childOf(node, field), scope);
     switch (node.type) {
       case "ParenthesizedExpression":
-      case "ChainExpression":
-        return part("expression");
+      return part("expression");
+      case "ChainExpression": {
+        const value = part("expression");
+        return value === skipped ? undefined : value;
+      }
       case "Literal":
         if ("regex" in node || "bigint" in node) throw unsupported(node);
         return node["value"];
@@ -132,7 +146,7 @@ class Evaluation {
 
   #member(node: SyntaxNode, scope: Scope): unknown {
     const object = this.evaluate(childOf(node, "object"), scope);
-    if (node["optional"] === true && (object === null || object === undefined)) return undefined;
+    if (isSkipped(node, object)) return skipped;
     const key = this.#key(node, scope);
     if (object === null || object === undefined) throw new Error(`cannot read ${key} of ${String(object)}`);
     if (object instanceof FiniteSet) {
@@ -150,29 +164,33 @@ class Evaluation {
 
   #call(node: SyntaxNode, scope: Scope): unknown {
     const callee = childOf(node, "callee");
-    const args = this.#list(node["arguments"] as readonly SyntaxNode[], scope) as never[];
-    if (callee.type !== "MemberExpression") {
-      const isEqual = callee["name"] === "equal" && !scope.has("equal");
-      const called = isEqual ? equal : this.evaluate(callee, scope);
-      if (typeof called !== "function") throw new Error("only functions can be called");
-      return (called as (...args: never[]) => unknown)(...args);
-    }
-    return this.#callMethod(callee, args, scope);
+    if (callee.type === "MemberExpression") return this.#callMethod(node, scope);
+
+    const isEqual = callee["name"] === "equal" && !scope.has("equal");
+    const called = isEqual ? equal : this.evaluate(callee, scope);
+    if (isSkipped(node, called)) return skipped;
+    if (typeof called !== "function") throw new Error("only functions can be called");
+    return (called as Callable)(...this.#argumentsOf(node, scope));
+  }
+
+  #argumentsOf(call: SyntaxNode, scope: Scope): never[] {
+    return this.#list(call["arguments"] as readonly SyntaxNode[], scope) as never[];
   }
 
   /** Calls one of `functions`, such as `Math.max`, or one of `methods`. */
-  #callMethod(callee: SyntaxNode, args: never[], scope: Scope): unknown {
+  #callMethod(call: SyntaxNode, scope: Scope): unknown {
+    const callee = childOf(call, "callee");
     const owner = childOf(callee, "object");
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
     const isGlobal = owner.type === "Identifier" && !scope.has(String(owner["name"]));
-    if (isGlobal && Object.hasOwn(functions, name)) return functions[name]!(...args);
+    if (isGlobal && Object.hasOwn(functions, name)) return functions[name]!(...this.#argumentsOf(call, scope));
 
     const object = this.evaluate(owner, scope);
-    if (callee["optional"] === true && (object === null || object === undefined)) return undefined;
+    if (isSkipped(callee, object)) return skipped;
     const method = this.#key(callee, scope);
     const kind = kindOf(object);
     if (kind === undefined || !methods[kind].has(method)) throw new Error(`${method} cannot be called here`);
-    return (object as { readonly [method: string]: (...args: never[]) => unknown })[method]!(...args);
+    return (object as { readonly [method: string]: Callable })[method]!(...this.#argumentsOf(call, scope));
   }
 
   #arrow(node: SyntaxNode, scope: Scope): unknown {

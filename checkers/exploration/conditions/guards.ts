@@ -85,7 +85,7 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "LogicalExpression" && operator === "||")
     return [...negate(left, text, names), ...negate(right, text, names)];
   if (node.type === "LogicalExpression" && operator === "&&")
-    return [[left, right].map((each) => conjunction(negate(each, text, names))).join(" || ")];
+    return [joinWith("||", [left, right].map((side) => joinWith("&&", negate(side, text, names))))];
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
@@ -98,12 +98,12 @@ function prefixNot(condition: string): string {
   return outermostOperator(`!${condition}`) === "!" ? `!${condition}` : `!(${condition})`;
 }
 
-/** `a && b`, but `(a || b) && c`. */
-function conjunction(conditions: readonly string[]): string {
+/** Joins conditions, with parentheses where needed: `a && b`, but `(a || b) && c`. */
+function joinWith(operator: "&&" | "||", conditions: readonly string[]): string {
   if (conditions.length === 1) return conditions[0]!;
-  const bindsWeakerThanAnd = (condition: string): boolean =>
-    outermostOperator(`${condition} && true`) !== "&&";
-  return conditions.map((part) => (bindsWeakerThanAnd(part) ? `(${part})` : part)).join(" && ");
+  const bindsWeaker = (condition: string): boolean =>
+    outermostOperator(`${condition} ${operator} true`) !== operator;
+  return conditions.map((part) => (bindsWeaker(part) ? `(${part})` : part)).join(` ${operator} `);
 }
 
 /** This takes text and not a node, because a name may have been replaced by a whole expression. */
@@ -132,13 +132,26 @@ function findReplacements(node: SyntaxNode, names: Names): readonly Replacement[
     const value = names.get(node["name"] as string);
     return value === undefined ? [] : [{ start: node.start, end: node.end, value }];
   }
-  // In `a.b`, only `a` is a variable.
-  if (node.type === "MemberExpression" && node["computed"] !== true)
-    return findReplacements(childOf(node, "object"), asOperands(names));
+  if (node.type === "MemberExpression") {
+    const inObject = findReplacements(childOf(node, "object"), asOperands(names));
+    // `b` is a variable in `a[b]`, but not in `a.b`.
+    const inProperty = node["computed"] === true ? findReplacements(childOf(node, "property"), names) : [];
+    return [...inObject, ...inProperty];
+  }
+  if (node.type === "Property" && node["computed"] !== true) return findReplacementsInProperty(node, names);
+
   const visible = node.type.includes("Function") ? withoutShadowed(names, node) : names;
   const inner =
     operatorTypes.includes(node.type) || node.type === "UnaryExpression" ? asOperands(visible) : visible;
   return childrenOf(node).flatMap((child) => findReplacements(child, inner));
+}
+
+/** The key of a property stays: if `a` stands for 1, then `{ a: a }` and `{ a }` both become `{ a: 1 }`. */
+function findReplacementsInProperty(property: SyntaxNode, names: Names): readonly Replacement[] {
+  const replacements = findReplacements(childOf(property, "value"), names);
+  if (property["shorthand"] !== true) return replacements;
+  const key = childOf(property, "key")["name"] as string;
+  return replacements.map((replacement) => ({ ...replacement, value: `${key}: ${replacement.value}` }));
 }
 
 const operatorTypes = ["BinaryExpression", "LogicalExpression", "ConditionalExpression"];
@@ -150,8 +163,16 @@ function asOperands(names: Names): Names {
 }
 
 function withoutShadowed(names: Names, innerFunction: SyntaxNode): Names {
-  const parameters = (innerFunction["params"] as readonly SyntaxNode[]).map(({ name }) => name);
+  const parameters = (innerFunction["params"] as readonly SyntaxNode[]).flatMap(namesBoundBy);
   return new Map([...names].filter(([name]) => !parameters.includes(name)));
+}
+
+/** The variables that a parameter declares: `{ a, b: [c] }` declares `a` and `c`. */
+function namesBoundBy(pattern: SyntaxNode): readonly string[] {
+  if (pattern.type === "Identifier") return [pattern["name"] as string];
+  if (pattern.type === "Property") return namesBoundBy(childOf(pattern, "value"));
+  if (pattern.type === "AssignmentPattern") return namesBoundBy(childOf(pattern, "left"));
+  return childrenOf(pattern).flatMap(namesBoundBy);
 }
 
 /** The source of an expression, with names replaced by what they stand for. */
