@@ -14,7 +14,7 @@ import {
 import { encodeChunkHeader } from "./chunk-pool.ts";
 import { ControlBlock } from "./control.ts";
 import type { ExplorationIdentity } from "./exploration-identity.ts";
-import { linkOrCopy, writeDurably } from "./files.ts";
+import { flushToDisk, linkOrCopy, writeDurably } from "./files.ts";
 import type { Frontier } from "./frontier.ts";
 import { linkBytes } from "./parent-links.ts";
 import type { SharedMemory } from "./shared-memory.ts";
@@ -74,6 +74,9 @@ export class Checkpoints {
       mkdirSync(directory, { recursive: true });
       mkdirSync(folderPath);
       const files = this.#writeFiles(folderPath, frontier);
+      flushToDisk(folderPath);
+      flushToDisk(directory);
+
       const { chunkInts } = frontier.pool;
       const control = this.#control.snapshot();
       replaceHeader(directory, {
@@ -96,6 +99,8 @@ export class Checkpoints {
       );
     }
 
+    // Until the rename is on disk, a power failure can bring back the old header, which needs its folder.
+    flushToDisk(directory);
     removeOtherCheckpoints(directory, folder);
   }
 
@@ -111,6 +116,7 @@ export class Checkpoints {
     for (let run = 0; run < this.#control.runsOnDisk.value; run++) {
       const path = runFile(folderPath, run);
       linkOrCopy(runFile(spill, run), path);
+      flushToDisk(path);
       sizes[basename(path)] = statSync(path).size;
     }
     return sizes;

@@ -40,6 +40,21 @@ export function writeDurably(path: string, pieces: Iterable<Uint8Array>): number
   }
 }
 
+/** Flushes a file to disk, or the entries of a folder. A new name survives a power failure only after that. */
+export function flushToDisk(path: string): void {
+  // Windows flushes only what is open for writing, and a folder cannot be opened that way.
+  if (process.platform === "win32") return;
+  const file = openSync(path, "r");
+  try {
+    fsyncSync(file);
+  } catch (error) {
+    const isUnsupported = (error as NodeJS.ErrnoException).code === "EINVAL";
+    if (!isUnsupported) throw error;
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** Duplicates a file that never changes: by a hard link, or by a copy if linking fails. */
 export function linkOrCopy(from: string, to: string): void {
   try {
