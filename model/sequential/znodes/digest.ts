@@ -37,16 +37,41 @@ const binaryPrefix = "base64,";
  * latter is encoded too, so that different data never looks the same.
  */
 export function dataText(bytes: Buffer): string {
-  const text = isUtf8(bytes) ? bytes.toString("utf8") : undefined;
-  if (text !== undefined && typeof dataBytes(text) === "string") return text;
-  return `${binaryPrefix}${bytes.toString("base64")}`;
+  return plainText(bytes) ?? `${binaryPrefix}${bytes.toString("base64")}`;
 }
 
 /** The data behind the text; the text itself unless `dataText` made it from other bytes. */
-export function dataBytes(text: string): string | Buffer {
+export function dataBytes(text: string): string | Uint8Array {
   if (!text.startsWith(binaryPrefix)) return text;
-  const bytes = Buffer.from(text.slice(binaryPrefix.length), "base64");
-  return dataText(bytes) === text ? bytes : text;
+  const bytes = decodeBase64(text.slice(binaryPrefix.length));
+  const wasEncoded = bytes !== undefined && plainText(bytes) === undefined;
+  return wasEncoded ? bytes : text;
+}
+
+/** With `ignoreBOM`, a byte order mark stays in the text. */
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** Returns the bytes as text, or undefined if they must be shown in base64. */
+function plainText(bytes: Uint8Array): string | undefined {
+  if (!isUtf8(bytes)) return undefined;
+  const text = utf8.decode(bytes);
+  const looksEncoded = typeof dataBytes(text) !== "string";
+  return looksEncoded ? undefined : text;
+}
+
+/** Accepts only canonical base64. The pages run this too, and a browser has no `Buffer`. */
+function decodeBase64(base64: string): Uint8Array | undefined {
+  let binary: string;
+  try {
+    binary = atob(base64);
+  } catch {
+    return undefined;
+  }
+  if (btoa(binary) !== base64) return undefined;
+
+  const bytes = new Uint8Array(binary.length);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
+  return bytes;
 }
 
 function setLong(offset: number, value: number): void {

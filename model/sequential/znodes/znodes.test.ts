@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { digestIdentity } from "./acl.ts";
 import type { WatchEvent, ZnodeResponse } from "./operations.ts";
 import { RequestPreparation, type WriteRequest } from "./prepare.ts";
@@ -342,4 +342,15 @@ describe("znodes", () => {
     }
     expect(byteLength(null)).toBe(0);
   });
+});
+
+test("binary data is measured without Buffer, which the pages lack", () => {
+  // Only the first text stands for other bytes. The others are unpadded, encode plain text, or are malformed.
+  const texts = ["base64,/wA=", "base64,/wA", "base64,YQ==", "base64,?"];
+  vi.stubGlobal("Buffer", undefined);
+  try {
+    expect(texts.map(byteLength)).toEqual([2, 10, 11, 8]);
+  } finally {
+    vi.unstubAllGlobals();
+  }
 });
