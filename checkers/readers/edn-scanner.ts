@@ -189,7 +189,7 @@ export class EdnScanner {
     if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 16));
     if (/^o[0-3]?[0-7]{1,2}$/.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 8));
 
-    const character = characters[name];
+    const character = Object.hasOwn(characters, name) ? characters[name] : undefined;
     if (character === undefined) throw new EdnError(`expected a character, not \\${name}`, backslash);
     return character;
   }

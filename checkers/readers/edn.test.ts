@@ -84,3 +84,7 @@ test("tells apart keywords that differ in any one letter", () => {
   const words = [":aaaa", ":baaa", ":abaa", ":aaba", ":aaab", ":aaaa"];
   expect(parseEdn(`[${words.join(" ")}]`)).toEqual(words);
 });
+
+test.each(["##constructor", "\\constructor"])("%s does not reach Object.prototype", (text) => {
+  expect(() => parseEdn(text)).toThrow(EdnError);
+});

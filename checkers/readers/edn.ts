@@ -194,7 +194,7 @@ class Parser {
   #readSymbolicValue(): string {
     this.#skipCharacter();
     const name = this.#scanner.readToken();
-    const value = symbolicValues[name];
+    const value = Object.hasOwn(symbolicValues, name) ? symbolicValues[name] : undefined;
     if (value === undefined) throw this.#error(`expected ##Inf, ##-Inf or ##NaN, not ##${name}`);
     return value;
   }
