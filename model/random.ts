@@ -7,6 +7,7 @@
  */
 export class Random {
   readonly #seed: string;
+  // These four 32-bit words are the generator's state. They have the same names in PractRand.
   #a: number;
   #b: number;
   #c: number;
@@ -14,6 +15,7 @@ export class Random {
 
   constructor(seed: number | string) {
     this.#seed = String(seed);
+    // Three arbitrary constants make three different words from one seed.
     this.#a = hash(this.#seed, 0x9e3779b9);
     this.#b = hash(this.#seed, 0x243f6a88);
     this.#c = hash(this.#seed, 0xb7e15162);
@@ -31,7 +33,7 @@ export class Random {
     const result = (this.#a + this.#b + this.#counter++) | 0;
     this.#a = this.#b ^ (this.#b >>> 9);
     this.#b = (this.#c + (this.#c << 3)) | 0;
-    this.#c = (((this.#c << 21) | (this.#c >>> 11)) + result) | 0;
+    this.#c = (rotateLeft(this.#c, 21) + result) | 0;
     return result >>> 0;
   }
 
@@ -63,15 +65,26 @@ export class Random {
   /** One of the names, with a probability in proportion to its weight. */
   weighted<Name extends string>(weights: Readonly<Record<Name, number>>): Name {
     const entries = Object.entries<number>(weights) as [Name, number][];
-    let point = this.fraction() * entries.reduce((sum, [, weight]) => sum + weight, 0);
-    for (const [name, weight] of entries) if ((point -= weight) < 0) return name;
-    return entries[entries.length - 1]![0];
+    const totalWeight = entries.reduce((sum, [, weight]) => sum + weight, 0);
+    let remaining = this.fraction() * totalWeight;
+    for (const [name, weight] of entries) {
+      remaining -= weight;
+      if (remaining < 0) return name;
+    }
+
+    // This is reached if all weights are 0, or through rounding.
+    const [lastName] = entries.at(-1)!;
+    return lastName;
   }
 
   /** This many hexadecimal digits. */
   hex(digits: number): string {
     return Array.from({ length: digits }, () => this.below(16).toString(16)).join("");
   }
+}
+
+function rotateLeft(word: number, bits: number): number {
+  return (word << bits) | (word >>> (32 - bits));
 }
 
 /** FNV-1a with MurmurHash3's finalizer. */

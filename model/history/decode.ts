@@ -8,9 +8,10 @@ import {
   type DeclaredType,
   type Partiality,
 } from "./encode.ts";
-import { isStat, type Event, type EventType } from "./events.ts";
+import type { Event } from "./events.ts";
 import { integerOf, parseExactJson } from "./long-integers.ts";
 import { HistoryRules } from "./operations.ts";
+import { anEvent, validateEvent } from "./validate-event.ts";
 
 /** A last line that was cut off before its line feed. The history is read without it; warn the user. */
 export interface TornLine {
@@ -41,8 +42,32 @@ export interface LineSink {
   recognise?(bytes: Uint8Array, from: number): number;
 }
 
-const nothing = new Uint8Array(0);
 const lineFeed = 10;
+
+/** The pieces of a line whose line feed has not arrived yet. */
+class UnfinishedLine {
+  #pieces: Uint8Array[] = [];
+  byteLength = 0;
+
+  append(piece: Uint8Array): void {
+    this.#pieces.push(piece);
+    this.byteLength += piece.length;
+  }
+
+  /** Returns the pieces joined together, and starts a new line. */
+  take(): Uint8Array {
+    const line = new Uint8Array(this.byteLength);
+    let offset = 0;
+    for (const piece of this.#pieces) {
+      line.set(piece, offset);
+      offset += piece.length;
+    }
+
+    this.#pieces = [];
+    this.byteLength = 0;
+    return line;
+  }
+}
 
 /**
  * Cuts chunks of bytes into the lines of a history. Chunks may have any size and end anywhere; at most one
@@ -60,9 +85,7 @@ export class HistoryLines {
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
   readonly #utf8: InstanceType<typeof TextDecoder>;
-  /** The pieces of the unfinished line, and their total length. */
-  #restParts: Uint8Array[] = [];
-  #restBytes = 0;
+  readonly #unfinished = new UnfinishedLine();
   #line = 0;
   /** The file offset of the next bytes to split. */
   #offset = 0;
@@ -96,25 +119,30 @@ export class HistoryLines {
   write(chunk: Uint8Array): void {
     const lastFeed = chunk.lastIndexOf(lineFeed);
     if (lastFeed === -1) {
-      this.#appendToRest(chunk);
+      this.#keepUnfinished(chunk);
       return;
     }
+
     const firstFeed = chunk.indexOf(lineFeed);
-    if (this.#restBytes + firstFeed > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
-    // Only a line that began in an earlier chunk is copied.
-    const isContinued = this.#restBytes > 0;
-    if (isContinued) this.#readLines(this.#completeRest(chunk.subarray(0, firstFeed)));
-    const wholeLinesAt = isContinued ? firstFeed + 1 : 0;
+    this.#checkRoomInLine(firstFeed);
+    let wholeLinesAt = 0;
+    if (this.#unfinished.byteLength > 0) {
+      this.#unfinished.append(chunk.subarray(0, firstFeed));
+      this.#readLines(this.#unfinished.take());
+      wholeLinesAt = firstFeed + 1;
+    }
+
     if (wholeLinesAt <= lastFeed) this.#readLines(chunk.subarray(wholeLinesAt, lastFeed));
-    this.#appendToRest(chunk.subarray(lastFeed + 1));
+    this.#keepUnfinished(chunk.subarray(lastFeed + 1));
   }
 
   end(): TornLine | undefined {
-    const rest = this.#completeRest(nothing);
+    const rest = this.#unfinished.take();
     if (rest.length === 0) {
       if (this.#line === 0) throw this.#errorAt(1, "the file is empty; expected a history");
       return undefined;
     }
+
     const text = this.#textOf(rest);
     // A whole event that only lacks its line feed is kept; no proper prefix of a line is valid JSON.
     if (text !== undefined && parseOrUndefined(text) !== undefined) {
@@ -122,31 +150,20 @@ export class HistoryLines {
       this.#readLine(text);
       return undefined;
     }
+
     const isTornHeader = text !== undefined && encodeHeader().startsWith(text);
     if (this.#line === 0 && !isTornHeader) throw this.#noHeader();
     return { line: this.#line + 1, bytes: rest.length };
   }
 
-  #appendToRest(chunk: Uint8Array): void {
-    if (chunk.length === 0) return;
-    this.#restBytes += chunk.length;
-    if (this.#restBytes > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
-    this.#restParts.push(chunk.slice());
+  #keepUnfinished(piece: Uint8Array): void {
+    if (piece.length === 0) return;
+    this.#checkRoomInLine(piece.length);
+    this.#unfinished.append(piece.slice());
   }
 
-  /** Returns the unfinished line with `last` as its end, and forgets it. */
-  #completeRest(last: Uint8Array): Uint8Array {
-    if (this.#restParts.length === 0) return last;
-    const whole = new Uint8Array(this.#restBytes + last.length);
-    let at = 0;
-    for (const part of this.#restParts) {
-      whole.set(part, at);
-      at += part.length;
-    }
-    whole.set(last, at);
-    this.#restParts = [];
-    this.#restBytes = 0;
-    return whole;
+  #checkRoomInLine(moreBytes: number): void {
+    if (this.#unfinished.byteLength + moreBytes > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
   }
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
@@ -160,7 +177,8 @@ export class HistoryLines {
   }
 
   #readLineByLine(bytes: Uint8Array): void {
-    for (let from = 0; from <= bytes.length;) {
+    let from = 0;
+    while (from <= bytes.length) {
       this.#lineAt = this.#offset + from;
       const end = this.#offerToSink(bytes, from) ?? this.#decodeLine(bytes, from);
       from = end + 1;
@@ -203,27 +221,31 @@ export class HistoryLines {
     if (text.length > this.#lineBytesMax) throw this.#tooLong(this.#line);
     const parsed = parseOrUndefined(text);
     if (this.#line === 1) {
-      this.#checkHeader(parsed);
+      this.#readHeader(parsed);
       return;
     }
+
     if (parsed === undefined) throw this.#errorAt(this.#line, `this is not valid JSON; expected ${anEvent}`);
-    const event = this.#withTimeOfRun(parsed);
+    const event = this.#withRelativeTime(parsed);
     const problem = validateEvent(event);
     if (problem !== undefined) throw this.#errorAt(this.#line, problem);
     this.#sink.take(event as Event);
   }
 
   /** Makes times beyond 2^53 relative to the first such time. */
-  #withTimeOfRun(event: unknown): unknown {
+  #withRelativeTime(event: unknown): unknown {
     const time = isRecord(event) ? event["time"] : undefined;
-    if (Number.isSafeInteger(time) || (typeof time !== "number" && typeof time !== "string")) return event;
+    if (Number.isSafeInteger(time)) return event;
+    // A time that is not an integer stays as it is, so that `validateEvent` can report it.
+    if (typeof time !== "number" && typeof time !== "string") return event;
     const exact = integerOf(time);
     if (exact === undefined) return event;
+
     this.#clockOrigin ??= exact;
     return { ...(event as object), time: Number(exact - this.#clockOrigin) };
   }
 
-  #checkHeader(header: unknown): void {
+  #readHeader(header: unknown): void {
     if (!isRecord(header) || header["format"] !== historyFormat) throw this.#noHeader();
     const version = header["version"];
     if (version !== historyVersion) {
@@ -292,52 +314,10 @@ export class HistoryDecoder {
   }
 }
 
-const anEvent = "an event in JSON: {index, time, process, type, f, value}";
-const types: ReadonlySet<unknown> = new Set<EventType>(["invoke", "ok", "fail", "info"]);
-
 function parseOrUndefined(text: string): unknown {
   try {
     return parseExactJson(text);
   } catch {
     return undefined;
   }
-}
-
-/** Says why a value is not an event, and what was expected; undefined if it is one. */
-function validateEvent(value: unknown): string | undefined {
-  if (!isRecord(value)) return `this is not an object; expected ${anEvent}`;
-  const { index, time, process, type, f } = value;
-  if (!isCount(index)) return `index is ${show(index)}; expected a non-negative integer`;
-  if (!Number.isSafeInteger(time)) return `time is ${show(time)}; expected an integer, nanoseconds`;
-  if (!(isCount(process) || (typeof process === "string" && process !== ""))) {
-    return `process is ${show(process)}; expected a non-negative integer or a name`;
-  }
-  if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
-  if (typeof f !== "string" || f === "") return `f is ${show(f)}; expected the operation's name`;
-  if (value["value"] === undefined) return "value is missing; expected one, or null";
-  return validateEvidence(value);
-}
-
-function validateEvidence(event: Readonly<Record<string, unknown>>): string | undefined {
-  for (const name of ["zxid", "xid"] as const) {
-    const number = event[name];
-    if (number !== undefined && !Number.isSafeInteger(number))
-      return `${name} is ${show(number)}; expected an integer`;
-  }
-  for (const name of ["server", "session", "error"] as const) {
-    const text = event[name];
-    if (text !== undefined && typeof text !== "string") return `${name} is ${show(text)}; expected text`;
-  }
-  const stat = event["stat"];
-  if (stat === undefined || isStat(stat)) return undefined;
-  return "stat is incomplete; expected ephemeralOwner in hex and ten integers";
-}
-
-function isCount(value: unknown): boolean {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-function show(value: unknown): string {
-  const text = JSON.stringify(value) ?? "missing";
-  return text.length <= 40 ? text : `${text.slice(0, 40)}...`;
 }

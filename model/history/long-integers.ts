@@ -53,11 +53,11 @@ export function sumOf(a: number | string, b: number | string): number | string {
 const mayChange = /\d{16}|[eE]\+?\d{3}/;
 /** A number such as -1.5e3, exactly at `lastIndex`. */
 const jsonNumber = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
-const quote = 34;
-const backslash = 92;
-const minus = 45;
-const digit0 = 48;
-const digit9 = 57;
+const quote = '"'.charCodeAt(0);
+const backslash = "\\".charCodeAt(0);
+const minus = "-".charCodeAt(0);
+const digit0 = "0".charCodeAt(0);
+const digit9 = "9".charCodeAt(0);
 
 /** Like `JSON.parse`, but long integers keep their value, as text. Throws SyntaxError for invalid JSON. */
 export function parseExactJson(text: string): unknown {
@@ -68,31 +68,40 @@ export function parseExactJson(text: string): unknown {
 function withLongNumbersQuoted(text: string): string {
   const parts: string[] = [];
   let copiedUpTo = 0;
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code === quote) {
-      at = endOfString(text, at);
+  let at = 0;
+  while (at < text.length) {
+    const literal = numberAt(text, at);
+    if (literal === undefined) {
+      at = text.charCodeAt(at) === quote ? skipString(text, at) : at + 1;
       continue;
     }
-    const beginsNumber = code === minus || (code >= digit0 && code <= digit9);
-    if (!beginsNumber) continue;
-    jsonNumber.lastIndex = at;
-    const literal = jsonNumber.exec(text)?.[0];
-    if (literal === undefined) continue;
+
     if (isChangedByParsing(literal)) {
       parts.push(text.slice(copiedUpTo, at), `"${literal}"`);
       copiedUpTo = at + literal.length;
     }
-    at += literal.length - 1;
+    at += literal.length;
   }
   return parts.join("") + text.slice(copiedUpTo);
 }
 
-/** The position of the closing quote of the string that begins here. */
-function endOfString(text: string, from: number): number {
-  let at = from + 1;
-  while (at < text.length && text.charCodeAt(at) !== quote) at += text.charCodeAt(at) === backslash ? 2 : 1;
-  return at;
+/** Returns the text of the number that begins at a position, if one does. */
+function numberAt(text: string, at: number): string | undefined {
+  const code = text.charCodeAt(at);
+  const beginsNumber = code === minus || (code >= digit0 && code <= digit9);
+  if (!beginsNumber) return undefined;
+  jsonNumber.lastIndex = at;
+  return jsonNumber.exec(text)?.[0];
+}
+
+/** Returns the position after the string's closing quote. */
+function skipString(text: string, openingQuoteAt: number): number {
+  let at = openingQuoteAt + 1;
+  while (at < text.length && text.charCodeAt(at) !== quote) {
+    const isEscape = text.charCodeAt(at) === backslash;
+    at += isEscape ? 2 : 1;
+  }
+  return at + 1;
 }
 
 function isChangedByParsing(digits: string): boolean {

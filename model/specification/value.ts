@@ -62,24 +62,26 @@ function canonicalObject(value: Value & object): string {
   return `${text}]`;
 }
 
-/** Remembers the results of a function for the first 10,000 texts. */
+const cachedTextsMax = 10_000;
+
+/** Remembers the results of a function, until the cache is full. */
 function cached<T>(compute: (text: string) => T): (text: string) => T {
   const results = new Map<string, T>();
   return (text) => {
     const known = results.get(text);
     if (known !== undefined) return known;
     const result = compute(text);
-    if (results.size < 10_000) results.set(text, result);
+    if (results.size < cachedTextsMax) results.set(text, result);
     return result;
   };
 }
 
 const quoted = cached((text) => JSON.stringify(text));
 const hashOfText = cached(hashText);
-const labelOf = cached((name) => `${quoted(fieldName(name))}:`);
-const placeOfField = cached((name) => hashPlace(fieldName(name)));
+const labelOf = cached((name) => `${quoted(checkedFieldName(name))}:`);
+const placeOfField = cached((name) => hashPlace(checkedFieldName(name)));
 
-function fieldName(name: string): string {
+function checkedFieldName(name: string): string {
   if (name.startsWith("#")) throw new ModelError(`field '${name}': a field's name must not begin with '#'`);
   return name;
 }
@@ -106,7 +108,7 @@ function canonicalRecord(record: Fields): string {
  * hashes are known. Throws ModelError as `canonical` does.
  */
 export function hashOf(value: Value): Hash {
-  return { lo: lowHalf(value), hi: last.hi };
+  return { lo: hashValue(value), hi: last.hi };
 }
 
 /**
@@ -115,7 +117,7 @@ export function hashOf(value: Value): Hash {
 let equalValuesHashAlike = true;
 
 /** The low half of a value's hash. The high half is left in `last`. */
-function lowHalf(value: Value): number {
+function hashValue(value: Value): number {
   if (typeof value === "string") {
     const { lo, hi } = hashOfText(value);
     last.hi = hi;
@@ -124,18 +126,23 @@ function lowHalf(value: Value): number {
   if (typeof value === "object" && value !== null) {
     if (WithMemo.has(value)) return WithMemo.lowHalf(value);
     if (Array.isArray(value)) return hashList(value);
-    return value instanceof FiniteSet ? hashElements(listOf(value)) : hashRecord(value as Fields);
+    return value instanceof FiniteSet ? hashSetElements(listOf(value)) : hashRecord(value as Fields);
   }
   if (typeof value === "boolean") return mix(Number(value), hashSeeds.constant);
   // The third constant, after false and true.
   if (value === null) return mix(2, hashSeeds.constant);
-  if (typeof value === "number" && Number.isSafeInteger(value)) {
-    if (!Object.is(value, -0)) return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
-    equalValuesHashAlike = false;
-  }
+  if (Object.is(value, -0)) equalValuesHashAlike = false;
+  else if (Number.isSafeInteger(value)) return hashInteger(value as number);
+
   // All other atoms are hashed by their text, with a seed that sets 1.5 apart from "1.5".
-  const lo = lowHalf(canonical(value));
+  const lo = hashValue(canonical(value));
   return mix(lo, last.hi ^ hashSeeds.literal);
+}
+
+function hashInteger(value: number): number {
+  const lowBits = value | 0;
+  const highBits = Math.floor(value / 2 ** 32) | 0;
+  return mix(lowBits, highBits);
 }
 
 function hashCollection(collection: Value & object): number {
@@ -151,14 +158,16 @@ function hashList(list: readonly Value[]): number {
   let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
     const element = list[i];
-    const isInt32 = typeof element === "number" && (element | 0) === element && !Object.is(element, -0);
-    if (isInt32) lo ^= element;
-    else {
-      if (element === undefined && !(i in list))
+    if (isInt32(element)) {
+      lo ^= element;
+    } else {
+      const isHole = element === undefined && !(i in list);
+      if (isHole) {
         throw new ModelError(
           "a list with holes cannot be part of a state: fill it, as in Array(3).fill(null)",
         );
-      lo ^= lowHalf(element);
+      }
+      lo ^= hashValue(element);
       hi ^= last.hi;
     }
     lo = finalize(lo);
@@ -167,24 +176,28 @@ function hashList(list: readonly Value[]): number {
   return mix(lo, hi);
 }
 
-function hashElements(elements: readonly Value[]): number {
+function isInt32(value: Value): value is number {
+  return typeof value === "number" && (value | 0) === value && !Object.is(value, -0);
+}
+
+function hashSetElements(elements: readonly Value[]): number {
   let lo = 0;
   let hi = 0;
   for (let i = 0; i < elements.length; i++) {
-    lo = (lo + lowHalf(elements[i])) | 0;
+    lo = (lo + hashValue(elements[i])) | 0;
     hi = (hi + last.hi) | 0;
   }
   return mixSet(elements.length, lo, hi);
 }
 
-/** A sum, because the order of fields does not matter. */
+/** Adds up the hashes of the fields, so that their order does not matter. */
 function hashRecord(record: Fields): number {
   if (!isPlain(record)) return hashCollection(record);
   let lo = 0;
   let hi: number = hashSeeds.record;
   for (const name in record) {
     const place = placeOfField(name);
-    const valueLo = lowHalf(record[name]);
+    const valueLo = hashValue(record[name]);
     const fieldLo = mix(place.lo ^ valueLo, place.hi ^ last.hi);
     const fieldHi = last.hi;
     lo = (lo + fieldLo) | 0;
@@ -264,15 +277,17 @@ function compare(one: Value, other: Value): number {
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
   if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
   if (one instanceof FiniteSet && other instanceof FiniteSet) return compareLists(listOf(one), listOf(other));
+
   const rank = rankOf(one);
   const order = rank - rankOf(other);
   if (order !== 0) return order;
   if (rank === ranks.record) return compareRecords(one as Fields, other as Fields);
   if (rank === ranks.bigint) return (one as bigint) < (other as bigint) ? -1 : 1;
-  return compareLists(
-    [...(one as Collection<Value>)].sort(compare),
-    [...(other as Collection<Value>)].sort(compare),
-  );
+  return compareLists(sortedEntries(one as Collection<Value>), sortedEntries(other as Collection<Value>));
+}
+
+function sortedEntries(collection: Collection<Value>): readonly Value[] {
+  return [...collection].sort(compare);
 }
 
 function compareLists(one: readonly Value[], other: readonly Value[]): number {
@@ -287,18 +302,21 @@ function compareLists(one: readonly Value[], other: readonly Value[]): number {
 /** The first differing field in alphabetical order decides. A record that lacks this field comes last. */
 function compareRecords(one: Fields, other: Fields): number {
   // The first differing field so far. Looking for it is cheaper than sorting the names.
-  let least: string | undefined;
+  let decidingField: string | undefined;
   let order = 0;
   for (const name in one) {
-    if (least !== undefined && name > least) continue;
-    const ofField = Object.hasOwn(other, name) ? compare(one[name], other[name]) : -1;
-    if (ofField === 0) continue;
-    least = name;
-    order = ofField;
+    if (decidingField !== undefined && name > decidingField) continue;
+    const fieldOrder = Object.hasOwn(other, name) ? compare(one[name], other[name]) : -1;
+    if (fieldOrder === 0) continue;
+    decidingField = name;
+    order = fieldOrder;
   }
+
+  // A field that only `other` has may come even earlier.
   for (const name in other) {
-    if ((least !== undefined && name > least) || Object.hasOwn(one, name)) continue;
-    least = name;
+    if (decidingField !== undefined && name > decidingField) continue;
+    if (Object.hasOwn(one, name)) continue;
+    decidingField = name;
     order = 1;
   }
   return order;
@@ -310,18 +328,16 @@ function compareRecords(one: Fields, other: Fields): number {
 let listOf: <T extends Value>(set: FiniteSet<T>) => readonly T[];
 
 /** Makes a set from elements that are sorted and all different. */
-let inOrder: <T extends Value>(elements: readonly T[]) => FiniteSet<T>;
+let fromSorted: <T extends Value>(elements: readonly T[]) => FiniteSet<T>;
 
-function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
+function setToJson<T extends Value>(this: FiniteSet<T>): readonly T[] {
   return [...this];
 }
 
 const none: readonly never[] = [];
 
-/**
- * The position of an element in a sorted list. If it is not there: -1 minus the position where it belongs.
- */
-function search(sorted: readonly Value[], element: Value): number {
+/** Returns the position of an element in a sorted list, or a negative number for `insertionPoint`. */
+function binarySearch(sorted: readonly Value[], element: Value): number {
   let from = 0;
   let to = sorted.length;
   while (from < to) {
@@ -334,24 +350,32 @@ function search(sorted: readonly Value[], element: Value): number {
   return -1 - from;
 }
 
+/** Where an element that `binarySearch` did not find belongs. */
+function insertionPoint(searchResult: number): number {
+  return -1 - searchResult;
+}
+
 /** Throws ModelError if this is not a value. Computing its hash is the cheapest way to find out. */
 function checked<T extends Value>(value: T): T {
-  if (typeof value !== "string" && !Number.isSafeInteger(value)) lowHalf(value);
+  if (typeof value !== "string" && !Number.isSafeInteger(value)) hashValue(value);
   return value;
 }
 
 /** Checks that all elements of a list are values, sorts the list in place, and leaves out duplicates. */
-function ascending<T extends Value>(all: T[]): readonly T[] {
-  let ascends = true;
-  for (let i = 0; i < all.length; i++) {
-    checked(all[i] as T);
-    ascends &&= i === 0 || compare(all[i - 1] as T, all[i] as T) < 0;
+function sortedDistinct<T extends Value>(elements: T[]): readonly T[] {
+  let isAscending = true;
+  for (let i = 0; i < elements.length; i++) {
+    checked(elements[i]);
+    if (isAscending && i > 0) isAscending = compare(elements[i - 1], elements[i]) < 0;
   }
-  return ascends ? all : all.sort(compare).filter((each, i) => i === 0 || !equal(all[i - 1] as T, each));
+  if (isAscending) return elements;
+
+  elements.sort(compare);
+  return elements.filter((element, i) => i === 0 || !equal(elements[i - 1], element));
 }
 
 /** In a set up to this size, comparing all hashes is cheaper than a binary search. */
-const scannedMax = 128;
+const scannedElementsMax = 128;
 
 /**
  * An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending
@@ -370,11 +394,11 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
    * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would
    * silently lose the elements, refuses to copy a set.
    */
-  readonly toJSON: () => readonly T[] = elementsOf;
+  readonly toJSON: () => readonly T[] = setToJson;
 
   static {
     listOf = (set) => set.#elements;
-    inOrder = <U extends Value>(elements: readonly U[]): FiniteSet<U> => {
+    fromSorted = <U extends Value>(elements: readonly U[]): FiniteSet<U> => {
       const set = new FiniteSet<U>();
       set.#elements = set["#contents"] = elements;
       return set;
@@ -383,7 +407,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   constructor(elements: Iterable<T> = none) {
     if (elements === none) return;
-    this.#elements = this["#contents"] = ascending([...elements]);
+    this.#elements = this["#contents"] = sortedDistinct([...elements]);
   }
 
   get size(): number {
@@ -406,15 +430,17 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   has(element: T): boolean {
     const elements = this.#elements;
-    if (elements.length > scannedMax) return search(elements, element) >= 0;
+    if (elements.length > scannedElementsMax) return binarySearch(elements, element) >= 0;
     if (typeof element !== "object") return elements.includes(element);
-    const hashes = (this.#hashes ??= elements.map(lowHalf));
-    const hash = lowHalf(element);
+
+    this.#hashes ??= elements.map(hashValue);
+    const hashes = this.#hashes;
+    const hash = hashValue(element);
     for (let i = 0; i < hashes.length; i++) {
       if (hashes[i] === hash && equal(elements[i] as T, element)) return true;
     }
     // A miss is final unless equal values can differ in their hashes, as [0] and [-0] do.
-    return !equalValuesHashAlike && search(elements, element) >= 0;
+    return !equalValuesHashAlike && binarySearch(elements, element) >= 0;
   }
 
   isSubsetOf(other: FiniteSet<T>): boolean {
@@ -428,19 +454,20 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   without(...elements: readonly T[]): FiniteSet<T> {
     let rest = this.#elements;
     for (const element of elements) {
-      const place = search(rest, element);
+      const place = binarySearch(rest, element);
       if (place >= 0) rest = rest.toSpliced(place, 1);
     }
-    return rest === this.#elements ? this : inOrder(rest);
+    return rest === this.#elements ? this : fromSorted(rest);
   }
 
   union(other: Iterable<T>): FiniteSet<T> {
+    const added = other instanceof FiniteSet ? (other as FiniteSet<T>).#elements : other;
     let all = this.#elements;
-    for (const element of other instanceof FiniteSet ? (other as FiniteSet<T>).#elements : other) {
-      const place = search(all, element);
-      if (place < 0) all = all.toSpliced(-1 - place, 0, checked(element));
+    for (const element of added) {
+      const place = binarySearch(all, element);
+      if (place < 0) all = all.toSpliced(insertionPoint(place), 0, checked(element));
     }
-    return all === this.#elements ? this : inOrder(all);
+    return all === this.#elements ? this : fromSorted(all);
   }
 
   intersection(other: FiniteSet<T>): FiniteSet<T> {
@@ -457,21 +484,21 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     const all: FiniteSet<T>[] = [];
     // A subset comes just before its extensions, so the result is already sorted.
     const add = (chosen: readonly T[], first: number): void => {
-      all.push(inOrder(chosen));
+      all.push(fromSorted(chosen));
       for (let i = first; i < elements.length; i++)
         add(chosen.toSpliced(chosen.length, 0, elements[i] as T), i + 1);
     };
     add(none, 0);
-    return inOrder(all);
+    return fromSorted(all);
   }
 
   map<U extends Value>(transform: (element: T) => U): FiniteSet<U> {
-    return inOrder(ascending(this.#elements.map((element) => transform(element))));
+    return fromSorted(sortedDistinct(this.#elements.map((element) => transform(element))));
   }
 
   filter(keep: (element: T) => boolean): FiniteSet<T> {
     const kept = this.#elements.filter((element) => keep(element));
-    return kept.length === this.size ? this : inOrder(kept);
+    return kept.length === this.size ? this : fromSorted(kept);
   }
 
   some(test: (element: T) => boolean): boolean {
@@ -499,7 +526,7 @@ export function setOf<T extends Value>(...elements: readonly T[]): FiniteSet<T> 
 
 /** Makes a set from elements that are known to be sorted and all different. It checks nothing. */
 export function setInOrder<T extends Value>(elements: readonly T[]): FiniteSet<T> {
-  return inOrder(elements);
+  return fromSorted(elements);
 }
 
 /** The elements of a list or a set, or the values of a record's fields. For a Map, see `contentsOf`. */

@@ -50,15 +50,15 @@ function stepOfSet(state: Values, call: Call): readonly Values[] {
   }
 
   const element = textOf(call.argument);
-  const present = state.some((other) => textOf(other) === element);
-  if (call.f === "contains") return call.result === undefined || call.result === present ? [state] : [];
+  const isPresent = state.some((other) => textOf(other) === element);
+  if (call.f === "contains") return call.result === undefined || call.result === isPresent ? [state] : [];
   if (call.f !== "add" && call.f !== "remove") return [];
-  const changes = call.f === "add" ? !present : present;
-  if (typeof call.result === "boolean" && call.result !== changes) return [];
-  if (!changes) return [state];
-  return [
-    call.f === "add" ? sorted([...state, call.argument]) : state.filter((other) => textOf(other) !== element),
-  ];
+
+  const changesSet = call.f === "add" ? !isPresent : isPresent;
+  if (typeof call.result === "boolean" && call.result !== changesSet) return [];
+  if (!changesSet) return [state];
+  if (call.f === "add") return [sorted([...state, call.argument])];
+  return [state.filter((other) => textOf(other) !== element)];
 }
 
 /** A stack: `push v`, `pop` -> v, or null when it was empty. */
@@ -73,7 +73,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
       if (call.f === "push") return [[...state, call.argument]];
       return call.f === "pop" ? removeAt(state, call, state.length - 1) : [];
     },
-    readOnly: emptyResponse("pop"),
+    readOnly: (call) => call.f === "pop" && call.result === null,
     effect: (call) => (call.f === "push" ? "total" : undefined),
     // The bracket stays open at the top of the stack.
     describeState: (state) => `[${state.map(textOf).join(" ")}`,
@@ -96,22 +96,20 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
       if (call.f === "insert") return [sorted([...state, call.argument])];
       return call.f === "delete-min" ? removeAt(state, call, 0) : [];
     },
-    readOnly: emptyResponse("delete-min"),
+    readOnly: (call) => call.f === "delete-min" && call.result === null,
     effect: (call) => (call.f === "insert" ? "total" : undefined),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
     describeCall,
   };
 }
 
-/** Null is never an element: it is what an empty collection returns. */
+/**
+ * The step of a call that removes and returns the element at a position. An empty collection returns null.
+ */
 function removeAt(state: Values, call: Call, at: number): readonly Values[] {
-  if (state.length === 0) return call.result === undefined || call.result === null ? [state] : [];
-  if (call.result !== undefined && textOf(call.result) !== textOf(state[at] as Json)) return [];
-  return [state.filter((_, i) => i !== at)];
-}
-
-function emptyResponse(f: string): (call: Call) => boolean {
-  return (call) => call.f === f && call.result === null;
+  const expected = state[at] ?? null;
+  const matchesResult = call.result === undefined || textOf(call.result) === textOf(expected);
+  return matchesResult ? [state.toSpliced(at, 1)] : [];
 }
 
 /** The order of a priority queue: numbers by size, then everything else by its JSON text. */

@@ -23,6 +23,7 @@ export interface EtcdState {
 }
 
 const requestTypes = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
+const readOnlyTypes = ["range", "defragment", "compact"];
 
 /**
  * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the
@@ -47,8 +48,7 @@ export function etcd(): SequentialSpecification<EtcdState> {
       if (call.result === undefined || response === undefined) return [next];
       return matchesRecorded(response, call.result as Fields) ? [next] : [];
     },
-    readOnly: (call) =>
-      call.f === "range" || call.f === "defragment" || call.f === "compact" || isReadOnlyTxn(call),
+    readOnly: (call) => readOnlyTypes.includes(call.f) || isReadOnlyTxn(call),
     refuse: (call) => refusal(call, requestTypes),
     describeState: (state) =>
       `revision ${String(state.revision)}, ${String(Object.keys(state.keys).length)} keys`,
@@ -81,62 +81,71 @@ interface ExpectedResponse {
   readonly body: string;
 }
 
-/** The next state, and the response that etcd must give; undefined if any response is allowed. */
-function applyRequest(
-  state: EtcdState,
-  call: Call,
-): { readonly next: EtcdState; readonly response: ExpectedResponse | undefined } {
+interface Transition {
+  readonly next: EtcdState;
+  /** The response that etcd must give; undefined if any response is allowed. */
+  readonly response: ExpectedResponse | undefined;
+}
+
+function applyRequest(state: EtcdState, call: Call): Transition {
   const request = asFields(call.argument);
-  if (call.f === "range") {
-    const readsLatestRevision = asNumber(request["Revision"]) === 0;
-    if (!readsLatestRevision) return { next: state, response: undefined };
-    return { next: state, response: { revision: state.revision, body: readRange(state, request) } };
+  switch (call.f) {
+    case "range": {
+      const readsLatestRevision = asNumber(request["Revision"]) === 0;
+      if (!readsLatestRevision) return { next: state, response: undefined };
+      return { next: state, response: { revision: state.revision, body: readRange(state, request) } };
+    }
+    case "txn":
+      return applyTransaction(state, request);
+    case "leaseGrant":
+      return withEmptyResponse(grantLease(state, asLease(request["LeaseID"])));
+    case "leaseRevoke":
+      return withEmptyResponse(revokeLease(state, asLease(request["LeaseID"])));
+    default:
+      return { next: state, response: undefined };
   }
-  if (call.f === "txn") return applyTransaction(state, request);
-  if (call.f === "leaseGrant") {
-    const next = { ...state, leases: [...state.leases, asLease(request["LeaseID"])].sort(compareNumbers) };
-    return { next, response: { revision: state.revision, body: "" } };
-  }
-  if (call.f === "leaseRevoke") {
-    const next = revokeLease(state, asLease(request["LeaseID"]));
-    return { next, response: { revision: next.revision, body: "" } };
-  }
-  return { next: state, response: undefined };
+}
+
+function withEmptyResponse(next: EtcdState): Transition {
+  return { next, response: { revision: next.revision, body: "" } };
+}
+
+function grantLease(state: EtcdState, lease: LeaseId): EtcdState {
+  return { ...state, leases: [...state.leases, lease].sort(compareNumbers) };
 }
 
 function revokeLease(state: EtcdState, lease: LeaseId): EtcdState {
   const kept = Object.entries(state.keys).filter(([, entry]) => entry.lease !== lease);
-  const deleted = kept.length < Object.keys(state.keys).length;
+  const deletesKeys = kept.length < Object.keys(state.keys).length;
   return {
-    revision: state.revision + (deleted ? 1 : 0),
+    revision: state.revision + (deletesKeys ? 1 : 0),
     keys: Object.fromEntries(kept),
     leases: state.leases.filter((other) => other !== lease),
   };
 }
 
-function applyTransaction(
-  state: EtcdState,
-  request: Fields,
-): { readonly next: EtcdState; readonly response: ExpectedResponse } {
+function applyTransaction(state: EtcdState, request: Fields): Transition {
   const hasFailed = !asList(request["Conditions"]).every((condition) => isMet(condition, state));
+  const operations = asList(request[hasFailed ? "OperationsOnFailure" : "OperationsOnSuccess"]);
+  // All writes of a transaction share one new revision.
+  const newRevision = state.revision + 1;
 
   let next = state;
   const results: string[] = [];
-  for (const operation of asList(request[hasFailed ? "OperationsOnFailure" : "OperationsOnSuccess"])) {
+  for (const operation of operations) {
     if (operation["Type"] === "put-operation") {
-      next = applyPut(next, asFields(operation["Put"]), state.revision + 1);
-      results.push(resultText(nothingRead, 0));
+      next = applyPut(next, asFields(operation["Put"]), newRevision);
+      results.push(resultText({}));
     } else if (operation["Type"] === "delete-operation") {
       const key = asText(asFields(operation["Delete"])["Key"]);
-      results.push(resultText(nothingRead, Object.hasOwn(next.keys, key) ? 1 : 0));
-      const { [key]: _deleted, ...keys } = next.keys;
-      next = { ...next, keys };
-    } else results.push(resultText(readRange(next, asFields(operation["Range"])), 0));
+      results.push(resultText({ deleted: Object.hasOwn(next.keys, key) ? 1 : 0 }));
+      next = applyDelete(next, key);
+    } else {
+      results.push(resultText({ range: readRange(next, asFields(operation["Range"])) }));
+    }
   }
 
-  // All writes of a transaction share one new revision.
-  if (next.keys !== state.keys && hasChangedKeys(state, next))
-    next = { ...next, revision: state.revision + 1 };
+  if (hasChangedKeys(state, next)) next = { ...next, revision: newRevision };
   return { next, response: { revision: next.revision, body: transactionText(hasFailed, results) } };
 }
 
@@ -157,8 +166,14 @@ function applyPut(state: EtcdState, options: Fields, revision: number): EtcdStat
   return { ...state, keys: { ...state.keys, [key]: entry } };
 }
 
+function applyDelete(state: EtcdState, key: string): EtcdState {
+  const { [key]: _deleted, ...keys } = state.keys;
+  return { ...state, keys };
+}
+
 /** Deleting nothing creates a new object, but not a new revision. */
 function hasChangedKeys(before: EtcdState, after: EtcdState): boolean {
+  if (before.keys === after.keys) return false;
   const old = Object.keys(before.keys);
   const now = Object.keys(after.keys);
   return old.length !== now.length || now.some((key) => before.keys[key] !== after.keys[key]);
@@ -168,10 +183,11 @@ function readRange(state: EtcdState, options: Fields): string {
   const start = asText(options["Start"]);
   const end = asText(options["End"]);
   const limit = asNumber(options["Limit"]);
-  const entries = Object.entries(state.keys).filter(([key]) =>
-    end === "" ? key === start : key >= start && key < end,
-  );
+  // A range without an end is a single key.
+  const isInRange = (key: string): boolean => (end === "" ? key === start : key >= start && key < end);
+  const entries = Object.entries(state.keys).filter(([key]) => isInRange(key));
   entries.sort(byKey);
+
   const limited = limit > 0 ? entries.slice(0, limit) : entries;
   const shown = options["CountOnly"] === true ? [] : limited;
   const isKeysOnly = options["KeysOnly"] === true;
@@ -181,17 +197,24 @@ function readRange(state: EtcdState, options: Fields): string {
   );
 }
 
-function rangeText(
-  entries: readonly (readonly [key: string, content: string, modRevision: number])[],
-  count: number,
-): string {
+type RangeEntry = readonly [key: string, content: string, modRevision: number];
+
+/** `count` is the number of keys in the range, which a limit does not reduce. */
+function rangeText(entries: readonly RangeEntry[], count: number): string {
   return JSON.stringify([entries, count]);
 }
 
 const nothingRead = rangeText([], 0);
 
-/** The canonical text of one operation in a transaction: what it has read, and how many keys it deleted. */
-function resultText(range: string, deleted: number): string {
+/** The result of one operation in a transaction. A put has neither field. */
+interface OperationResult {
+  /** What the operation has read, as a `rangeText`. */
+  readonly range?: string;
+  /** The number of keys that it has deleted. */
+  readonly deleted?: number;
+}
+
+function resultText({ range = nothingRead, deleted = 0 }: OperationResult): string {
   return `${range}-${String(deleted)}`;
 }
 
@@ -214,12 +237,15 @@ function matchesRecorded(response: ExpectedResponse, recorded: Fields): boolean 
 
   const { Range: range, Txn: txn } = recorded;
   if (typeof range === "object" && range !== null) return response.body === recordedRange(range as Fields);
-  if (typeof txn !== "object" || txn === null) return true;
-  const { Failure: hasFailed, Results: results } = txn as Fields;
-  const texts = asList(results).map((result) =>
-    resultText(recordedRange(result), asNumber(result["Deleted"])),
+  if (typeof txn === "object" && txn !== null) return response.body === recordedTransaction(txn as Fields);
+  return true;
+}
+
+function recordedTransaction(response: Fields): string {
+  const results = asList(response["Results"]).map((result) =>
+    resultText({ range: recordedRange(result), deleted: asNumber(result["Deleted"]) }),
   );
-  return response.body === transactionText(hasFailed === true, texts);
+  return transactionText(response["Failure"] === true, results);
 }
 
 function isReadOnlyTxn(call: Call): boolean {

@@ -39,9 +39,8 @@ export function restrictedToReads(
 ): SequentialSpecification<unknown> | undefined {
   const key = calls[0]?.key;
   if (calls.some((call) => call.key !== key)) return undefined;
-  const reads = [
-    ...new Set(calls.flatMap((call) => (call.f === "get" && call.text !== undefined ? [call.text] : []))),
-  ].sort();
+
+  const reads = [...new Set(calls.flatMap(textReadBy))].sort();
   const { requiredState, pinnedStates } = findCompositions(calls, reads);
   const stateOf = (text: string): string => (isPrefixOfRead(text, reads) ? stateWithText(text) : unread);
   /** A write that no read places. If it is unanswered and nobody reads its result, it need not happen. */
@@ -71,6 +70,10 @@ export function restrictedToReads(
   return specification as SequentialSpecification<unknown>;
 }
 
+function textReadBy({ f, text }: StringCall): readonly string[] {
+  return f === "get" && text !== undefined ? [text] : [];
+}
+
 function textIn(entry: Call["result"]): string {
   return (entry as { readonly value?: string }).value ?? "";
 }
@@ -97,12 +100,13 @@ interface Compositions {
 function findCompositions(calls: readonly StringCall[], reads: readonly string[]): Compositions {
   const requiredState = new Map<string, string>();
   const pinnedStates = new Set<string>();
-  const appends = countByText(calls, "append");
-  const puts = countByText(calls, "put");
+  const appends = writesOf(calls, "append");
+  const puts = writesOf(calls, "put");
   // A write of the empty string leaves no trace in a read, so it could be anywhere.
-  if (appends.has("") || puts.has("")) return { requiredState, pinnedStates };
+  if (appends.countByText.has("") || puts.countByText.has("")) return { requiredState, pinnedStates };
   // The initial value counts as one put of the empty string.
-  puts.set("", 1);
+  puts.countByText.set("", 1);
+  puts.lengths.add(0);
 
   let steps = 0;
   for (const read of reads) {
@@ -120,70 +124,73 @@ function findCompositions(calls: readonly StringCall[], reads: readonly string[]
   return { requiredState, pinnedStates };
 }
 
-function countByText(calls: readonly StringCall[], f: string): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const call of calls)
-    if (call.f === f && call.text !== undefined) counts.set(call.text, (counts.get(call.text) ?? 0) + 1);
-  return counts;
+/** All puts, or all appends. */
+interface Writes {
+  readonly countByText: Map<string, number>;
+  /** The lengths of those texts. */
+  readonly lengths: Set<number>;
 }
+
+function writesOf(calls: readonly StringCall[], kind: "put" | "append"): Writes {
+  const countByText = new Map<string, number>();
+  const lengths = new Set<number>();
+  for (const { f, text } of calls) {
+    if (f !== kind || text === undefined) continue;
+    countByText.set(text, (countByText.get(text) ?? 0) + 1);
+    lengths.add(text.length);
+  }
+  return { countByText, lengths };
+}
+
+/** For each position that a write can end at, where that write begins; "several" if more than one fits. */
+type Predecessors = Map<number, number | "several">;
 
 /**
  * The ends of the put and of each append that make up a value, if there is exactly one way to compose it. For
  * "abcd" from put "a", append "bc" and append "d", they are [1, 3, 4].
  *
  * The positions in the value form a graph, with an edge for each write whose text fits between two of them.
- * This finds all edges that can be reached from a put. `puts` and `appends` count the calls with each text,
- * because two calls with the same text are two edges.
+ * This finds all edges that can be reached from a put. Two calls with the same text are two edges.
  */
 function findUniqueComposition(
   read: string,
-  puts: ReadonlyMap<string, number>,
-  appends: ReadonlyMap<string, number>,
+  puts: Writes,
+  appends: Writes,
   mayContinue: () => boolean,
 ): number[] | undefined {
-  const lengthsOf = (texts: Iterable<string>): number[] => [
-    ...new Set([...texts].map((text) => text.length)),
-  ];
-  const appendLengths = lengthsOf(appends.keys());
-  /**
-   * For each end position, the ways to reach it: the previous position (or `beforePut`), once for each
-   * operation.
-   */
-  const ways = new Map<number, number[]>();
-  // The queue of the positions that were reached. It grows during the loop below.
-  const ends: number[] = [];
-  const reach = (from: number, to: number, operations: number): void => {
-    const known = ways.get(to);
-    if (known === undefined) ends.push(to);
-    // Two ways are enough to know that the composition is ambiguous.
-    ways.set(to, [...(known ?? []), ...Array<number>(Math.min(operations, 2)).fill(from)]);
+  const predecessors: Predecessors = new Map();
+  const addEdges = (from: number, to: number, count: number): void => {
+    const isOnlyEdge = count === 1 && !predecessors.has(to);
+    predecessors.set(to, isOnlyEdge ? from : "several");
   };
 
-  for (const length of lengthsOf(puts.keys())) {
-    const count = puts.get(read.slice(0, length));
-    if (count !== undefined && length <= read.length) reach(beforePut, length, count);
+  for (const length of puts.lengths) {
+    const count = puts.countByText.get(read.slice(0, length));
+    if (count !== undefined && length <= read.length) addEdges(beforePut, length, count);
   }
-  for (let i = 0; i < ends.length; i++) {
-    const from = ends[i]!;
-    for (const length of appendLengths) {
+
+  // A loop over a map also visits the keys that it adds.
+  for (const from of predecessors.keys()) {
+    for (const length of appends.lengths) {
       if (!mayContinue()) return undefined;
       if (from + length > read.length) continue;
-      const count = appends.get(read.slice(from, from + length));
-      if (count !== undefined) reach(from, from + length, count);
+      const count = appends.countByText.get(read.slice(from, from + length));
+      if (count !== undefined) addEdges(from, from + length, count);
     }
   }
 
-  return findOnlyPathTo(read.length, ways);
+  return findOnlyPathTo(read.length, predecessors);
 }
 
 /** Walks back from the end. Undefined if a position on the way has no predecessor, or several. */
-function findOnlyPathTo(end: number, ways: ReadonlyMap<number, readonly number[]>): number[] | undefined {
-  const composition: number[] = [];
-  for (let at = end; at !== beforePut;) {
-    const from = ways.get(at);
-    if (from?.length !== 1) return undefined;
-    composition.push(at);
-    at = from[0]!;
+function findOnlyPathTo(end: number, predecessors: Predecessors): number[] | undefined {
+  const positions: number[] = [];
+  let position = end;
+  while (position !== beforePut) {
+    const predecessor = predecessors.get(position);
+    if (predecessor === undefined || predecessor === "several") return undefined;
+    positions.push(position);
+    position = predecessor;
   }
-  return composition.reverse();
+  return positions.reverse();
 }

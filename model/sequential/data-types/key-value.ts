@@ -1,6 +1,6 @@
-import type { Json } from "../../json.ts";
+import { fieldsOf, type Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
-import { restrictedToReads } from "./key-value-reads.ts";
+import { restrictedToReads, type StringCall } from "./key-value-reads.ts";
 import { refusal } from "./refusal.ts";
 
 type Store = Readonly<Record<string, string>>;
@@ -12,24 +12,20 @@ interface Entry {
 }
 
 /**
- * Strings by key, "" where nothing was put: `put {key, value}`, `append {key, value}`, `get {key}` -> {key,
- * value}. The keys are independent of each other.
+ * A store of strings whose keys are independent of each other. A key that was never written has "".
+ *
+ *     put {key, value}
+ *     append {key, value}
+ *     get {key} -> {key, value}
  */
 export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
   const beginsEmpty = Object.keys(initial).length === 0;
   return {
     name: "kv",
-    refuse: (call) => refusal(call, ["get", "put", "append"]) ?? refuseNoEntry(call),
+    refuse: (call) => refusal(call, ["get", "put", "append"]) ?? refuseMalformedEntry(call),
     initial,
     key: (state) => JSON.stringify(Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1))),
-    step: (state, call) => {
-      const { key, value } = entryOf(call.argument);
-      const before = Object.hasOwn(state, key) ? state[key]! : "";
-      if (call.f === "get")
-        return call.result === undefined || entryOf(call.result).value === before ? [state] : [];
-      if (call.f === "put") return [withValue(state, key, value)];
-      return call.f === "append" ? [withValue(state, key, before + value)] : [];
-    },
+    step: stepOfStore,
     partition: (call) => entryOf(call.argument).key,
     readOnly: (call) => call.f === "get",
     effect: ({ f }) => {
@@ -42,6 +38,28 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
   };
 }
 
+function stepOfStore(state: Store, call: Call): readonly Store[] {
+  const { key, value } = entryOf(call.argument);
+  const before = Object.hasOwn(state, key) ? state[key]! : "";
+  switch (call.f) {
+    case "get": {
+      const read = textReadBy(call);
+      return read === undefined || read === before ? [state] : [];
+    }
+    case "put":
+      return [withValue(state, key, value)];
+    case "append":
+      return [withValue(state, key, before + value)];
+    default:
+      return [];
+  }
+}
+
+/** Returns undefined if the `get` was not answered. */
+function textReadBy(get: Call): string | undefined {
+  return get.result === undefined ? undefined : entryOf(get.result).value;
+}
+
 function entryOf(value: Json): Entry {
   const { key, value: text } = value as { readonly key?: Json; readonly value?: Json };
   return {
@@ -50,12 +68,12 @@ function entryOf(value: Json): Entry {
   };
 }
 
-function stringCall(call: Call): { key: string; f: string; text: string | undefined } {
+function stringCall(call: Call): StringCall {
   const { key, value } = entryOf(call.argument);
-  if (call.f !== "get") return { key, f: call.f, text: value };
-  return { key, f: call.f, text: call.result === undefined ? undefined : entryOf(call.result).value };
+  return { key, f: call.f, text: call.f === "get" ? textReadBy(call) : value };
 }
 
+/** An empty string is not stored, so that equal stores have the same keys. */
 function withValue(state: Store, key: string, value: string): Store {
   const next = { ...state, [key]: value };
   if (value === "") delete next[key];
@@ -64,17 +82,17 @@ function withValue(state: Store, key: string, value: string): Store {
 
 function describeCall(call: Call): string {
   const { key, value } = entryOf(call.argument);
-  if (call.f !== "get")
-    return `${call.f} ${key} ${JSON.stringify(value)}${call.result === undefined ? " -> ?" : ""}`;
-  return `get ${key} -> ${call.result === undefined ? "?" : JSON.stringify(entryOf(call.result).value)}`;
+  const request = call.f === "get" ? `get ${key}` : `${call.f} ${key} ${JSON.stringify(value)}`;
+  if (call.result === undefined) return `${request} -> ?`;
+  return call.f === "get" ? `${request} -> ${JSON.stringify(textReadBy(call))}` : request;
 }
 
-function refuseNoEntry(call: Call): string | undefined {
-  const needsText = call.f === "get" ? call.result : call.argument;
-  const entry = (value: Json): Partial<Entry> =>
-    typeof value === "object" && value !== null ? (value as Partial<Entry>) : {};
-  if (entry(call.argument).key === undefined)
+function refuseMalformedEntry(call: Call): string | undefined {
+  if (fieldsOf(call.argument)["key"] === undefined) {
     return `${call.f} needs {key, value}, not ${JSON.stringify(call.argument)}`;
-  if (needsText === undefined || typeof entry(needsText).value === "string") return undefined;
-  return `${call.f} needs {key, value} with a text for value, not ${JSON.stringify(needsText)}`;
+  }
+
+  const entry = call.f === "get" ? call.result : call.argument;
+  if (entry === undefined || typeof fieldsOf(entry)["value"] === "string") return undefined;
+  return `${call.f} needs {key, value} with a text for value, not ${JSON.stringify(entry)}`;
 }

@@ -26,11 +26,24 @@ export interface LockCall {
 /** What the plain values of a history's calls name: the locks, the callers, or the individual calls. */
 export type ValuesName = "lock" | "owner" | "call";
 
-/** "acquire", "tryLock", "unlock-read". The groups are the verb and the mode. */
-const lockNames = /^(?:try-?)?(acquire|lock|release|unlock)(?:-(read|write))?$/i;
-/** Words for a refusal, also as Clojure keywords: "busy", "timed-out", ":not-held". */
-const refusals =
-  /^:?(?:false|fail(?:ed|ure)?|timed?-?out|busy|denied|refused|rejected|unavailable|in-use|already-(?:held|taken|locked)|not-(?:acquired|held|owner))$/i;
+/** Matches "acquire", "tryLock" and "unlock-read", for example. */
+const functionPattern = /^(?:try-?)?(?<verb>acquire|lock|release|unlock)(?:-(?<mode>read|write))?$/i;
+
+const refusalWords = [
+  "false",
+  "fail(?:ed|ure)?",
+  "timed?-?out",
+  "busy",
+  "denied",
+  "refused",
+  "rejected",
+  "unavailable",
+  "in-use",
+  "already-(?:held|taken|locked)",
+  "not-(?:acquired|held|owner)",
+];
+/** Matches one of these words, also as a Clojure keyword such as ":not-held". */
+const refusals = new RegExp(`^:?(?:${refusalWords.join("|")})$`, "i");
 
 /** Common names for the fields of a call, in lower case and without separators. */
 const fieldNames = {
@@ -53,10 +66,13 @@ export const lockFunctions: readonly string[] = [
 
 /** What a function of a lock does; undefined for any other function. */
 export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | undefined {
-  const match = lockNames.exec(f);
-  if (match === null) return undefined;
-  const action = /^(?:acquire|lock)$/i.test(match[1] as string) ? "acquire" : "release";
-  return { action, mode: match[2]?.toLowerCase() as LockCall["mode"] };
+  const parts = functionPattern.exec(f)?.groups;
+  if (parts === undefined) return undefined;
+  const verb = parts["verb"]!.toLowerCase();
+  return {
+    action: verb === "acquire" || verb === "lock" ? "acquire" : "release",
+    mode: parts["mode"]?.toLowerCase() as LockCall["mode"],
+  };
 }
 
 /**
@@ -67,8 +83,9 @@ export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | und
 export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | undefined {
   const actionAndMode = lockFunction(call.f);
   if (actionAndMode === undefined) return undefined;
+
   // A field of the response wins over one of the argument.
-  const sources = [fieldsOf(call.result), fieldsOf(call.argument)];
+  const sources = [normalisedFields(call.result), normalisedFields(call.argument)];
   const field = (meaning: keyof typeof fieldNames): Json | undefined =>
     sources
       .flatMap((fields) => fieldNames[meaning].map((name) => fields[name]))
@@ -87,16 +104,20 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
     lock: nameFor("lock") ?? "null",
     owner: nameFor("owner"),
     isRefused: isRefusal(call.result),
-    // Hazelcast's locks have 0 for "no token".
-    fence: (typeof fence === "number" || typeof fence === "string") && fence !== 0 ? fence : undefined,
+    fence: isFence(fence) ? fence : undefined,
     permits: typeof permits === "number" && permits > 0 ? permits : 1,
   };
+}
+
+function isFence(value: Json | undefined): value is number | string {
+  // Hazelcast's locks have 0 for "no token".
+  return typeof value === "string" || (typeof value === "number" && value !== 0);
 }
 
 /** Whether a response says that nothing was done: false, a word such as "timeout", or {acquired: false}. */
 export function isRefusal(result: Json | undefined): boolean {
   if (result === false || (typeof result === "string" && refusals.test(result))) return true;
-  const fields = fieldsOf(result);
+  const fields = normalisedFields(result);
   return fieldNames.success.some((name) => fields[name] === false);
 }
 
@@ -107,21 +128,28 @@ export function isRefusal(result: Json | undefined): boolean {
 export function withPlainRefusals<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
 ): readonly Recorded[] {
-  const responses = new Set(
-    calls
-      .filter(({ f, argument, result }) => lockFunction(f)?.action === "acquire" && argument !== result)
-      .map(({ result }) => result),
-  );
-  const refused = new Set<Json>();
-  if (responses.has(true) || responses.has("OK")) refused.add(null);
-  if (responses.has(1)) refused.add(0);
+  const refused = impliedRefusals(calls);
   return calls.map((call) => {
-    const { f, argument, result } = call;
-    if (result === undefined || !refused.has(result) || lockFunction(f)?.action !== "acquire") return call;
+    const { argument, result } = call;
+    if (result === undefined || !refused.has(result) || !isAcquire(call)) return call;
     // A response may just repeat its argument, as in `acquire 0` -> 0.
     const isEcho = result !== null && result === argument;
     return isEcho ? call : { ...call, result: false };
   });
+}
+
+/** The responses that mean "no", judging by how other acquires were told "yes". */
+function impliedRefusals(calls: readonly Call[]): ReadonlySet<Json> {
+  const acquires = calls.filter((call) => isAcquire(call) && call.argument !== call.result);
+  const responses = new Set(acquires.map(({ result }) => result));
+  const refused = new Set<Json>();
+  if (responses.has(true) || responses.has("OK")) refused.add(null);
+  if (responses.has(1)) refused.add(0);
+  return refused;
+}
+
+function isAcquire({ f }: Call): boolean {
+  return lockFunction(f)?.action === "acquire";
 }
 
 /**
@@ -134,12 +162,7 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
  *     p1 acquire "a", p1 acquire "b", p1 release "a"      "lock"
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
-  const uses = calls.flatMap(({ f, argument, process }) => {
-    const action = lockFunction(f)?.action;
-    return action !== undefined && isPlain(argument)
-      ? [{ action, process, value: JSON.stringify(argument) }]
-      : [];
-  });
+  const uses = calls.flatMap(plainValueUse);
   const acquired = new Set(uses.filter(({ action }) => action === "acquire").map(({ value }) => value));
   const releases = uses.filter(({ action }) => action === "release");
   if (releases.length > 0 && releases.every(({ value }) => !acquired.has(value))) return "call";
@@ -153,11 +176,25 @@ export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
 
 type Process = RecordedCall["process"];
 
+/** A call on a lock whose argument is a plain value. */
+interface ValueUse {
+  readonly action: LockCall["action"];
+  readonly process: Process;
+  /** The argument as JSON. */
+  readonly value: string;
+}
+
+function plainValueUse({ f, argument, process }: RecordedCall): readonly ValueUse[] {
+  const action = lockFunction(f)?.action;
+  if (action === undefined || !isPlain(argument)) return [];
+  return [{ action, process, value: JSON.stringify(argument) }];
+}
+
 /**
  * True if each process uses one value, and no longer does once another process has taken that value over. An
  * owner can change its process, because a client gets a new process number after an unanswered call.
  */
-function areOwnerNames(uses: readonly { readonly process: Process; readonly value: string }[]): boolean {
+function areOwnerNames(uses: readonly ValueUse[]): boolean {
   const lastUserByValue = new Map<string, Process>();
   const seen = new Set<Process>();
   for (const { process, value } of uses) {
@@ -178,7 +215,9 @@ export const unclearValues: string =
  */
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
   const named = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));
-  const valuesName = named.length === 0 ? "lock" : valuesNameIn(calls);
+  if (named.length === 0) return false;
+
+  const valuesName = valuesNameIn(calls);
   if (valuesName === "lock") return false;
   if (isExcerpt) return true;
   const isForeign = ({ argument, process }: RecordedCall): boolean =>
@@ -191,7 +230,7 @@ function isPlain(value: Json): boolean {
 }
 
 /** An object's fields by name, in lower case and without separators. */
-function fieldsOf(value: Json | undefined): { readonly [name: string]: Json } {
+function normalisedFields(value: Json | undefined): { readonly [name: string]: Json } {
   if (!isRecord(value)) return {};
   const fields = Object.entries(value as { readonly [name: string]: Json });
   return Object.fromEntries(

@@ -23,16 +23,18 @@ export const lockCalls: Required<
     return lock === undefined ? undefined : JSON.stringify(lock);
   },
   readOnly: (call) => lockCall(call)?.isRefused === true,
-  describeCall: (call) => {
-    const { lock, owner, permits } = lockCall(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
-    const words = [call.f];
-    if (lock !== unnamedLock) words.push(lock);
-    if (permits !== 1) words.push(`(${permits} permits)`);
-    if (owner !== undefined) words.push(`by ${owner}`);
-    const response = call.result === undefined ? "?" : JSON.stringify(call.result);
-    return `${words.join(" ")} -> ${response}`;
-  },
+  describeCall: describeLockCall,
 };
+
+function describeLockCall(call: Call): string {
+  const { lock, owner, permits } = lockCall(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
+  const words = [call.f];
+  if (lock !== unnamedLock) words.push(lock);
+  if (permits !== 1) words.push(`(${permits} permits)`);
+  if (owner !== undefined) words.push(`by ${owner}`);
+  const response = call.result === undefined ? "?" : JSON.stringify(call.result);
+  return `${words.join(" ")} -> ${response}`;
+}
 
 /**
  * A mutex without owners, as in Knossos: `acquire` needs it free, `release` needs it held. A call that was
@@ -47,18 +49,23 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
     key: (held) => (held ? "held" : "free"),
     step: (held, call) =>
       stepOfLock(held, call, ({ action }) => {
-        const heldAfter = action === "acquire";
-        return heldAfter === held ? undefined : heldAfter;
+        const isAcquire = action === "acquire";
+        const isPossible = isAcquire ? !held : held;
+        return isPossible ? isAcquire : undefined;
       }),
     describeState: (held) => (held ? "held" : "free"),
   };
 }
 
-/** The holders of a lock, as JSON, once for each acquire; and the greatest fencing token issued. */
 export interface MutexState {
+  /** The owners as JSON texts, sorted. An owner appears once for each permit or acquire that it holds. */
   readonly holders: readonly string[];
+  /** The greatest fencing token so far. It is a text if it is too long for a number. */
   readonly fence: number | string;
 }
+
+/** Decides whether an owner can get a number of permits in a state. */
+type AcquireRule = (state: MutexState, owner: string, permits: number) => boolean;
 
 export interface OwnedMutexOptions {
   /** Whether its owner may acquire it again; it then has to release it as often. */
@@ -74,15 +81,18 @@ export function ownedMutex({
   isReentrant,
   holders = [],
 }: OwnedMutexOptions): SequentialSpecification<MutexState> {
-  const mayAcquire = (state: MutexState, owner: string): boolean =>
-    state.holders.length === 0 || (isReentrant && state.holders.every((each) => mayBeSameOwner(each, owner)));
+  const mayAcquire: AcquireRule = (state, owner) => {
+    if (state.holders.length === 0) return true;
+    return isReentrant && state.holders.every((holder) => mayBeSameOwner(holder, owner));
+  };
   return lockWithOwners(isReentrant ? "reentrant-mutex" : "owner-aware-mutex", holders, mayAcquire);
 }
 
 /** A semaphore with a number of permits. A holder can release only its own. */
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
+  const mayAcquire: AcquireRule = ({ holders }, _owner, wanted) => holders.length + wanted <= permits;
   return {
-    ...lockWithOwners("semaphore", [], ({ holders }, _, wanted) => holders.length + wanted <= permits),
+    ...lockWithOwners("semaphore", [], mayAcquire),
     refuse: (call) => refuseLockCall(call) ?? refuseNumber(call),
   };
 }
@@ -95,7 +105,7 @@ function refuseNumber({ f, argument }: Call): string | undefined {
 function lockWithOwners(
   name: string,
   holders: readonly string[],
-  mayAcquire: (state: MutexState, owner: string, permits: number) => boolean,
+  mayAcquire: AcquireRule,
 ): SequentialSpecification<MutexState> {
   return {
     ...lockCalls,
@@ -114,23 +124,31 @@ function lockWithOwners(
 function afterAcquire(
   state: MutexState,
   { owner = anybody, permits, fence }: LockCall,
-  mayAcquire: (state: MutexState, owner: string, permits: number) => boolean,
+  mayAcquire: AcquireRule,
 ): MutexState | undefined {
   if (!mayAcquire(state, owner, permits)) return undefined;
-  if (fence !== undefined) {
-    // A new owner needs a greater token. A further acquire may repeat the token.
-    const isNewOwner = state.holders.length === 0;
-    const order = compareNumbers(fence, state.fence);
-    if (order < 0 || (order === 0 && isNewOwner)) return undefined;
-  }
+  if (fence !== undefined && isStaleFence(state, fence)) return undefined;
+
   const holders = [...state.holders, ...Array<string>(permits).fill(owner)].sort();
   return { holders, fence: fence ?? state.fence };
 }
 
+/** A new owner needs a greater token. A further acquire may repeat the token. */
+function isStaleFence(state: MutexState, fence: number | string): boolean {
+  const isNewOwner = state.holders.length === 0;
+  const order = compareNumbers(fence, state.fence);
+  // For a token that is not a number, the order is NaN, so the token is never stale.
+  return isNewOwner ? order <= 0 : order < 0;
+}
+
 function afterRelease(state: MutexState, { owner, permits }: LockCall): MutexState | undefined {
-  let holders: readonly string[] | undefined = state.holders;
-  for (let i = 0; i < permits; i++) holders = holders && withoutHolder(holders, owner);
-  return holders && { ...state, holders };
+  let { holders } = state;
+  for (let released = 0; released < permits; released++) {
+    const remaining = withoutHolder(holders, owner);
+    if (remaining === undefined) return undefined;
+    holders = remaining;
+  }
+  return { ...state, holders };
 }
 
 /** The holders, minus one that matches the owner; undefined if none matches. */
@@ -150,14 +168,14 @@ function mayBeSameOwner(one: string, other: string): boolean {
   return one === other || one === anybody || other === anybody;
 }
 
-/** A call on a lock by itself: a plain value names the owner. */
+/** Parses a call without looking at the rest of the history. A plain value then names the owner. */
 function lockCall(call: Call): LockCall | undefined {
   return parseLockCall(call, "owner");
 }
 
 /**
- * The states after a call: its result, if the call is possible. Refused and unanswered calls may also have
- * done nothing.
+ * Returns the states that can follow a call. `after` gives the state if the call succeeds, or undefined if it
+ * cannot succeed. A refused call changes nothing, and neither does an unanswered call that cannot succeed.
  */
 export function stepOfLock<State>(
   state: State,

@@ -2,16 +2,18 @@ import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 
-/**
- * The elements of a queue, head first; and for each drain in progress, how many of its dequeues have
- * happened.
- */
 export interface QueueState {
+  /** The elements, head first. */
   readonly values: readonly Json[];
-  readonly drains: { readonly [drain: number]: number };
+  readonly drains: DrainProgress;
 }
 
-/** The place of a dequeue in an unordered drain: any but the last. */
+/** For each drain that has begun, how many of its dequeues have happened. */
+type DrainProgress = { readonly [drain: number]: number };
+
+/**
+ * The dequeues of an unordered drain have this place, except for the last one, which finds the queue empty.
+ */
 const anyPlace = -1;
 
 /** The argument of a dequeue that is part of a drain: these come one after the other. */
@@ -31,25 +33,13 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     name: "queue",
     dataType: "queue",
     begins: initial,
-    interpret: (recorded) => withoutDrains(withoutRefused(recorded, "enqueue")),
-    refuse: (call) => refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseNoDrained(call),
+    interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue")),
+    refuse: (call) => refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
     step: (state, call) => {
-      const { values, drains } = state;
-      if (call.f === "enqueue") return [{ values: [...values, call.argument], drains }];
-      if (call.f !== "dequeue") return [];
-
-      const part = partOfDrain(call);
-      const done = part === undefined ? 0 : (drains[part.drain] ?? 0);
-      if (part !== undefined && part.place !== anyPlace && part.place !== done) return [];
-      const nextDrains = part === undefined ? drains : { ...drains, [part.drain]: done + 1 };
-
-      const [first, ...rest] = values;
-      if (first === undefined)
-        return call.result === undefined || call.result === null ? [{ values, drains: nextDrains }] : [];
-      const isFirst = call.result === undefined || JSON.stringify(call.result) === JSON.stringify(first);
-      return isFirst ? [{ values: rest, drains: nextDrains }] : [];
+      if (call.f === "enqueue") return [{ values: [...state.values, call.argument], drains: state.drains }];
+      return call.f === "dequeue" ? stepOfDequeue(state, call) : [];
     },
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,
     effect: (call) => (call.f === "enqueue" ? "total" : undefined),
@@ -61,38 +51,62 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
   };
 }
 
+function stepOfDequeue(state: QueueState, call: Call): readonly QueueState[] {
+  const drains = advanceDrain(state.drains, call);
+  if (drains === undefined) return [];
+
+  const head = state.values[0] ?? null;
+  const matchesResult = call.result === undefined || JSON.stringify(call.result) === JSON.stringify(head);
+  return matchesResult ? [{ values: state.values.slice(1), drains }] : [];
+}
+
+/** Counts a dequeue for its drain, if it has one. Returns undefined if it is not this dequeue's turn. */
+function advanceDrain(drains: DrainProgress, dequeue: Call): DrainProgress | undefined {
+  const part = partOfDrain(dequeue);
+  if (part === undefined) return drains;
+
+  const dequeuesDone = drains[part.drain] ?? 0;
+  const isNext = part.place === anyPlace || part.place === dequeuesDone;
+  return isNext ? { ...drains, [part.drain]: dequeuesDone + 1 } : undefined;
+}
+
 /** The drain that a dequeue is part of; dequeues of one drain come in the order of their places. */
 export function partOfDrain({ f, argument }: Call): PartOfDrain | undefined {
   if (f !== "dequeue" || typeof argument !== "object" || argument === null) return undefined;
   return "drain" in argument ? (argument as unknown as PartOfDrain) : undefined;
 }
 
-/**
- * Each drain as the dequeues that it consists of, the last of which found the queue empty. One that was not
- * answered may have taken anything: it becomes as many unanswered dequeues as there are enqueues.
- */
-function withoutDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]): readonly Recorded[] {
+/** Replaces each drain by the dequeues that it consists of. */
+function expandDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]): readonly Recorded[] {
   if (!calls.some(({ f }) => f === "drain")) return calls;
   const enqueues = calls.filter(({ f }) => f === "enqueue").length;
   return calls.flatMap((call, drain): readonly Recorded[] => {
     if (call.f !== "drain") return [call];
-    const dequeue = { ...call, f: "dequeue" };
-    if (call.result === undefined)
-      return Array.from({ length: enqueues }, () => ({ ...dequeue, argument: null }));
-    const { unordered } = fieldsOf(call.result);
-    const taken = (unordered ?? call.result) as readonly Json[];
-    const parts = taken.map((result, at) => ({ place: unordered === undefined ? at : anyPlace, result }));
-    const findsEmpty = { place: taken.length, result: null };
-    return [...parts, findsEmpty].map(({ place, result }) => ({
-      ...dequeue,
-      argument: { drain, place },
-      result,
-    }));
+    if (call.result !== undefined) return dequeuesOfDrain(call, drain);
+    // An unanswered drain may have taken everything, so it becomes one unanswered dequeue for each enqueue.
+    return Array.from({ length: enqueues }, () => ({ ...call, f: "dequeue", argument: null }));
   });
 }
 
-function refuseNoDrained({ f, result }: Call): string | undefined {
-  if (f !== "drain" || result === undefined || Array.isArray(fieldsOf(result)["unordered"] ?? result))
-    return undefined;
+/** An answered drain has a dequeue for each element that it took, and one that found the queue empty. */
+function dequeuesOfDrain<Recorded extends RecordedCall>(call: Recorded, drain: number): readonly Recorded[] {
+  const dequeueAt = (place: number, result: Json): Recorded => ({
+    ...call,
+    f: "dequeue",
+    argument: { drain, place },
+    result,
+  });
+
+  const { unordered } = fieldsOf(call.result);
+  const taken = (unordered ?? call.result) as readonly Json[];
+  const isOrdered = unordered === undefined;
+  const dequeues = taken.map((element, place) => dequeueAt(isOrdered ? place : anyPlace, element));
+  return [...dequeues, dequeueAt(taken.length, null)];
+}
+
+function refuseMalformedDrain({ f, result }: Call): string | undefined {
+  if (f !== "drain" || result === undefined) return undefined;
+  const taken = fieldsOf(result)["unordered"] ?? result;
+  if (Array.isArray(taken)) return undefined;
   return `drain answers the list of what it took, not ${JSON.stringify(result)}`;
 }

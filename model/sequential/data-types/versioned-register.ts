@@ -27,8 +27,7 @@ export function versionedRegister(
     key: (state) => (state === "absent" ? "" : `${state.version} ${JSON.stringify(state.data)}`),
     step: stepOfZnode,
     partition: (call) => fieldsOf(call.argument)["path"] as string,
-    readOnly: (call) =>
-      call.f === "getData" || call.f === "exists" || call.f === "check" || errorOf(call.result) !== undefined,
+    readOnly: (call) => reads.includes(call.f) || errorOf(call.result) !== undefined,
     describeState: (state) =>
       state === "absent" ? "no node" : `${JSON.stringify(state.data)} in version ${state.version}`,
     describeCall,
@@ -36,7 +35,10 @@ export function versionedRegister(
 }
 
 const anyVersion = -1;
-const operations = ["create", "delete", "setData", "getData", "exists", "check"];
+const reads = ["getData", "exists", "check"];
+const operations = ["create", "delete", "setData", ...reads];
+/** These errors say something about the znode. Any other error is possible in every state. */
+const znodeErrors = ["BadVersion", "NoNode", "NodeExists"];
 
 function refuseNoPath({ f, argument }: Call): string | undefined {
   if (typeof fieldsOf(argument)["path"] === "string") return undefined;
@@ -46,29 +48,35 @@ function refuseNoPath({ f, argument }: Call): string | undefined {
 function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState[] {
   if (!operations.includes(call.f)) return [];
   const request = fieldsOf(call.argument);
-  const expected = typeof request["version"] === "number" ? request["version"] : anyVersion;
-  const error = expectedError(state, call.f, expected);
+  const error = expectedError(state, call.f, versionAskedBy(call));
+
   // Without a response, the state alone decides whether the call succeeds.
   if (call.result === undefined)
     return error === undefined ? [applyRequest(state, call.f, request)] : [state];
 
   const recordedError = errorOf(call.result);
   if (recordedError !== undefined) {
-    const describesZnode =
-      recordedError === "BadVersion" || recordedError === "NoNode" || recordedError === "NodeExists";
-    return !describesZnode || recordedError === error ? [state] : [];
+    const isPossible = recordedError === error || !znodeErrors.includes(recordedError);
+    return isPossible ? [state] : [];
   }
+
   if (error !== undefined) return [];
   const next = applyRequest(state, call.f, request);
   return matchesResponse(next, call) ? [next] : [];
 }
 
+function versionAskedBy(call: Call): number {
+  const { version } = fieldsOf(call.argument);
+  return typeof version === "number" ? version : anyVersion;
+}
+
 /** The error that the znode gives to a call, if it gives one. */
-function expectedError(state: VersionedState, f: string, expected: number): string | undefined {
+function expectedError(state: VersionedState, f: string, askedVersion: number): string | undefined {
   if (f === "create") return state === "absent" ? undefined : "NodeExists";
   if (state === "absent") return "NoNode";
-  const conditional = f === "setData" || f === "delete" || f === "check";
-  return conditional && expected !== anyVersion && expected !== state.version ? "BadVersion" : undefined;
+  const checksVersion = f === "setData" || f === "delete" || f === "check";
+  const versionMatches = askedVersion === anyVersion || askedVersion === state.version;
+  return checksVersion && !versionMatches ? "BadVersion" : undefined;
 }
 
 function applyRequest(
@@ -85,11 +93,19 @@ function applyRequest(
 
 /** Whether the response shows this state. */
 function matchesResponse(state: VersionedState, call: Call): boolean {
-  const result = fieldsOf(call.result);
-  const stat = result["stat"] as unknown as Stat | undefined;
   if (state === "absent") return true;
-  if (stat !== undefined && call.f !== "delete" && stat.version !== state.version) return false;
-  return call.f !== "getData" || result["data"] === undefined || result["data"] === state.data;
+  const stat = statOf(call.result);
+  if (stat !== undefined && stat.version !== state.version) return false;
+  const data = dataReadBy(call);
+  return data === undefined || data === state.data;
+}
+
+function dataReadBy(call: Call): Json | undefined {
+  return call.f === "getData" ? fieldsOf(call.result)["data"] : undefined;
+}
+
+function statOf(result: Json | undefined): Stat | undefined {
+  return fieldsOf(result)["stat"] as unknown as Stat | undefined;
 }
 
 function errorOf(result: Json | undefined): string | undefined {
@@ -98,20 +114,22 @@ function errorOf(result: Json | undefined): string | undefined {
 }
 
 function describeCall(call: Call): string {
-  const { path, data, version } = fieldsOf(call.argument);
-  const condition = typeof version === "number" && version !== anyVersion ? ` if version ${version}` : "";
+  const { path, data } = fieldsOf(call.argument);
+  const version = versionAskedBy(call);
+  const condition = version === anyVersion ? "" : ` if version ${version}`;
   const written = data === undefined ? "" : ` ${JSON.stringify(data)}`;
   return `${call.f} ${String(path)}${written}${condition} -> ${describeResponse(call)}`;
 }
 
 function describeResponse(call: Call): string {
   if (call.result === undefined) return "?";
-  const result = fieldsOf(call.result);
-  const stat = result["stat"] as unknown as Stat | undefined;
-  const shown = [
-    errorOf(call.result),
-    call.f === "getData" && result["data"] !== undefined ? JSON.stringify(result["data"]) : undefined,
-    stat === undefined ? undefined : `version ${stat.version}`,
-  ].filter((part) => part !== undefined);
-  return shown.join(", ") || "ok";
+  const error = errorOf(call.result);
+  const data = dataReadBy(call);
+  const stat = statOf(call.result);
+
+  const parts: string[] = [];
+  if (error !== undefined) parts.push(error);
+  if (data !== undefined) parts.push(JSON.stringify(data));
+  if (stat !== undefined) parts.push(`version ${stat.version}`);
+  return parts.join(", ") || "ok";
 }

@@ -1,10 +1,13 @@
 import { createHash } from "node:crypto";
 import type { Acl, AuthId, ClientRequest, SubRequest } from "./operations.ts";
 
+/** The bits of `Acl.permissions`, as in ZooDefs.Perms. */
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
+const allPermissions =
+  permission.read | permission.write | permission.create | permission.delete | permission.admin;
 
-export const openAcl: readonly Acl[] = [{ permissions: 31, scheme: "world", id: "anyone" }];
-export const readAcl: readonly Acl[] = [{ permissions: 1, scheme: "world", id: "anyone" }];
+export const openAcl: readonly Acl[] = [{ permissions: allPermissions, scheme: "world", id: "anyone" }];
+export const readAcl: readonly Acl[] = [{ permissions: permission.read, scheme: "world", id: "anyone" }];
 
 /** The identity that `addAuth digest user:password` gives: user:base64(SHA-1(user:password)). */
 export function digestIdentity(userAndPassword: string): AuthId {
@@ -43,20 +46,26 @@ export function resolveAcl(
   identities: readonly AuthId[],
 ): readonly Acl[] | undefined {
   if (acl === undefined || acl === openAcl) return openAcl;
+  if (acl.length === 0) return undefined;
+
   const resolved: Acl[] = [];
   const unique = acl.filter((entry, i) => acl.findIndex((other) => sameEntry(entry, other)) === i);
-  if (unique.length === 0) return undefined;
   for (const entry of unique) {
-    if (entry.scheme === "auth") {
-      const digests = identities.filter((identity) => identity.scheme === "digest");
-      if (digests.length === 0) return undefined;
-      // A connection that authenticates twice in the same way has that identity once.
-      for (const id of new Set(digests.map((identity) => identity.id)))
-        resolved.push({ permissions: entry.permissions, scheme: "digest", id });
-    } else if (isValidEntry(entry)) resolved.push(entry);
-    else return undefined;
+    const entries = resolveEntry(entry, identities);
+    if (entries.length === 0) return undefined;
+    resolved.push(...entries);
   }
   return sameAcl(resolved, openAcl) ? openAcl : resolved;
+}
+
+/** Returns the entries that are stored for one requested entry, or none if it is invalid. */
+function resolveEntry(entry: Acl, identities: readonly AuthId[]): readonly Acl[] {
+  if (entry.scheme !== "auth") return isValidEntry(entry) ? [entry] : [];
+
+  const digests = identities.filter((identity) => identity.scheme === "digest");
+  // A connection that authenticates twice in the same way has that identity once.
+  const ids = new Set(digests.map((identity) => identity.id));
+  return [...ids].map((id) => ({ permissions: entry.permissions, scheme: "digest", id }));
 }
 
 /** The list as getACL shows it to someone without ADMIN: the digests' hashes hidden. */
@@ -68,10 +77,10 @@ export function maskedAcl(acl: readonly Acl[]): readonly Acl[] {
 
 /** A request as a workload's history has it. Digest ids stay, because checks compare them with the disks. */
 export function withoutPasswords<Request extends ClientRequest | SubRequest>(request: Request): Request {
-  if (request.op === "addAuth")
-    return request.scheme === "digest"
-      ? { ...request, auth: "", id: digestIdentity(request.auth).id }
-      : { ...request, auth: "" };
+  if (request.op === "addAuth") {
+    if (request.scheme !== "digest") return { ...request, auth: "" };
+    return { ...request, auth: "", id: digestIdentity(request.auth).id };
+  }
   if (request.op === "multi") return { ...request, operations: request.operations.map(withoutPasswords) };
   if (!("acl" in request) || request.acl?.some(({ scheme }) => scheme === "auth") !== true) return request;
   // A server ignores the id of this scheme, yet people write "user:password" there.
@@ -97,20 +106,29 @@ function isValidEntry(entry: Acl): boolean {
   return false;
 }
 
-/** Reads "10.0.0.0/8", or a single address such as "10.0.0.1". `bits` is the length of the prefix. */
-function parseBlock(text: string): { address: number; bits: number } | undefined {
-  const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?:\/(\d{1,2}))?$/.exec(text);
-  if (match === null) return undefined;
-  const parts = match.slice(1, 5).map(Number);
-  const bits = match[5] === undefined ? 32 : Number(match[5]);
-  if (parts.some((part) => part > 255) || bits > 32) return undefined;
-  return { address: parts.reduce((sum, part) => sum * 256 + part, 0), bits };
+const addressBits = 32;
+
+/** The IPv4 addresses that share their first `prefixBits` with `address`. */
+interface AddressBlock {
+  readonly address: number;
+  readonly prefixBits: number;
+}
+
+/** Reads "10.0.0.0/8", or a single address such as "10.0.0.1". */
+function parseBlock(text: string): AddressBlock | undefined {
+  const parts = /^(?<address>\d{1,3}(?:\.\d{1,3}){3})(?:\/(?<prefix>\d{1,2}))?$/.exec(text)?.groups;
+  if (parts === undefined) return undefined;
+
+  const octets = parts["address"]!.split(".").map(Number);
+  const prefixBits = Number(parts["prefix"] ?? addressBits);
+  if (octets.some((octet) => octet > 255) || prefixBits > addressBits) return undefined;
+  return { address: octets.reduce((sum, octet) => sum * 256 + octet, 0), prefixBits };
 }
 
 function addressMatches(address: string, block: string): boolean {
   const own = parseBlock(address);
   const allowed = parseBlock(block);
   if (own === undefined || allowed === undefined) return false;
-  const size = 2 ** (32 - allowed.bits);
-  return Math.floor(own.address / size) === Math.floor(allowed.address / size);
+  const blockSize = 2 ** (addressBits - allowed.prefixBits);
+  return Math.floor(own.address / blockSize) === Math.floor(allowed.address / blockSize);
 }

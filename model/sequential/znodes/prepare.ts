@@ -9,6 +9,12 @@ import type {
   SubRequest,
   ZnodeRequest,
 } from "./operations.ts";
+import {
+  createdRecord,
+  deletedRecord,
+  OutstandingChanges,
+  type ChangeRecord,
+} from "./outstanding-changes.ts";
 import { isSpecialPath, isValidPath, parentPath, sequenceSuffix } from "./paths.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 import type { CreateBody, SubTransactionBody, TransactionBody, TransactionHeader } from "./transactions.ts";
@@ -34,21 +40,6 @@ export interface PrepareOptions {
   readonly appliesAtOnce?: boolean;
 }
 
-/** What a node will be once everything outstanding is applied (ZooKeeperServer.ChangeRecord). */
-interface ChangeRecord {
-  readonly zxid: Zxid;
-  readonly path: string;
-  readonly exists: boolean;
-  readonly version: number;
-  /** The number of children that were ever created, which names the next sequential one. */
-  readonly creates: number;
-  readonly aversion: number;
-  /** The node's ephemeralOwner. */
-  readonly owner: string;
-  readonly childCount: number;
-  readonly acl: readonly Acl[];
-}
-
 interface TrackedSession {
   readonly timeoutMs: number;
   /** The server through which the client is connected. Requests through another one get SessionMoved. */
@@ -56,12 +47,21 @@ interface TrackedSession {
   closing: boolean;
 }
 
+/** Who sent a request, and which transaction it becomes. */
+interface RequestContext {
+  readonly header: TransactionHeader;
+  readonly identities: readonly AuthId[];
+  /** The server that received the request. */
+  readonly owner: string | undefined;
+}
+
+type RequestOf<Op> = Extract<WriteRequest, { op: Op }>;
 type Prepared = TransactionBody | ErrorCode;
+/** The result for an operation that can be part of a multi. */
 type PreparedSub = SubTransactionBody | ErrorCode;
 
-const noPaths: readonly string[] = [];
-/** Applied records are dropped in batches, because that copies the list. */
-const appliedRecordsMax = 1024;
+/** A request that expects this version accepts every version. */
+const anyVersion = -1;
 /** A TTL has five bytes. */
 const ttlMaxMs = 0xff_ffff_ffff;
 
@@ -77,22 +77,15 @@ const ttlMaxMs = 0xff_ffff_ffff;
  * A request that has several faults gets the error of the first check, so the checks keep ZooKeeper's order.
  */
 export class RequestPreparation {
-  readonly #tree: ZnodeTree;
+  readonly #outstanding: OutstandingChanges;
   readonly #features: ServerFeatures;
   readonly #extendedTypes: boolean;
   readonly #checkSessions: boolean;
   readonly #appliesAtOnce: boolean;
   readonly #sessions = new Map<string, TrackedSession>();
-  /** The newest outstanding record of each path (outstandingChangesForPath). */
-  readonly #latest = new Map<string, ChangeRecord>();
-  /** In the order of their zxids. The first `#applied` of them are in the tree, and wait to be dropped. */
-  #outstanding: ChangeRecord[] = [];
-  #applied = 0;
-  /** Each path's record before the multi that is being prepared; undefined outside a multi. */
-  #undo: (readonly [string, ChangeRecord | undefined])[] | undefined;
 
   constructor(tree: ZnodeTree, options: PrepareOptions = {}) {
-    this.#tree = tree;
+    this.#outstanding = new OutstandingChanges(tree);
     this.#features = options.features ?? latestFeatures;
     this.#extendedTypes = options.extendedTypes ?? false;
     this.#checkSessions = options.checkSessions ?? true;
@@ -109,8 +102,7 @@ export class RequestPreparation {
     identities: readonly AuthId[] = [],
     owner?: string,
   ): TransactionBody {
-    const prepared = this.#prepareAny(header, request, identities, owner);
-    return typeof prepared === "string" ? { type: "error", error: prepared } : prepared;
+    return asTransaction(this.#prepareRequest(request, { header, identities, owner }));
   }
 
   createSession(header: TransactionHeader, timeoutMs: number, owner?: string): TransactionBody {
@@ -135,21 +127,11 @@ export class RequestPreparation {
 
   /** The client's own close, or the expiry by the leader: deletes all ephemeral nodes in one step. */
   closeSession(header: TransactionHeader): TransactionBody {
-    const paths = new Set(this.#tree.ephemeralsOf(header.session));
-    for (let i = this.#applied; i < this.#outstanding.length; i++) {
-      const record = this.#outstanding[i];
-      if (record === undefined) continue;
-      if (!record.exists) paths.delete(record.path);
-      else if (record.owner === header.session) paths.add(record.path);
+    const paths = this.#outstanding.ephemeralsOf(header.session);
+    if (this.#keepsRecords()) {
+      for (const path of paths) this.#recordEphemeralDeletion(header.zxid, path);
     }
-    for (const path of this.#keepsRecords ? paths : noPaths) {
-      // As in ZooKeeper, and unlike a plain delete, the parent's record keeps its count of children.
-      const parent = this.#getRecord(parentPath(path));
-      if (parent !== undefined && this.#features.closeSessionListsPaths) {
-        this.#addChangeRecord({ ...parent, zxid: header.zxid });
-      }
-      this.#addChangeRecord(deletedRecord(header.zxid, path));
-    }
+
     const tracked = this.#sessions.get(header.session);
     if (tracked !== undefined) tracked.closing = true;
     return { type: "closeSession", paths: this.#features.closeSessionListsPaths ? [...paths] : null };
@@ -157,25 +139,12 @@ export class RequestPreparation {
 
   /** The deletion of an empty container or an expired TTL node, which the leader proposes to itself. */
   deleteContainer(header: TransactionHeader, path: string): TransactionBody {
-    const prepared = this.#deleteContainer(header.zxid, path);
-    return typeof prepared === "string" ? { type: "error", error: prepared } : prepared;
+    return asTransaction(this.#deleteContainer(header.zxid, path));
   }
 
   /** The transaction with this zxid, and all before it, are applied to the tree. */
   applied(zxid: Zxid): void {
-    while (this.#applied < this.#outstanding.length) {
-      const record = this.#outstanding[this.#applied];
-      if (record === undefined || record.zxid > zxid) break;
-      if (this.#latest.get(record.path) === record) this.#latest.delete(record.path);
-      this.#applied++;
-    }
-    if (this.#applied === this.#outstanding.length) {
-      this.#outstanding.length = 0;
-      this.#applied = 0;
-    } else if (this.#applied > appliedRecordsMax && this.#applied * 2 > this.#outstanding.length) {
-      this.#outstanding = this.#outstanding.slice(this.#applied);
-      this.#applied = 0;
-    }
+    this.#outstanding.forgetUpTo(zxid);
   }
 
   /** The session's closing transaction is applied, so the session is forgotten. */
@@ -183,240 +152,206 @@ export class RequestPreparation {
     this.#sessions.delete(session);
   }
 
-  #prepareAny(
-    header: TransactionHeader,
-    request: WriteRequest,
-    identities: readonly AuthId[],
-    owner: string | undefined,
-  ): Prepared {
-    if (request.op === "closeSession") return this.closeSession(header);
-    if (request.op === "multi") return this.#multi(header, request.operations, identities, owner);
-    if (request.op === "reconfig") {
-      return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
+  #prepareRequest(request: WriteRequest, context: RequestContext): Prepared {
+    switch (request.op) {
+      case "closeSession":
+        return this.closeSession(context.header);
+      case "multi":
+        return this.#multi(request.operations, context);
+      case "reconfig":
+        return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
+      case "setACL":
+        return this.checkSession(context.header.session, context.owner) ?? this.#setAcl(request, context);
+      default:
+        return this.#prepareOperation(request, context);
     }
-    if (request.op !== "setACL") return this.#prepareOperation(header, request, identities, owner);
-    return this.checkSession(header.session, owner) ?? this.#setAcl(header, request, identities);
-  }
-
-  #setAcl(
-    header: TransactionHeader,
-    request: Extract<WriteRequest, { op: "setACL" }>,
-    identities: readonly AuthId[],
-  ): Prepared {
-    if (!isValidPath(request.path)) return "BadArguments";
-    const acl = resolveAcl(request.acl, identities);
-    if (acl === undefined) return "InvalidACL";
-    const node = this.#getRecord(request.path);
-    if (node === undefined) return "NoNode";
-    if (!isPermitted(node.acl, permission.admin, identities)) return "NoAuth";
-    const aversion = this.#nextVersion(node.aversion, request.version);
-    if (aversion === undefined) return "BadVersion";
-    // As in ZooKeeper, the record keeps the old list until the transaction is applied.
-    if (this.#keepsRecords) this.#addChangeRecord({ ...node, zxid: header.zxid, aversion });
-    return { type: "setACL", path: request.path, acl, version: aversion };
   }
 
   /**
    * Each part sees the records of the parts before it. The first error takes those records back, and all
    * later parts get RuntimeInconsistency.
    */
-  #multi(
-    header: TransactionHeader,
-    operations: readonly SubRequest[],
-    identities: readonly AuthId[],
-    owner: string | undefined,
-  ): TransactionBody {
+  #multi(operations: readonly SubRequest[], context: RequestContext): TransactionBody {
     const transactions: SubTransactionBody[] = [];
-    const before = this.#outstanding.length;
-    this.#undo = [];
-    let failed = false;
+    this.#outstanding.beginMulti();
     for (const operation of operations) {
-      const prepared = failed
-        ? "RuntimeInconsistency"
-        : this.#prepareOperation(header, operation, identities, owner);
-      if (typeof prepared !== "string") {
-        transactions.push(prepared);
-        continue;
+      const prepared = this.#prepareOperation(operation, context);
+      if (typeof prepared === "string") {
+        transactions.push({ type: "error", error: prepared });
+        this.#outstanding.rollBack();
+        break;
       }
-      transactions.push({ type: "error", error: prepared });
-      if (!failed) this.#rollBack(before);
-      failed = true;
+      transactions.push(prepared);
     }
-    this.#undo = undefined;
-    if (this.#appliesAtOnce) this.applied(header.zxid);
+    this.#outstanding.endMulti();
+
+    while (transactions.length < operations.length) {
+      transactions.push({ type: "error", error: "RuntimeInconsistency" });
+    }
+    if (this.#appliesAtOnce) this.applied(context.header.zxid);
     return { type: "multi", transactions };
   }
 
-  #rollBack(outstanding: number): void {
-    this.#outstanding.length = outstanding;
-    for (const [path, record] of (this.#undo ?? []).reverse()) {
-      if (record === undefined) this.#latest.delete(path);
-      else this.#latest.set(path, record);
-    }
-    this.#undo = [];
-  }
-
-  #prepareOperation(
-    header: TransactionHeader,
-    request: SubRequest,
-    identities: readonly AuthId[],
-    owner: string | undefined,
-  ): PreparedSub {
+  #prepareOperation(request: SubRequest, context: RequestContext): PreparedSub {
     if (request.op === "create" && isTtl(request.mode)) {
-      const refused = this.#refuseTtl(request.ttlMs);
-      if (refused !== undefined) return refused;
+      const ttlError = this.#checkTtl(request.ttlMs);
+      if (ttlError !== undefined) return ttlError;
     }
-    const sessionError = this.checkSession(header.session, owner);
+    const sessionError = this.checkSession(context.header.session, context.owner);
     if (sessionError !== undefined) return sessionError;
+
     switch (request.op) {
       case "create":
-        return this.#create(header, request, identities);
+        return this.#create(request, context);
       case "delete":
-        return this.#delete(header.zxid, request.path, request.version, identities);
-      case "setData": {
-        if (!isValidPath(request.path)) return "BadArguments";
-        const node = this.#getRecord(request.path);
-        if (node === undefined) return "NoNode";
-        if (!isPermitted(node.acl, permission.write, identities)) return "NoAuth";
-        const version = this.#nextVersion(node.version, request.version);
-        if (version === undefined) return "BadVersion";
-        if (this.#keepsRecords) this.#addChangeRecord({ ...node, zxid: header.zxid, version });
-        return { type: "setData", path: request.path, data: request.data, version };
-      }
-      case "check": {
-        if (!isValidPath(request.path)) return "BadArguments";
-        const node = this.#getRecord(request.path);
-        if (node === undefined) return "NoNode";
-        if (!isPermitted(node.acl, permission.read, identities)) return "NoAuth";
-        const version = this.#nextVersion(node.version, request.version);
-        return version === undefined ? "BadVersion" : { type: "check", path: request.path, version };
-      }
+        return this.#delete(request, context);
+      case "setData":
+        return this.#setData(request, context);
+      case "check":
+        return this.#check(request, context);
     }
   }
 
-  #refuseTtl(ttlMs: number | undefined): ErrorCode | undefined {
+  #checkTtl(ttlMs: number | undefined): ErrorCode | undefined {
     if (!this.#extendedTypes || !this.#features.extendedOperations) return "Unimplemented";
     return ttlMs === undefined || ttlMs <= 0 || ttlMs > ttlMaxMs ? "BadArguments" : undefined;
   }
 
-  #create(header: TransactionHeader, request: CreateRequest, identities: readonly AuthId[]): PreparedSub {
-    const { mode, data } = request;
+  #create(request: CreateRequest, { header, identities }: RequestContext): PreparedSub {
+    const { mode } = request;
     if (mode === "container" && !this.#features.extendedOperations) return "Unimplemented";
-    let path = request.path;
-    const slash = path.lastIndexOf("/");
-    if (slash === -1 || path.includes("\0")) return "BadArguments";
+    if (isMalformed(request.path)) return "BadArguments";
     const acl = resolveAcl(request.acl, identities);
     if (acl === undefined) return "InvalidACL";
-    const parent = this.#getRecord(slash === 0 ? "/" : path.slice(0, slash));
+
+    const parent = this.#outstanding.node(parentPath(request.path));
     if (parent === undefined) return "NoNode";
     if (!isPermitted(parent.acl, permission.create, identities)) return "NoAuth";
-    if (isSequential(mode)) path += sequenceSuffix(parent.creates);
+
+    // The path is validated with its suffix, because "/queue/" is a valid prefix for a sequential node.
+    const path = isSequential(mode) ? request.path + sequenceSuffix(parent.creates) : request.path;
     if (!isValidPath(path)) return "BadArguments";
-    if (this.#exists(path)) return "NodeExists";
+    if (this.#outstanding.exists(path)) return "NodeExists";
     if (ownerKind(parent.owner) === "session") return "NoChildrenForEphemerals";
 
-    const creates = (parent.creates + 1) | 0;
-    if (this.#keepsRecords) {
-      this.#addChangeRecord({ ...parent, zxid: header.zxid, creates, childCount: parent.childCount + 1 });
+    const creates = incrementInt32(parent.creates);
+    if (this.#keepsRecords()) {
+      this.#outstanding.add({ ...parent, zxid: header.zxid, creates, childCount: parent.childCount + 1 });
       const owner = ownerFor(mode, header.session, request.ttlMs);
-      this.#addChangeRecord(newRecord(header.zxid, path, owner, acl));
+      this.#outstanding.add(createdRecord(header.zxid, path, owner, acl));
     }
-    return createBody(path, data, acl, mode, creates, request.ttlMs);
+    return createBody(request, path, acl, creates);
   }
 
-  #delete(zxid: Zxid, path: string, version: number, identities: readonly AuthId[]): PreparedSub {
-    if (!path.includes("/") || path.includes("\0") || isSpecialPath(path)) return "BadArguments";
-    const parent = this.#getRecord(parentPath(path));
-    if (parent === undefined) return "NoNode";
-    const allowed = isPermitted(parent.acl, permission.delete, identities);
-    if (!allowed && this.#features.deleteChecksAclFirst) return "NoAuth";
-    const node = this.#getRecord(path);
+  #setData(request: RequestOf<"setData">, { header, identities }: RequestContext): PreparedSub {
+    if (!isValidPath(request.path)) return "BadArguments";
+    const node = this.#outstanding.node(request.path);
     if (node === undefined) return "NoNode";
-    if (!allowed) return "NoAuth";
-    if (this.#nextVersion(node.version, version) === undefined) return "BadVersion";
+    if (!isPermitted(node.acl, permission.write, identities)) return "NoAuth";
+    if (!matchesVersion(request.version, node.version)) return "BadVersion";
+
+    const version = this.#nextVersion(node.version);
+    if (this.#keepsRecords()) this.#outstanding.add({ ...node, zxid: header.zxid, version });
+    return { type: "setData", path: request.path, data: request.data, version };
+  }
+
+  #check(request: RequestOf<"check">, { identities }: RequestContext): PreparedSub {
+    if (!isValidPath(request.path)) return "BadArguments";
+    const node = this.#outstanding.node(request.path);
+    if (node === undefined) return "NoNode";
+    if (!isPermitted(node.acl, permission.read, identities)) return "NoAuth";
+    if (!matchesVersion(request.version, node.version)) return "BadVersion";
+
+    return { type: "check", path: request.path, version: this.#nextVersion(node.version) };
+  }
+
+  #setAcl(request: RequestOf<"setACL">, { header, identities }: RequestContext): Prepared {
+    if (!isValidPath(request.path)) return "BadArguments";
+    const acl = resolveAcl(request.acl, identities);
+    if (acl === undefined) return "InvalidACL";
+    const node = this.#outstanding.node(request.path);
+    if (node === undefined) return "NoNode";
+    if (!isPermitted(node.acl, permission.admin, identities)) return "NoAuth";
+    if (!matchesVersion(request.version, node.aversion)) return "BadVersion";
+
+    const aversion = this.#nextVersion(node.aversion);
+    // As in ZooKeeper, the record keeps the old list until the transaction is applied.
+    if (this.#keepsRecords()) this.#outstanding.add({ ...node, zxid: header.zxid, aversion });
+    return { type: "setACL", path: request.path, acl, version: aversion };
+  }
+
+  #delete({ path, version }: RequestOf<"delete">, { header, identities }: RequestContext): PreparedSub {
+    if (isMalformed(path) || isSpecialPath(path)) return "BadArguments";
+    const parent = this.#outstanding.node(parentPath(path));
+    if (parent === undefined) return "NoNode";
+    const mayDelete = isPermitted(parent.acl, permission.delete, identities);
+    if (!mayDelete && this.#features.deleteChecksAclFirst) return "NoAuth";
+
+    const node = this.#outstanding.node(path);
+    if (node === undefined) return "NoNode";
+    if (!mayDelete) return "NoAuth";
+    if (!matchesVersion(version, node.version)) return "BadVersion";
     if (node.childCount > 0) return "NotEmpty";
-    this.#recordDeletion(zxid, path, parent);
+
+    this.#recordDeletion(header.zxid, path, parent);
     return { type: "delete", path };
   }
 
   #deleteContainer(zxid: Zxid, path: string): PreparedSub {
-    if (!path.includes("/") || path.includes("\0") || isSpecialPath(path)) return "BadArguments";
-    const node = this.#getRecord(path);
+    if (isMalformed(path) || isSpecialPath(path)) return "BadArguments";
+    const node = this.#outstanding.node(path);
     if (node === undefined) return "NoNode";
     if (node.childCount > 0) return "NotEmpty";
     if (ownerKind(node.owner) === "session") return "BadVersion";
-    const parent = this.#getRecord(parentPath(path));
+    const parent = this.#outstanding.node(parentPath(path));
     if (parent === undefined) return "NoNode";
+
     this.#recordDeletion(zxid, path, parent);
     return { type: "deleteContainer", path };
   }
 
   #recordDeletion(zxid: Zxid, path: string, parent: ChangeRecord): void {
-    if (!this.#keepsRecords) return;
-    this.#addChangeRecord({ ...parent, zxid, childCount: parent.childCount - 1 });
-    this.#addChangeRecord(deletedRecord(zxid, path));
+    if (!this.#keepsRecords()) return;
+    this.#outstanding.add({ ...parent, zxid, childCount: parent.childCount - 1 });
+    this.#outstanding.add(deletedRecord(zxid, path));
   }
 
-  /** The version after a change, or undefined if the expected version is not the current one. */
-  #nextVersion(current: number, expected: number): number | undefined {
-    if (expected !== -1 && expected !== current) return undefined;
-    const next = (current + 1) | 0;
-    return next === -1 && this.#features.versionSkipsMinusOne ? 0 : next;
+  /** As in ZooKeeper, and unlike a plain delete, the parent's record keeps its count of children. */
+  #recordEphemeralDeletion(zxid: Zxid, path: string): void {
+    const parent = this.#outstanding.node(parentPath(path));
+    if (parent !== undefined && this.#features.closeSessionListsPaths) {
+      this.#outstanding.add({ ...parent, zxid });
+    }
+    this.#outstanding.add(deletedRecord(zxid, path));
   }
 
-  /** Whether what is prepared now is looked at again before it is applied. */
-  get #keepsRecords(): boolean {
-    const isInMulti = this.#undo !== undefined;
-    return !this.#appliesAtOnce || isInMulti;
+  #nextVersion(current: number): number {
+    const next = incrementInt32(current);
+    return next === anyVersion && this.#features.versionSkipsMinusOne ? 0 : next;
   }
 
-  #exists(path: string): boolean {
-    const record = this.#latest.get(path);
-    return record === undefined ? this.#tree.node(path) !== undefined : record.exists;
-  }
-
-  /** The node as it will be after the outstanding transactions; undefined if it will not exist. */
-  #getRecord(path: string): ChangeRecord | undefined {
-    const record = this.#latest.get(path);
-    if (record !== undefined) return record.exists ? record : undefined;
-    const node = this.#tree.node(path);
-    if (node === undefined) return undefined;
-    return {
-      zxid: -1,
-      path,
-      exists: true,
-      version: node.version,
-      creates: node.creates,
-      aversion: node.aversion,
-      owner: node.ephemeralOwner,
-      childCount: node.children === undefined ? 0 : node.children.size,
-      acl: node.acl,
-    };
-  }
-
-  #addChangeRecord(record: ChangeRecord): void {
-    this.#undo?.push([record.path, this.#latest.get(record.path)]);
-    this.#outstanding.push(record);
-    this.#latest.set(record.path, record);
+  /** Records are needed only if another operation can be prepared before this one is applied. */
+  #keepsRecords(): boolean {
+    return !this.#appliesAtOnce || this.#outstanding.isInMulti;
   }
 }
 
-function newRecord(zxid: Zxid, path: string, owner: string, acl: readonly Acl[]): ChangeRecord {
-  return { zxid, path, exists: true, version: 0, creates: 0, aversion: 0, owner, childCount: 0, acl };
+function asTransaction(prepared: Prepared): TransactionBody {
+  return typeof prepared === "string" ? { type: "error", error: prepared } : prepared;
 }
 
-function deletedRecord(zxid: Zxid, path: string): ChangeRecord {
-  return {
-    zxid,
-    path,
-    exists: false,
-    version: 0,
-    creates: 0,
-    aversion: 0,
-    owner: noOwner,
-    childCount: 0,
-    acl: [],
-  };
+/** The rough check that ZooKeeper makes before it looks for the parent. `isValidPath` is stricter. */
+function isMalformed(path: string): boolean {
+  return !path.includes("/") || path.includes("\0");
+}
+
+function matchesVersion(expected: number, actual: number): boolean {
+  return expected === anyVersion || expected === actual;
+}
+
+/** Adds 1, and wraps around as a Java int does. */
+function incrementInt32(value: number): number {
+  return (value + 1) | 0;
 }
 
 export function isSequential(mode: CreateMode): boolean {
@@ -442,12 +377,10 @@ function ownerFor(mode: CreateMode, session: string, ttlMs: number | undefined):
 }
 
 function createBody(
+  { mode, data, ttlMs }: CreateRequest,
   path: string,
-  data: string | null,
   acl: readonly Acl[],
-  mode: CreateMode,
   parentCversion: number,
-  ttlMs: number | undefined,
 ): CreateBody {
   if (isTtl(mode) && ttlMs !== undefined) {
     return { type: "createTTL", path, data, acl, ephemeral: false, parentCversion, ttlMs };

@@ -17,7 +17,7 @@ import { countBelow, ephemeralsBelow, shownIdentities } from "./queries.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 import type { Applied, TransactionBody, TransactionHeader } from "./transactions.ts";
 import { type TreeListener, ZnodeTree } from "./tree.ts";
-import { watchMode, WatchManager } from "./watches.ts";
+import { WatchManager } from "./watches.ts";
 import { statOf, type Znode, ttlOf } from "./znode.ts";
 
 /** What a server answers from its own tree, without a transaction. */
@@ -68,8 +68,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
     this.#deliver = options.deliver;
     this.#identities = options.identities ?? (() => []);
     this.#session = options.session ?? (() => "");
-    this.#dataWatches = new WatchManager(this.features);
-    this.#childWatches = new WatchManager(this.features);
+    this.#dataWatches = new WatchManager(this.#notify, this.features);
+    this.#childWatches = new WatchManager(this.#notify, this.features);
     this.#tree = options.tree === undefined ? new ZnodeTree({ listener: this }) : options.tree.copy(this);
   }
 
@@ -158,19 +158,19 @@ export class ZnodeServer<Watcher> implements TreeListener {
   }
 
   created(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
-    this.#dataWatches.trigger(path, "NodeCreated", zxid, acl, this.#notify);
-    this.#childWatches.trigger(parent, "NodeChildrenChanged", zxid, parentAcl, this.#notify);
+    this.#dataWatches.trigger({ type: "NodeCreated", path, zxid }, acl);
+    this.#childWatches.trigger({ type: "NodeChildrenChanged", path: parent, zxid }, parentAcl);
   }
 
   deleted(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
     // A connection with both kinds of watches on the path gets only one NodeDeleted.
-    const notified = this.#dataWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify);
-    this.#childWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify, notified);
-    this.#childWatches.trigger(parent, "NodeChildrenChanged", zxid, parentAcl, this.#notify);
+    const notified = this.#dataWatches.trigger({ type: "NodeDeleted", path, zxid }, acl);
+    this.#childWatches.trigger({ type: "NodeDeleted", path, zxid }, acl, notified);
+    this.#childWatches.trigger({ type: "NodeChildrenChanged", path: parent, zxid }, parentAcl);
   }
 
   dataChanged(path: string, zxid: Zxid, acl: readonly Acl[]): void {
-    this.#dataWatches.trigger(path, "NodeDataChanged", zxid, acl, this.#notify);
+    this.#dataWatches.trigger({ type: "NodeDataChanged", path, zxid }, acl);
   }
 
   readonly #notify = (watcher: Watcher, event: WatchEvent, acl: readonly Acl[] | undefined): void => {
@@ -232,23 +232,23 @@ export class ZnodeServer<Watcher> implements TreeListener {
   #addWatch(request: Extract<ZnodeRequest, { op: "addWatch" }>, watcher: Watcher): ZnodeResponse {
     const zxid = this.#tree.lastProcessedZxid;
     if (!this.features.persistentWatches) return { error: "Unimplemented", zxid };
-    const mode = request.mode === "persistent" ? watchMode.persistent : watchMode.recursive;
+    const mode = request.mode === "persistent" ? "persistent" : "recursive";
     this.#dataWatches.add(request.path, watcher, mode);
-    if (mode === watchMode.persistent || !this.features.watchModesCoexist) {
+    if (mode === "persistent" || !this.features.watchModesCoexist) {
       this.#childWatches.add(request.path, watcher, mode);
     }
     return { error: null, zxid, result: {} };
   }
 
   #hasWatch(path: string, kind: WatcherKind, watcher: Watcher): boolean {
-    const mode = kind === "any" ? undefined : watchMode.standard;
+    const mode = kind === "any" ? undefined : "standard";
     if (kind !== "data" && this.#childWatches.has(path, watcher, mode)) return true;
     return kind !== "children" && this.#dataWatches.has(path, watcher, mode);
   }
 
   #removeWatches(path: string, kind: WatcherKind, watcher: Watcher): boolean {
-    if (kind === "data") return this.#dataWatches.remove(path, watcher, watchMode.standard);
-    if (kind === "children") return this.#childWatches.remove(path, watcher, watchMode.standard);
+    if (kind === "data") return this.#dataWatches.remove(path, watcher, "standard");
+    if (kind === "children") return this.#childWatches.remove(path, watcher, "standard");
     const children = this.#childWatches.remove(path, watcher);
     const data = this.#dataWatches.remove(path, watcher);
     return children || data;
@@ -279,12 +279,12 @@ export class ZnodeServer<Watcher> implements TreeListener {
       else this.#childWatches.add(path, watcher);
     }
     for (const path of request.persistent) {
-      this.#childWatches.add(path, watcher, watchMode.persistent);
-      this.#dataWatches.add(path, watcher, watchMode.persistent);
+      this.#childWatches.add(path, watcher, "persistent");
+      this.#dataWatches.add(path, watcher, "persistent");
     }
     for (const path of request.persistentRecursive) {
-      this.#dataWatches.add(path, watcher, watchMode.recursive);
-      if (!this.features.watchModesCoexist) this.#childWatches.add(path, watcher, watchMode.recursive);
+      this.#dataWatches.add(path, watcher, "recursive");
+      if (!this.features.watchModesCoexist) this.#childWatches.add(path, watcher, "recursive");
     }
   }
 }

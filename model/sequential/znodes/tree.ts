@@ -1,10 +1,11 @@
 import type { Stat } from "../../history/events.ts";
 import type { Zxid } from "../../zxid.ts";
-import { openAcl, readAcl } from "./acl.ts";
-import { countFrom } from "./counters.ts";
+import { readAcl } from "./acl.ts";
 import { byteLength, nodeDigest } from "./digest.ts";
 import { bareNode, newNode, ownerOf } from "./new-node.ts";
+import { observedNode } from "./observed-node.ts";
 import type { Acl, ErrorCode, SubResult, ZnodeResult } from "./operations.ts";
+import { OwnerIndex } from "./owner-index.ts";
 import { nodeName, parentPath } from "./paths.ts";
 import {
   type Applied,
@@ -15,7 +16,7 @@ import {
   type RefusedPart,
   refusalIn,
 } from "./transactions.ts";
-import { noOwner, ownerKind, type Znode, type PersistedZnode, statOf } from "./znode.ts";
+import { type Znode, type PersistedZnode, statOf } from "./znode.ts";
 
 /** Is notified of changes, in the order in which ZooKeeper triggers watches. */
 export interface TreeListener {
@@ -32,6 +33,14 @@ export interface TreeOptions {
   readonly config?: string;
 }
 
+/** The node that a transaction created or wrote, or why it failed. It is undefined for any other success. */
+type ApplyOutcome = Znode | ErrorCode | undefined;
+
+/** As in DataTree, the root is stored under this path, too. */
+const rootAlias = "";
+/** A create transaction has this `parentCversion` if it does not carry the parent's count of creates. */
+const noCversion = -1;
+
 /**
  * The tree of one server: ZooKeeper's DataTree as a deterministic state machine. `apply` takes transactions
  * in zxid order; two trees that applied the same ones are equal (`key`).
@@ -44,13 +53,9 @@ export interface TreeOptions {
  * transaction).
  */
 export class ZnodeTree {
-  /** As in DataTree, the root is here twice: as "/" and as "". */
   #nodes = new Map<string, Znode>();
-  /** The paths of the ephemeral nodes, by the session that owns them. */
-  #ephemerals = new Map<string, Set<string>>();
+  #owners = new OwnerIndex();
   #sessions = new Map<string, number>();
-  #containers = new Set<string>();
-  #ttls = new Set<string>();
   #lastZxid: Zxid = 0;
   /** The sum of the digests of all nodes. */
   #digest = 0;
@@ -60,8 +65,9 @@ export class ZnodeTree {
   constructor(options: TreeOptions = {}) {
     this.#keepsDigest = options.digests ?? false;
     this.#listener = options.listener;
+
     const root = this.#addNode("/", bareNode(""));
-    this.#nodes.set("", root);
+    this.#nodes.set(rootAlias, root);
     const zookeeper = this.#addNode("/zookeeper", bareNode(""));
     root.children = new Set(["zookeeper"]);
     zookeeper.children = new Set(["quota", "config"]);
@@ -81,6 +87,7 @@ export class ZnodeTree {
   }
 
   get size(): number {
+    // `rootAlias` does not count.
     return this.#nodes.size - 1;
   }
 
@@ -90,11 +97,14 @@ export class ZnodeTree {
 
   /** Paths with their nodes, in no particular order. */
   *entries(): Generator<readonly [string, Readonly<Znode>]> {
-    for (const entry of this.#nodes) if (entry[0] !== "") yield entry;
+    for (const entry of this.#nodes) {
+      const [path] = entry;
+      if (path !== rootAlias) yield entry;
+    }
   }
 
   ephemeralsOf(session: string): ReadonlySet<string> {
-    return this.#ephemerals.get(session) ?? emptyPaths;
+    return this.#owners.ephemeralsOf(session);
   }
 
   /**
@@ -106,11 +116,11 @@ export class ZnodeTree {
   }
 
   get containers(): ReadonlySet<string> {
-    return this.#containers;
+    return this.#owners.containers;
   }
 
   get ttls(): ReadonlySet<string> {
-    return this.#ttls;
+    return this.#owners.ttls;
   }
 
   /** Applies the next transaction and answers as the server does (DataTree.processTxn). */
@@ -118,21 +128,23 @@ export class ZnodeTree {
     const zxid = header.zxid;
     if (body.type === "multi") {
       const response = this.#applyMulti(header, body.transactions);
-      this.#advance(zxid);
+      this.#advanceZxid(zxid);
       return response;
     }
     const outcome = this.#applyOne(header, body);
-    this.#advance(zxid);
+    this.#advanceZxid(zxid);
     if (typeof outcome === "string") return { error: outcome, zxid };
     return { error: null, zxid, result: resultOf(body, outcome) };
   }
 
   /** Applies the next transaction without building a response. */
   applyWithoutResponse(header: TransactionHeader, body: TransactionBody): void {
-    if (body.type !== "multi") this.#applyOne(header, body);
-    else if (body.transactions.every((part) => part.type !== "error"))
+    if (body.type !== "multi") {
+      this.#applyOne(header, body);
+    } else if (body.transactions.every((part) => part.type !== "error")) {
       for (const part of body.transactions) this.#applyOne(header, part);
-    this.#advance(header.zxid);
+    }
+    this.#advanceZxid(header.zxid);
   }
 
   /**
@@ -146,34 +158,15 @@ export class ZnodeTree {
     if (stat === undefined) {
       if (old === undefined) return;
       this.#nodes.delete(path);
-      this.#unindex(path, old.ephemeralOwner);
+      this.#owners.remove(path, old.ephemeralOwner);
       parent?.children?.delete(nodeName(path));
       return;
     }
-    if (old !== undefined) this.#unindex(path, old.ephemeralOwner);
-    const { czxid, mzxid, pzxid, ctime, mtime, version, aversion, dataLength } = stat;
-    // A Stat does not show the special owner of a container or a TTL node, so keep the known one.
-    const isOwnerHidden =
-      stat.ephemeralOwner === noOwner && old !== undefined && ownerKind(old.ephemeralOwner) !== "session";
-    const ephemeralOwner = isOwnerHidden ? old.ephemeralOwner : stat.ephemeralOwner;
-    const node: Znode = {
-      data: data === undefined ? (old?.data ?? null) : data,
-      dataLength,
-      acl: old?.acl ?? openAcl,
-      czxid,
-      mzxid,
-      pzxid,
-      ctime,
-      mtime,
-      version,
-      creates: createsShown(stat, old?.creates),
-      aversion,
-      ephemeralOwner,
-      children: old?.children,
-      digest: 0,
-    };
+
+    if (old !== undefined) this.#owners.remove(path, old.ephemeralOwner);
+    const node = observedNode(stat, data, old);
     this.#nodes.set(path, node);
-    this.#index(path, ephemeralOwner);
+    this.#owners.add(path, node.ephemeralOwner);
     if (parent !== undefined && path !== "/") addChild(parent, path);
   }
 
@@ -186,8 +179,8 @@ export class ZnodeTree {
   }
 
   /**
-   * The tree that a snapshot holds, with its digest. Parents come before their children; timeouts in ms by
-   * session.
+   * Builds the tree that a snapshot holds, with its digest. In `nodes`, parents must come before their
+   * children. `sessions` has the timeout of each session in ms.
    */
   static restore(
     nodes: Iterable<readonly [path: string, node: PersistedZnode, ...rest: unknown[]]>,
@@ -200,8 +193,8 @@ export class ZnodeTree {
     for (const [path, persisted] of nodes) {
       const dataLength = byteLength(persisted.data);
       const node = tree.#addNode(path, { ...persisted, dataLength, children: undefined, digest: 0 });
-      tree.#index(path, node.ephemeralOwner);
-      if (path === "/") tree.#nodes.set("", node);
+      tree.#owners.add(path, node.ephemeralOwner);
+      if (path === "/") tree.#nodes.set(rootAlias, node);
       else addChild(tree.#nodes.get(parentPath(path))!, path);
     }
     tree.#sessions = new Map(sessions);
@@ -218,17 +211,15 @@ export class ZnodeTree {
       ...(listener === undefined ? {} : { listener }),
     });
     copy.#nodes = new Map();
-    for (const [path, node] of this.#nodes) {
-      if (path === "") continue;
+    for (const [path, node] of this.entries()) {
       const children = node.children === undefined ? undefined : new Set(node.children);
       copy.#nodes.set(path, { ...node, children });
     }
     const root = copy.#nodes.get("/");
-    if (root !== undefined) copy.#nodes.set("", root);
-    copy.#ephemerals = new Map([...this.#ephemerals].map(([session, paths]) => [session, new Set(paths)]));
+    if (root !== undefined) copy.#nodes.set(rootAlias, root);
+
+    copy.#owners = this.#owners.copy();
     copy.#sessions = new Map(this.#sessions);
-    copy.#containers = new Set(this.#containers);
-    copy.#ttls = new Set(this.#ttls);
     copy.#lastZxid = this.#lastZxid;
     copy.#digest = this.#digest;
     return copy;
@@ -239,7 +230,7 @@ export class ZnodeTree {
    * of paths.
    */
   key(): string {
-    const paths = [...this.#nodes.keys()].filter((path) => path !== "").sort();
+    const paths = [...this.#nodes.keys()].filter((path) => path !== rootAlias).sort();
     const nodes = paths.map((path) => {
       const node = this.#nodes.get(path)!;
       return [path, node.data, node.acl, Object.values(statOf(node)), node.creates, node.ephemeralOwner];
@@ -247,15 +238,11 @@ export class ZnodeTree {
     return JSON.stringify([[...this.#sessions].sort(), nodes]);
   }
 
-  #advance(zxid: Zxid): void {
+  #advanceZxid(zxid: Zxid): void {
     if (zxid > this.#lastZxid) this.#lastZxid = zxid;
   }
 
-  /** The node that was created or written, if any, or why nothing was changed. */
-  #applyOne(
-    header: TransactionHeader,
-    body: Exclude<TransactionBody, { type: "multi" }>,
-  ): Znode | ErrorCode | undefined {
+  #applyOne(header: TransactionHeader, body: Exclude<TransactionBody, { type: "multi" }>): ApplyOutcome {
     switch (body.type) {
       case "create":
       case "createContainer":
@@ -284,8 +271,10 @@ export class ZnodeTree {
 
   #applyMulti(header: TransactionHeader, transactions: readonly SubTransactionBody[]): Applied {
     const refusal = refusalIn({ type: "multi", transactions });
-    if (refusal !== undefined)
+    if (refusal !== undefined) {
       return { error: refusal.error, zxid: header.zxid, results: failedResults(transactions, refusal) };
+    }
+
     const results: SubResult[] = [];
     let error: ErrorCode | null = null;
     for (const body of transactions) {
@@ -303,6 +292,7 @@ export class ZnodeTree {
     const parentName = parentPath(path);
     const parent = this.#nodes.get(parentName);
     if (parent === undefined) return "NoNode";
+
     const existing = this.#nodes.get(path);
     if (existing !== undefined) {
       // Only while a log is replayed over a fuzzy snapshot, which may hold the node already. A snapshot
@@ -310,22 +300,25 @@ export class ZnodeTree {
       existing.acl = body.acl;
       // The replay may have deleted the parent and created it again, without children.
       addChild(parent, path);
-      if (body.parentCversion > parent.creates)
-        this.#countCreate(parentName, parent, body.parentCversion, zxid);
+      this.#countCreate(parentName, parent, body.parentCversion, zxid);
       return "NodeExists";
     }
-    // As in DataTree, -1 means that the transaction has no count. The count overflows like a Java int.
-    const creates = body.parentCversion === -1 ? (parent.creates + 1) | 0 : body.parentCversion;
-    if (creates > parent.creates) this.#countCreate(parentName, parent, creates, zxid);
+
+    // The count overflows like a Java int.
+    const creates = body.parentCversion === noCversion ? (parent.creates + 1) | 0 : body.parentCversion;
+    this.#countCreate(parentName, parent, creates, zxid);
     addChild(parent, path);
+
     const owner = ownerOf(header.session, body);
     const node = this.#addNode(path, newNode(body, owner, zxid, header.timeMs));
-    this.#index(path, owner);
+    this.#owners.add(path, owner);
     this.#listener?.created(path, parentName, zxid, body.acl, parent.acl);
     return node;
   }
 
+  /** Updates a parent for a new child, unless a fuzzy snapshot has counted that child already. */
   #countCreate(parentName: string, parent: Znode, creates: number, zxid: Zxid): void {
+    if (creates <= parent.creates) return;
     parent.creates = creates;
     parent.pzxid = zxid;
     this.#updateDigest(parentName, parent);
@@ -340,11 +333,12 @@ export class ZnodeTree {
       parent.pzxid = zxid;
       this.#updateDigest(parentName, parent);
     }
+
     const node = this.#nodes.get(path);
     if (node === undefined) return false;
     this.#nodes.delete(path);
     this.#digest -= node.digest;
-    this.#unindex(path, node.ephemeralOwner);
+    this.#owners.remove(path, node.ephemeralOwner);
     this.#listener?.deleted(path, parentName, zxid, node.acl, parent.acl);
     return true;
   }
@@ -374,8 +368,7 @@ export class ZnodeTree {
   /** Deletes the paths that the transaction lists, and then any other ephemeral node of the session. */
   #closeSession(header: TransactionHeader, paths: readonly string[] | null): void {
     this.#sessions.delete(header.session);
-    const remaining = this.#ephemerals.get(header.session);
-    this.#ephemerals.delete(header.session);
+    const remaining = this.#owners.removeSession(header.session);
     for (const path of paths ?? []) {
       this.#delete(path, header.zxid);
       remaining?.delete(path);
@@ -395,30 +388,6 @@ export class ZnodeTree {
     this.#digest += digest - node.digest;
     node.digest = digest;
   }
-
-  #index(path: string, owner: string): void {
-    if (owner === noOwner) return;
-    const kind = ownerKind(owner);
-    if (kind === "container") this.#containers.add(path);
-    else if (kind === "ttl") this.#ttls.add(path);
-    else {
-      const paths = this.#ephemerals.get(owner);
-      if (paths === undefined) this.#ephemerals.set(owner, new Set([path]));
-      else paths.add(path);
-    }
-  }
-
-  #unindex(path: string, owner: string): void {
-    if (owner === noOwner) return;
-    const kind = ownerKind(owner);
-    if (kind === "container") this.#containers.delete(path);
-    else if (kind === "ttl") this.#ttls.delete(path);
-    else {
-      const paths = this.#ephemerals.get(owner);
-      paths?.delete(path);
-      if (paths?.size === 0) this.#ephemerals.delete(owner);
-    }
-  }
 }
 
 function addChild(parent: Znode, path: string): void {
@@ -426,20 +395,7 @@ function addChild(parent: Znode, path: string): void {
   parent.children.add(nodeName(path));
 }
 
-/**
- * The count of creates that a Stat shows. `cversion` is creates + deletes, and `numChildren` is creates -
- * deletes, so their sum is twice the count. In 32 bits that loses the count's top bit, so two counts are
- * possible. Picks the one closer to the previously known count, or else the positive one.
- */
-function createsShown({ cversion, numChildren }: Stat, known: number | undefined): number {
-  const one = (cversion + numChildren) >> 1;
-  const other = one ^ (1 << 31);
-  if (known === undefined) return Math.max(one, other);
-  return Math.abs(countFrom(known, one)) < Math.abs(countFrom(known, other)) ? one : other;
-}
-
-const nothing: ZnodeResult = {};
-const emptyPaths: ReadonlySet<string> = new Set();
+const emptyResult: ZnodeResult = {};
 
 /** In a failed multi, operations before the culprit are "ok", and those after it are RuntimeInconsistency. */
 function failedResults(transactions: readonly SubTransactionBody[], { error, at }: RefusedPart): SubResult[] {
@@ -450,14 +406,18 @@ function failedResults(transactions: readonly SubTransactionBody[], { error, at 
 }
 
 function resultOf(body: TransactionBody, node: Znode | undefined): ZnodeResult {
-  if (node === undefined) return nothing;
+  if (node === undefined) return emptyResult;
   const stat = statOf(node);
-  return "parentCversion" in body ? { path: body.path, stat } : { stat };
+  return isCreate(body) ? { path: body.path, stat } : { stat };
 }
 
-function subResult(body: SubTransactionBody, outcome: Znode | ErrorCode | undefined): SubResult {
+function subResult(body: SubTransactionBody, outcome: ApplyOutcome): SubResult {
   if (typeof outcome === "string") return { op: "error", error: outcome };
   if (outcome === undefined) return body.type === "check" ? { op: "check" } : { op: "delete" };
   const stat = statOf(outcome);
-  return "parentCversion" in body ? { op: "create", path: body.path, stat } : { op: "setData", stat };
+  return isCreate(body) ? { op: "create", path: body.path, stat } : { op: "setData", stat };
+}
+
+function isCreate(body: TransactionBody): body is CreateBody {
+  return "parentCversion" in body;
 }

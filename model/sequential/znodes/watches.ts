@@ -1,11 +1,33 @@
-import type { Zxid } from "../../zxid.ts";
 import type { Acl, WatchEvent, WatchEventType } from "./operations.ts";
+import { parentPath } from "./paths.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 
-/** Bit flags. Newer servers let a watcher have several modes on one path. Older ones keep the last. */
-export const watchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
-export type WatchMode = (typeof watchMode)[keyof typeof watchMode];
-const allModes = watchMode.standard | watchMode.persistent | watchMode.recursive;
+export type WatchMode = "standard" | "persistent" | "recursive";
+
+/** The watches that one watcher has on one path. */
+type Modes = Readonly<Record<WatchMode, boolean>>;
+
+const noModes: Modes = { standard: false, persistent: false, recursive: false };
+
+/** Nearly all watchers have a single mode on a path, so they share these records. */
+const onlyMode: Readonly<Record<WatchMode, Modes>> = {
+  standard: { ...noModes, standard: true },
+  persistent: { ...noModes, persistent: true },
+  recursive: { ...noModes, recursive: true },
+};
+
+function withMode(modes: Modes, mode: WatchMode): Modes {
+  if (modes[mode]) return modes;
+  return modes === noModes ? onlyMode[mode] : { ...modes, [mode]: true };
+}
+
+function withoutMode(modes: Modes, mode: WatchMode): Modes {
+  return modes === onlyMode[mode] ? noModes : { ...modes, [mode]: false };
+}
+
+function hasAnyMode({ standard, persistent, recursive }: Modes): boolean {
+  return standard || persistent || recursive;
+}
 
 /** Takes an event; `acl` is the triggering node's (undefined if no ACL filters the event). */
 export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readonly Acl[] | undefined) => void;
@@ -22,49 +44,43 @@ export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readon
  * 3.9), it has both. On an older server the second replaces the first, so it has only that.
  */
 export class WatchManager<Watcher> {
-  /** For each path, its watchers with the flags of their modes. A watcher without a mode has no entry. */
-  readonly #modes = new Map<string, Map<Watcher, number>>();
-  /** The reverse index of `#modes`. */
-  readonly #paths = new Map<Watcher, Set<string>>();
+  /** For each path, its watchers with their modes. A watcher without a mode has no entry. */
+  readonly #watchersByPath = new Map<string, Map<Watcher, Modes>>();
+  readonly #pathsByWatcher = new Map<Watcher, Set<string>>();
+  readonly #deliver: Deliver<Watcher>;
   readonly #features: ServerFeatures;
   /** While this is 0, an event need not look at the ancestors of its path. */
   #recursiveCount = 0;
 
-  constructor(features: ServerFeatures = latestFeatures) {
+  constructor(deliver: Deliver<Watcher>, features: ServerFeatures = latestFeatures) {
+    this.#deliver = deliver;
     this.#features = features;
   }
 
   get size(): number {
     let size = 0;
-    for (const watchers of this.#modes.values()) size += watchers.size;
+    for (const watchers of this.#watchersByPath.values()) size += watchers.size;
     return size;
   }
 
-  add(path: string, watcher: Watcher, mode: WatchMode = watchMode.standard): void {
-    let watchers = this.#modes.get(path);
-    if (watchers === undefined) this.#modes.set(path, (watchers = new Map()));
-    const oldModes = watchers.get(watcher) ?? 0;
-    const newModes = this.#features.watchModesCoexist ? oldModes | mode : mode;
-    watchers.set(watcher, newModes);
-    this.#countRecursive(oldModes, newModes);
-    let paths = this.#paths.get(watcher);
-    if (paths === undefined) this.#paths.set(watcher, (paths = new Set()));
-    paths.add(path);
+  add(path: string, watcher: Watcher, mode: WatchMode = "standard"): void {
+    if (!this.#watchersByPath.has(path)) this.#watchersByPath.set(path, new Map());
+    if (!this.#pathsByWatcher.has(watcher)) this.#pathsByWatcher.set(watcher, new Set());
+    this.#pathsByWatcher.get(watcher)!.add(path);
+
+    const keptModes = this.#features.watchModesCoexist ? this.#modesOf(path, watcher) : noModes;
+    this.#setModes(path, watcher, withMode(keptModes, mode));
   }
 
   /** Looks for any mode if `mode` is absent or the server's modes replace each other. */
   has(path: string, watcher: Watcher, mode?: WatchMode): boolean {
-    const modes = this.#modes.get(path)?.get(watcher) ?? 0;
-    return (modes & this.#selectedModes(mode)) !== 0;
-  }
-
-  #selectedModes(mode: WatchMode | undefined): number {
-    return mode !== undefined && this.#features.watchModesCoexist ? mode : allModes;
+    const modes = this.#modesOf(path, watcher);
+    return this.#selectsOneMode(mode) ? modes[mode] : hasAnyMode(modes);
   }
 
   /** True if the watcher has a persistent watch on the path that is not recursive. */
   isPersistent(path: string, watcher: Watcher): boolean {
-    return ((this.#modes.get(path)?.get(watcher) ?? 0) & watchMode.persistent) !== 0;
+    return this.#modesOf(path, watcher).persistent;
   }
 
   /**
@@ -72,21 +88,16 @@ export class WatchManager<Watcher> {
    * watch.
    */
   remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
-    const watchers = this.#modes.get(path);
-    const oldModes = watchers?.get(watcher);
-    if (watchers === undefined || oldModes === undefined) return false;
-    const newModes = oldModes & ~this.#selectedModes(mode);
-    this.#setModes(path, watchers, watcher, oldModes, newModes);
-    return newModes !== oldModes;
+    if (!this.has(path, watcher, mode)) return false;
+    const keptModes = this.#selectsOneMode(mode) ? withoutMode(this.#modesOf(path, watcher), mode) : noModes;
+    this.#setModes(path, watcher, keptModes);
+    return true;
   }
 
-  /** The connection is gone, and its watches with it. */
+  /** Removes all watches of a connection that has closed. */
   removeWatcher(watcher: Watcher): void {
-    for (const path of this.#paths.get(watcher) ?? []) {
-      const watchers = this.#modes.get(path);
-      if (watchers !== undefined) this.#setModes(path, watchers, watcher, watchers.get(watcher) ?? 0, 0);
-    }
-    this.#paths.delete(watcher);
+    for (const path of this.#pathsByWatcher.get(watcher) ?? []) this.#setModes(path, watcher, noModes);
+    this.#pathsByWatcher.delete(watcher);
   }
 
   /**
@@ -94,34 +105,31 @@ export class WatchManager<Watcher> {
    * Returns all matching watchers, notified or suppressed.
    */
   trigger(
-    path: string,
-    type: WatchEventType,
-    zxid: Zxid,
+    { type, path, zxid }: WatchEvent,
     acl: readonly Acl[],
-    deliver: Deliver<Watcher>,
     suppress?: ReadonlySet<Watcher>,
   ): ReadonlySet<Watcher> | undefined {
     const concerned =
       this.#recursiveCount === 0 ? this.#fireAtPath(path, type) : this.#fireWithAncestors(path, type);
     if (concerned === undefined || concerned.size === 0) return undefined;
+
     const event: WatchEvent = { type, path, zxid: this.#features.eventZxids ? zxid : -1 };
     for (const watcher of concerned) {
-      if (suppress?.has(watcher) !== true) deliver(watcher, event, acl);
+      if (suppress?.has(watcher) !== true) this.#deliver(watcher, event, acl);
     }
     return concerned;
   }
 
-  /** The watchers of the path itself. Removes their one-shot watches. */
+  /** Returns the watchers of the path itself, and removes their one-shot watches. */
   #fireAtPath(path: string, type: WatchEventType): Set<Watcher> | undefined {
-    const watchers = this.#modes.get(path);
+    const watchers = this.#watchersByPath.get(path);
     if (watchers === undefined) return undefined;
+
     const concerned = new Set<Watcher>();
-    for (const [watcher, mode] of watchers) {
-      if (mode === watchMode.recursive && this.#hidesFromRecursive(type)) continue;
+    for (const [watcher, modes] of watchers) {
+      if (modes.recursive && this.#hidesFromRecursive(type)) continue;
       concerned.add(watcher);
-      if ((mode & watchMode.standard) !== 0) {
-        this.#setModes(path, watchers, watcher, mode, mode & ~watchMode.standard);
-      }
+      if (modes.standard) this.#setModes(path, watcher, withoutMode(modes, "standard"));
     }
     return concerned;
   }
@@ -135,35 +143,37 @@ export class WatchManager<Watcher> {
   #fireWithAncestors(path: string, type: WatchEventType): Set<Watcher> {
     const concerned = this.#fireAtPath(path, type) ?? new Set<Watcher>();
     if (this.#hidesFromRecursive(type)) return concerned;
+
     let ancestor = path;
     while (ancestor !== "/" && ancestor !== "") {
-      ancestor = ancestor.slice(0, ancestor.lastIndexOf("/")) || "/";
-      for (const [watcher, mode] of this.#modes.get(ancestor) ?? []) {
-        if ((mode & watchMode.recursive) !== 0) concerned.add(watcher);
+      ancestor = parentPath(ancestor);
+      for (const [watcher, modes] of this.#watchersByPath.get(ancestor) ?? []) {
+        if (modes.recursive) concerned.add(watcher);
       }
     }
     return concerned;
   }
 
-  #setModes(
-    path: string,
-    watchers: Map<Watcher, number>,
-    watcher: Watcher,
-    oldModes: number,
-    newModes: number,
-  ): void {
-    this.#countRecursive(oldModes, newModes);
-    if (newModes !== 0) {
-      watchers.set(watcher, newModes);
+  #selectsOneMode(mode: WatchMode | undefined): mode is WatchMode {
+    return mode !== undefined && this.#features.watchModesCoexist;
+  }
+
+  #modesOf(path: string, watcher: Watcher): Modes {
+    return this.#watchersByPath.get(path)?.get(watcher) ?? noModes;
+  }
+
+  /** Replaces a watcher's modes on a watched path, and removes the entries that become empty. */
+  #setModes(path: string, watcher: Watcher, modes: Modes): void {
+    const watchers = this.#watchersByPath.get(path)!;
+    if (watchers.get(watcher)?.recursive === true) this.#recursiveCount--;
+    if (modes.recursive) this.#recursiveCount++;
+
+    if (hasAnyMode(modes)) {
+      watchers.set(watcher, modes);
       return;
     }
     watchers.delete(watcher);
-    if (watchers.size === 0) this.#modes.delete(path);
-    this.#paths.get(watcher)?.delete(path);
-  }
-
-  #countRecursive(oldModes: number, newModes: number): void {
-    if ((oldModes & watchMode.recursive) !== 0) this.#recursiveCount--;
-    if ((newModes & watchMode.recursive) !== 0) this.#recursiveCount++;
+    if (watchers.size === 0) this.#watchersByPath.delete(path);
+    this.#pathsByWatcher.get(watcher)?.delete(path);
   }
 }

@@ -1,0 +1,52 @@
+import { isRecord } from "../json.ts";
+import { isStat, type EventType } from "./events.ts";
+
+/** What a line of a history must contain, in the words of error messages. */
+export const anEvent = "an event in JSON: {index, time, process, type, f, value}";
+const types: ReadonlySet<unknown> = new Set<EventType>(["invoke", "ok", "fail", "info"]);
+
+const shownCharactersMax = 40;
+
+/** Says why a value is not an event, and what was expected; undefined if it is one. */
+export function validateEvent(value: unknown): string | undefined {
+  if (!isRecord(value)) return `this is not an object; expected ${anEvent}`;
+  const { index, time, process, type, f } = value;
+  if (!isCount(index)) return `index is ${show(index)}; expected a non-negative integer`;
+  if (!Number.isSafeInteger(time)) return `time is ${show(time)}; expected an integer, nanoseconds`;
+  if (!isCount(process) && !isName(process)) {
+    return `process is ${show(process)}; expected a non-negative integer or a name`;
+  }
+  if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
+  if (!isName(f)) return `f is ${show(f)}; expected the operation's name`;
+  if (value["value"] === undefined) return "value is missing; expected one, or null";
+  return validateEvidence(value);
+}
+
+/** Checks the optional fields, in which a ZooKeeper client records what the server told it. */
+function validateEvidence(event: Readonly<Record<string, unknown>>): string | undefined {
+  for (const name of ["zxid", "xid"] as const) {
+    const number = event[name];
+    if (number !== undefined && !Number.isSafeInteger(number))
+      return `${name} is ${show(number)}; expected an integer`;
+  }
+  for (const name of ["server", "session", "error"] as const) {
+    const text = event[name];
+    if (text !== undefined && typeof text !== "string") return `${name} is ${show(text)}; expected text`;
+  }
+  const stat = event["stat"];
+  if (stat === undefined || isStat(stat)) return undefined;
+  return "stat is incomplete; expected ephemeralOwner in hex and ten integers";
+}
+
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+function isName(value: unknown): boolean {
+  return typeof value === "string" && value !== "";
+}
+
+function show(value: unknown): string {
+  const text = JSON.stringify(value) ?? "missing";
+  return text.length <= shownCharactersMax ? text : `${text.slice(0, shownCharactersMax)}...`;
+}
