@@ -86,11 +86,12 @@ export function buildProblem<State>(
 ): NumberedProblem {
   const classes = new CallClasses(specification);
   const isRegister = specification.dataType === "register" || specification.dataType === "cas-register";
-  const lastReturn = all.filter(isAnswered).reduce((last, each) => Math.max(last, each.return), -Infinity);
+  const lastReturn = lastReturnOf(all);
   const builder = new LevelBuilder({ isRegister });
 
   const originalIndexes: number[] = [];
-  for (const [originalIndex, operation] of all.entries()) {
+  for (let originalIndex = 0; originalIndex < all.length; originalIndex++) {
+    const operation = all[originalIndex]!;
     const call = classes.classOf(operation);
     if (call.isReadOnly && !isAnswered(operation)) continue;
 
@@ -104,6 +105,14 @@ export function buildProblem<State>(
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const transitions = new StateTable(restricted, classes.calls);
   return { problem: { transitions, ...builder.finish() }, indexes: Int32Array.from(originalIndexes) };
+}
+
+function lastReturnOf(operations: readonly TimedOperation[]): number {
+  let last = -Infinity;
+  for (const operation of operations) {
+    if (isAnswered(operation)) last = Math.max(last, operation.return);
+  }
+  return last;
 }
 
 /** Sweeps over the calls, and ends a level at each completion that it passes. */

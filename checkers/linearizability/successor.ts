@@ -42,26 +42,26 @@ export class SuccessorBuilder<State> {
     this.#replay = replay;
   }
 
-  get #isAtEnd(): boolean {
+  #isAtEnd(): boolean {
     return this.row.level === this.#problem.levels.length;
   }
 
-  get #level(): HistoryLevel {
+  #level(): HistoryLevel {
     return this.#problem.levels[this.row.level]!;
   }
 
   /** Builds the first configuration. */
   start(): void {
     this.row.words.fill(0);
-    if (this.#isAtEnd) return;
-    this.#linearizeFittingReads(this.#level.newReads);
+    if (this.#isAtEnd()) return;
+    this.#linearizeFittingReads(this.#level().newReads);
     this.#advance();
   }
 
   /** Makes a move, which leads to `state`. */
   apply(move: SearchMove, state: number): void {
     const { row } = this;
-    const { completing, open } = this.#level;
+    const { completing, open } = this.#level();
     // The search also tries to pass an optional operation at once. So this branch commits to using it.
     if (row.isOptional(completing)) row.commit();
 
@@ -110,16 +110,16 @@ export class SuccessorBuilder<State> {
 
   /** Passes completions, up to that of an operation that must or may still be linearized. */
   #advance(): void {
-    while (!this.#isAtEnd) {
-      const { completing } = this.#level;
+    while (!this.#isAtEnd()) {
+      const { completing } = this.#level();
       if (!this.row.isDischarged(completing) || this.row.isOptional(completing)) return;
       this.#passCompletion();
     }
   }
 
   #passCompletion(): void {
-    this.row.passCompletionOf(this.#level.completing);
+    this.row.passCompletionOf(this.#level().completing);
     // The older reads have been tried in this state already.
-    if (!this.#isAtEnd) this.#linearizeFittingReads(this.#level.newReads);
+    if (!this.#isAtEnd()) this.#linearizeFittingReads(this.#level().newReads);
   }
 }

@@ -86,7 +86,7 @@ class Evaluation {
     const part = (field: string): unknown => this.evaluate(childOf(node, field), scope);
     switch (node.type) {
       case "ParenthesizedExpression":
-      return part("expression");
+        return part("expression");
       case "ChainExpression": {
         const value = part("expression");
         return value === skipped ? undefined : value;
@@ -183,7 +183,8 @@ class Evaluation {
     const owner = childOf(callee, "object");
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
     const isGlobal = owner.type === "Identifier" && !scope.has(String(owner["name"]));
-    if (isGlobal && Object.hasOwn(functions, name)) return functions[name]!(...this.#argumentsOf(call, scope));
+    if (isGlobal && Object.hasOwn(functions, name))
+      return functions[name]!(...this.#argumentsOf(call, scope));
 
     const object = this.evaluate(owner, scope);
     if (isSkipped(callee, object)) return skipped;

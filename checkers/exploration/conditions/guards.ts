@@ -85,7 +85,12 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "LogicalExpression" && operator === "||")
     return [...negate(left, text, names), ...negate(right, text, names)];
   if (node.type === "LogicalExpression" && operator === "&&")
-    return [joinWith("||", [left, right].map((side) => joinWith("&&", negate(side, text, names))))];
+    return [
+      joinWith(
+        "||",
+        [left, right].map((side) => joinWith("&&", negate(side, text, names))),
+      ),
+    ];
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;

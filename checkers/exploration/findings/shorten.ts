@@ -94,11 +94,11 @@ class Shortening {
     this.#signal = signal;
   }
 
-  get #bestLength(): number {
+  #bestLength(): number {
     return this.best.instances.length;
   }
 
-  get #mayContinue(): boolean {
+  #mayContinue(): boolean {
     return this.#stepsTried < stepsMax && this.#signal?.aborted !== true;
   }
 
@@ -116,7 +116,7 @@ class Shortening {
 
   /** Allows ever more detours from the best path. When that gets too expensive, it turns to random walks. */
   async #findShorter(): Promise<FailingPath | undefined> {
-    for (let detours = 0; detours < this.#bestLength; detours++) {
+    for (let detours = 0; detours < this.#bestLength(); detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
       if (found === "over budget") return this.#tryBranchingWalks();
@@ -132,7 +132,7 @@ class Shortening {
 
     for (let runLength = halve(original.instances.length); runLength > 0; runLength = halve(runLength)) {
       let runStart = 0;
-      while (runStart < shortest.instances.length && this.#mayContinue) {
+      while (runStart < shortest.instances.length && this.#mayContinue()) {
         const shorter = this.#replay(shortest.instances.toSpliced(runStart, runLength));
         // After a removal, the following steps have moved up to `runStart`, so it stays.
         if (shorter === undefined) runStart += runLength;
@@ -151,14 +151,14 @@ class Shortening {
     const { actions } = this.#stepper.program.model;
     const end = this.#stepsTried + walkStepsMax;
     let current = this.best.instances;
-    while (this.#stepsTried < end && this.#mayContinue) {
+    while (this.#stepsTried < end && this.#mayContinue()) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
       // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
-      const drawn = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength - kept.length)).fill("random");
+      const drawn = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength() - kept.length)).fill("random");
       const walk = this.#replay([...kept, ...drawn], drawWeights(actions, random));
       if (walk !== undefined) {
         const found = this.#withoutNeedlessSteps(walk);
-        if (found.instances.length < this.#bestLength) return found;
+        if (found.instances.length < this.#bestLength()) return found;
         current = found.instances;
       }
       await this.#yieldIfDue();
@@ -205,16 +205,16 @@ class Shortening {
     const stepper = this.#stepper;
     const onPath = new Set(this.best.instances);
     const fewestDetours = new Map([[stepper.key(this.#start), 0]]);
-    const queue: SearchNode[] = this.#bestLength === 0 ? [] : [{ row: this.#start, length: 0, detours: 0 }];
+    const queue: SearchNode[] = this.#bestLength() === 0 ? [] : [{ row: this.#start, length: 0, detours: 0 }];
 
     for (const from of queue) {
-      if (fewestDetours.size > statesMax || !this.#mayContinue) return "over budget";
+      if (fewestDetours.size > statesMax || !this.#mayContinue()) return "over budget";
       this.#stepsTried++;
       const moves = stepper.moves(from.row);
       if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(from) };
 
       const length = from.length + 1;
-      if (length >= this.#bestLength) continue;
+      if (length >= this.#bestLength()) continue;
 
       for (const move of moves) {
         const detours = from.detours + (onPath.has(move.instance) ? 0 : 1);

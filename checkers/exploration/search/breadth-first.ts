@@ -71,7 +71,7 @@ export class BreadthFirst {
       worker: options.worker,
       workers: options.workers,
       chunkInts: chunkIntsFor(program.strideMax),
-      hasMemory: () => this.#isWithinMemoryLimit,
+      hasMemory: () => this.#isWithinMemoryLimit(),
       spill: spill === null ? undefined : { folder: spill, frontierBytesMax: frontierShare * memoryBytesMax },
     });
     this.coverage = new Coverage(memory.coverage);
@@ -252,7 +252,7 @@ export class BreadthFirst {
     if (canGrow && bytesGrown <= memoryBytesMax / 2) return "grow table";
 
     const isWorthSpilling = this.control.statesInTable.value >= spilledStatesMin;
-    return isWorthSpilling && this.#isWithinMemoryLimit ? "spill table" : "none";
+    return isWorthSpilling && this.#isWithinMemoryLimit() ? "spill table" : "none";
   }
 
   #spillState(): SpillState {
@@ -269,7 +269,7 @@ export class BreadthFirst {
     };
   }
 
-  get #isWithinMemoryLimit(): boolean {
+  #isWithinMemoryLimit(): boolean {
     return this.bytes <= this.#options.memoryBytesMax;
   }
 

@@ -115,7 +115,7 @@ export class Tracked {
     });
   }
 
-  get #isWholeState(): boolean {
+  #isWholeState(): boolean {
     return this.#shape.name === "";
   }
 
@@ -179,7 +179,7 @@ export class Tracked {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string) ?? this.#refuseName(String(key));
     if (this.#access === "read-only") {
-      const hint = this.#isWholeState
+      const hint = this.#isWholeState()
         ? ""
         : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
       this.#tracker.refuse(
@@ -200,7 +200,7 @@ export class Tracked {
     if (this.#shape.entries.has(key as string) || key in Object.prototype) return true;
     // A failed `assert` asks whether its arguments are errors.
     if (key === "stack") return false;
-    if (typeof key !== "string" || this.#isWholeState) return false;
+    if (typeof key !== "string" || this.#isWholeState()) return false;
 
     // `"s1" in table` would be false, but the model's author surely means the identity s1.
     if (!isIdentity(key) && !this.#mayLack(key)) this.#refuseName(key);
@@ -220,14 +220,14 @@ export class Tracked {
   /** True if reading this missing key is no sign of a mistake. */
   #mayLack(key: string): boolean {
     if (implicitLookups.includes(key) || this.#shape.domain.includes(key)) return true;
-    return !this.#isWholeState && noIdentity.test(key);
+    return !this.#isWholeState() && noIdentity.test(key);
   }
 
   #checkCall(): void {
     if (this.#call === this.#tracker.call) return;
     const { name } = this.#shape;
     this.#tracker.refuse(
-      `uses ${this.#isWholeState ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
+      `uses ${this.#isWholeState() ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
     );
   }
 
@@ -240,7 +240,7 @@ export class Tracked {
     const names = [...entries.keys()].map((each) => (isIdentity(each) ? nameOf(each) : each)).join(", ");
     const wanted = isIdentity(key) ? nameOf(key) : `'${key}'`;
     return this.#tracker.refuse(
-      this.#isWholeState
+      this.#isWholeState()
         ? `the state has no variable ${wanted}; it has: ${names}`
         : `${name} has no entry for ${wanted}; it has one for each of these identities: ${names}`,
     );

@@ -65,10 +65,10 @@ export class ChunkPool {
 
   /** The size of all chunks, including the released ones. It never shrinks. */
   get bytes(): number {
-    return this.#chunkBytes * this.#control.allocatedChunks.value;
+    return this.#chunkBytes() * this.#control.allocatedChunks.value;
   }
 
-  get #chunkBytes(): number {
+  #chunkBytes(): number {
     return Int32Array.BYTES_PER_ELEMENT * this.chunkInts;
   }
 
@@ -84,7 +84,7 @@ export class ChunkPool {
 
   /** A view of a chunk, for files to read and write. */
   bytesOf(chunk: number): Uint8Array {
-    return new Uint8Array(this.rows.buffer, chunk * this.#chunkBytes, this.#chunkBytes);
+    return new Uint8Array(this.rows.buffer, chunk * this.#chunkBytes(), this.#chunkBytes());
   }
 
   /** A released chunk, or else a new one if the pool may and can grow. */

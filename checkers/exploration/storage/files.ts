@@ -40,7 +40,9 @@ export function writeDurably(path: string, pieces: Iterable<Uint8Array>): number
   }
 }
 
-/** Flushes a file to disk, or the entries of a folder. A new name survives a power failure only after that. */
+/**
+ * Flushes a file to disk, or the entries of a folder. A new name survives a power failure only after that.
+ */
 export function flushToDisk(path: string): void {
   // Windows flushes only what is open for writing, and a folder cannot be opened that way.
   if (process.platform === "win32") return;

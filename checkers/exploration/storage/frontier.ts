@@ -80,11 +80,11 @@ export class Frontier {
     return this.pool.bytes;
   }
 
-  get #currentList(): ChunkList {
+  #currentList(): ChunkList {
     return this.#lists[this.#control.currentList.value]!;
   }
 
-  get #nextList(): ChunkList {
+  #nextList(): ChunkList {
     return this.#lists[1 - this.#control.currentList.value]!;
   }
 
@@ -115,7 +115,7 @@ export class Frontier {
   /** Hands a chunk over to the next level. */
   publish(chunk: number, rowCount: number): void {
     const { worker, spill } = this.#options;
-    const list = this.#nextList;
+    const list = this.#nextList();
     const mustSpill = spill !== undefined && this.bytes > spill.frontierBytesMax;
     this.pool.headers.set(chunk, { ...this.pool.headers.get(chunk), rowCount });
 
@@ -140,8 +140,8 @@ export class Frontier {
   /** Makes the next level the current one, while all workers wait. Returns the number of its states. */
   advance(): number {
     const control = this.#control;
-    this.#currentList.clear();
-    control.currentList.value = this.#nextList.index;
+    this.#currentList().clear();
+    control.currentList.value = this.#nextList().index;
 
     control.currentLevelStates.value = control.nextLevelStates.value;
     control.nextLevelStates.value = 0;
@@ -151,7 +151,7 @@ export class Frontier {
 
   /** Takes the next chunk of the current level; undefined if all are taken. */
   take(): number | undefined {
-    const list = this.#currentList;
+    const list = this.#currentList();
     const location = this.#control.withLock(() => this.#claimNext(list));
     return location === undefined ? undefined : this.#load(list, location);
   }
@@ -188,7 +188,7 @@ export class Frontier {
    * `strides` has the stride of each packing. Returns the number of removed rows.
    */
   filterNewChunks(strides: readonly number[], filter: RowFilter): number {
-    const list = this.#nextList;
+    const list = this.#nextList();
     let removedRows = 0;
     for (let position = this.#control.deduplicatedChunks.value; position < list.length; position++) {
       const location = list.locationAt(position);
@@ -228,12 +228,12 @@ export class Frontier {
 
   /** Notes that all present chunks of the next level are free of duplicates. */
   markDeduplicated(): void {
-    this.#control.deduplicatedChunks.value = this.#nextList.length;
+    this.#control.deduplicatedChunks.value = this.#nextList().length;
   }
 
   /** The number of states that were found but not expanded. */
   get unexpanded(): number {
-    const list = this.#currentList;
+    const list = this.#currentList();
     let states = this.#control.nextLevelStates.value;
     for (let position = 0; position < list.length; position++) {
       if (!list.isTaken(position)) states += this.#headerOf(list, list.locationAt(position)).rowCount;
@@ -248,7 +248,7 @@ export class Frontier {
 
   /** The chunks of the current level. The bytes of each are valid until the next one is asked for. */
   *currentChunks(): Generator<{ readonly bytes: Uint8Array; readonly header: ChunkHeader }> {
-    const list = this.#currentList;
+    const list = this.#currentList();
     for (let position = 0; position < list.length; position++) {
       const location = list.locationAt(position);
       const chunk = this.#load(list, location);

@@ -41,7 +41,7 @@ export class CheckpointReader {
     return this.#header.seconds;
   }
 
-  get #levelFolder(): string {
+  #levelFolder(): string {
     return join(this.#directory, this.#header.folder);
   }
 
@@ -72,7 +72,7 @@ export class CheckpointReader {
       throw new InputError(`${this.#directory}: ${problem}`, "add --spill FOLDER");
     }
     for (let run = 0; run < runCount; run++) {
-      linkOrCopy(runFile(this.#levelFolder, run), runFile(spillFolder, run));
+      linkOrCopy(runFile(this.#levelFolder(), run), runFile(spillFolder, run));
     }
   }
 
@@ -83,7 +83,7 @@ export class CheckpointReader {
     const chunkCount = this.#sizeOf("chunks") / chunkHeaderBytes;
 
     if (spillFolder !== null && this.#sizeOf("rows") > frontierBytesMax) {
-      copyFileSync(join(this.#levelFolder, "rows"), chunkFile(spillFolder, list.index));
+      copyFileSync(join(this.#levelFolder(), "rows"), chunkFile(spillFolder, list.index));
       this.#readPart("chunks", memory.diskChunks[list.index]);
       for (let slot = 0; slot < chunkCount; slot++) list.append({ kind: "disk", slot });
     } else {
@@ -99,7 +99,7 @@ export class CheckpointReader {
   }
 
   #readPart(part: CheckpointPart, buffer: SharedArrayBuffer): void {
-    const path = join(this.#levelFolder, part);
+    const path = join(this.#levelFolder(), part);
     const bytes = this.#sizeOf(part);
     if (buffer.byteLength < bytes && !growTo(buffer, pageBytes * Math.ceil(bytes / pageBytes))) {
       const hint = "free memory, or use a larger machine";

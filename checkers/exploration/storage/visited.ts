@@ -71,10 +71,10 @@ export class Visited {
 
   /** Its size in bytes after it has grown once more. */
   get bytesGrown(): number {
-    return Int32Array.BYTES_PER_ELEMENT * intsFor(this.#nextCapacity);
+    return Int32Array.BYTES_PER_ELEMENT * intsFor(this.#nextCapacity());
   }
 
-  get #nextCapacity(): number {
+  #nextCapacity(): number {
     return Math.ceil(this.capacity * growth);
   }
 
@@ -170,9 +170,9 @@ export class Visited {
    * Grows in place. No other worker may use the table at the same time. Returns false if there is no memory.
    */
   grow(): boolean {
-    if (this.#buffer.ensureLength(intsFor(this.#nextCapacity)) === undefined) return false;
+    if (this.#buffer.ensureLength(intsFor(this.#nextCapacity())) === undefined) return false;
     const oldSlotCount = this.slotsMax;
-    this.#control.tableCapacity.value = this.#nextCapacity;
+    this.#control.tableCapacity.value = this.#nextCapacity();
     this.refresh();
 
     const deferred = moveToNewHomes(this.#table, oldSlotCount, this.#scale);

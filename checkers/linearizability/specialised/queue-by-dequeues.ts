@@ -91,11 +91,11 @@ export class DequeueOrder implements Ordering<Choice> {
     });
   }
 
-  get #enqueueRank(): number {
+  #enqueueRank(): number {
     return this.#path.at(-1)?.enqueueRank ?? rankBeforeAll;
   }
 
-  get #dequeueRank(): number {
+  #dequeueRank(): number {
     return this.#path.at(-1)?.dequeueRank ?? rankBeforeAll;
   }
 
@@ -104,15 +104,15 @@ export class DequeueOrder implements Ordering<Choice> {
   }
 
   get key(): string {
-    return `${this.#enqueueRank} ${this.#dequeueRank} ${this.#dequeues.key} ${this.#enqueues.key} ${this.#unanswered.key}`;
+    return `${this.#enqueueRank()} ${this.#dequeueRank()} ${this.#dequeues.key} ${this.#enqueues.key} ${this.#unanswered.key}`;
   }
 
   steps(): readonly Choice[] {
     const steps: Choice[] = [];
-    for (const dequeue of this.#dequeues.possible(this.#dequeueRank)) {
+    for (const dequeue of this.#dequeues.possible(this.#dequeueRank())) {
       const value = this.#dequeues.valueOf(dequeue);
       if (value !== noValue) {
-        for (const enqueue of this.#enqueues.possible(this.#enqueueRank, value))
+        for (const enqueue of this.#enqueues.possible(this.#enqueueRank(), value))
           steps.push({ dequeue, enqueue });
         continue;
       }
@@ -129,7 +129,9 @@ export class DequeueOrder implements Ordering<Choice> {
    * value and delays no other dequeue, so no other step is tried.
    */
   #canFindEmptyNow(dequeue: number): boolean {
-    return this.#operation(dequeue).call <= this.#dequeueRank && this.#enqueues.deadline >= this.#dequeueRank;
+    return (
+      this.#operation(dequeue).call <= this.#dequeueRank() && this.#enqueues.deadline >= this.#dequeueRank()
+    );
   }
 
   /** Adds the steps in which an unanswered dequeue removes the value whose enqueue returns first. */
@@ -137,7 +139,7 @@ export class DequeueOrder implements Ordering<Choice> {
     const blocking = this.#enqueues.next;
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
     for (const value of [noValue, this.#enqueues.valueOf(blocking)]) {
-      const [dequeue] = this.#unanswered.possible(this.#dequeueRank, value);
+      const [dequeue] = this.#unanswered.possible(this.#dequeueRank(), value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
     }
     return steps;
@@ -159,11 +161,11 @@ export class DequeueOrder implements Ordering<Choice> {
 
   #scheduleEarliest({ dequeue, enqueue }: Choice): Step {
     // A dequeue follows its own call, the previous dequeue, and the enqueues so far.
-    const dequeueRank = Math.max(this.#operation(dequeue).call, this.#dequeueRank, this.#enqueueRank);
+    const dequeueRank = Math.max(this.#operation(dequeue).call, this.#dequeueRank(), this.#enqueueRank());
     // If it finds the queue empty, all remaining enqueues must take effect after that moment.
     if (enqueue === undefined) return { dequeue, enqueue, enqueueRank: dequeueRank, dequeueRank };
 
-    const enqueueRank = Math.max(this.#operation(enqueue).call, this.#enqueueRank);
+    const enqueueRank = Math.max(this.#operation(enqueue).call, this.#enqueueRank());
     return { dequeue, enqueue, enqueueRank, dequeueRank: Math.max(dequeueRank, enqueueRank) };
   }
 
@@ -190,7 +192,7 @@ export class DequeueOrder implements Ordering<Choice> {
     for (const [index, operation] of this.#operations.entries()) {
       const isRequiredEnqueue = operation.f === "enqueue" && isAnswered(operation);
       if (!isRequiredEnqueue || orderedEnqueues.has(index)) continue;
-      points.push({ rank: Math.max(this.#enqueueRank, operation.call), phase, operation: index });
+      points.push({ rank: Math.max(this.#enqueueRank(), operation.call), phase, operation: index });
     }
     return orderByPoints(points);
   }
