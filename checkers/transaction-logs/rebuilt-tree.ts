@@ -20,6 +20,8 @@ export interface RebuiltTree {
   readonly digests: ReadonlyMap<Zxid, number>;
   /** How many digests that the leader logged were compared. */
   readonly compared: number;
+  /** The zxids of the records whose digest is that of the tree. */
+  readonly confirmedZxids: readonly Zxid[];
   /** The first record whose digest is not that of the tree. */
   readonly mismatch: LoggedRecord | undefined;
   /** How snapshots differ from the tree that the log builds, at the ends of their fuzzy ranges. */
@@ -61,6 +63,7 @@ class Rebuilder {
   readonly #wrongSnapshots: DiskFinding[] = [];
   readonly #name: string;
   #compared = 0;
+  readonly #confirmedZxids: Zxid[] = [];
   #mismatch: LoggedRecord | undefined;
 
   constructor(server: ServerLog) {
@@ -156,6 +159,7 @@ class Rebuilder {
     }
     this.#compared += 1;
     if (Number(digest.value) === this.#tree.digest) {
+      this.#confirmedZxids.push(entry.zxid);
       this.#isVerified = true;
       this.#unverifiedMismatch = undefined;
     } else if (this.#isVerified) this.#mismatch = entry;
@@ -171,6 +175,7 @@ class Rebuilder {
       tree: this.#tree,
       digests,
       compared: this.#compared,
+      confirmedZxids: this.#confirmedZxids,
       mismatch: this.#mismatch ?? this.#unverifiedMismatch,
       wrongSnapshots: [...this.#wrongSnapshots, ...comparable.flatMap((snapshot) => this.#compare(snapshot))],
     };

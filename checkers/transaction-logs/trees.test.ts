@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Event, LoggedTransaction, ServerDisk, TransactionBody } from "../../model/index.ts";
 import { worst, type Verdict } from "../verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
-import { fieldsIn } from "./testing/rows.ts";
+import { digested as withDigest, fieldsIn } from "./testing/rows.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
 
 const create = (path: string, parentCversion: number): TransactionBody => ({
@@ -83,6 +83,25 @@ describe("a server's trees", () => {
     const two = disk("s2", [], { snapshots: [snapshot(zxidOf(1, 2), other)] });
     expect(verdictOf("digests", [one, two])?.findings?.map(fieldsIn)).toContain("snapshots-differ s1|s2 1:2");
   });
+});
+
+test("a server that had no tree at a digest is no witness for it, even if its later digests fit", () => {
+  const wrong = { ...begin[0]!, digest: { version: 2, value: "0x1" } };
+  const one = disk("s1", [wrong], { snapshots: [empty] });
+  const withoutTree = snapshot(0);
+  const two = disk("s2", [wrong, withDigest(...history.slice(0, 3))], {
+    snapshots: [withoutTree, snapshot(zxidOf(1, 2), begin)],
+  });
+  expect(verdictOf("digests", [one, two])?.findings?.map(fieldsIn)).toEqual([
+    "digest-unexplained s1 1:1 (warning)",
+  ]);
+});
+
+test("two snapshots are compared, even if that of the first server lacks the znode", () => {
+  const disks = [[], begin, [begin[0]!, set(12, "other")]].map((log, index) =>
+    disk(`s${index + 1}`, [], { snapshots: [snapshot(zxidOf(1, 2), log), zxidOf(1, 3)] }),
+  );
+  expect(verdictOf("digests", disks)?.findings?.map(fieldsIn)).toEqual(["snapshots-differ s2|s3 1:2"]);
 });
 
 describe("a log that goes back", () => {

@@ -1,4 +1,5 @@
 import { type SnapshotFile, type TreeDigest, ZnodeTree, type Zxid } from "../../model/index.ts";
+import type { TreeDifference } from "../sentences/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { type RebuiltTree, rebuild } from "./rebuilt-tree.ts";
@@ -43,13 +44,10 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
   return [{ kind: "digest-unexplained", severity, ...recordLocation(server.name, mismatch), details }];
 }
 
-/** True if this server has logged the same digest, and its own log explains all digests up to there. */
-function confirmsDigest(
-  { server, compared, mismatch }: RebuiltTree,
-  { zxid, record }: LoggedRecord,
-): boolean {
-  const isRightUpToThere = compared > 0 && (mismatch === undefined || mismatch.zxid > zxid);
-  return isRightUpToThere && server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value;
+/** True if this server has logged the same digest, and its rebuilt tree had that digest there. */
+function confirmsDigest({ server, confirmedZxids }: RebuiltTree, { zxid, record }: LoggedRecord): boolean {
+  const hasSameDigest = server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value;
+  return hasSameDigest && confirmedZxids.includes(zxid);
 }
 
 /** True if the record before this one has a zxid that is in the log twice. `byZxid` has the other copy. */
@@ -152,40 +150,56 @@ function compareDigest(
  */
 const datedFields: readonly string[] = ["data", "mzxid", "version", "czxid"];
 
-/**
- * Snapshots of the same zxid hold the same znodes, on every server. A missing node proves nothing: a node
- * that is deleted while the snapshot is written may be left out, though the deletion comes later.
- */
+interface ServerSnapshot {
+  readonly server: string;
+  readonly snapshot: SnapshotFile;
+}
+
+/** Snapshots of the same zxid hold the same znodes on every server, unless they are fuzzy. */
 function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
-  const first = new Map<Zxid, { readonly server: ServerLog; readonly snapshot: SnapshotFile }>();
+  const snapshotsByZxid = new Map<Zxid, readonly ServerSnapshot[]>();
   const findings: DiskFinding[] = [];
-  for (const server of servers) {
-    for (const snapshot of server.snapshots) {
-      const { zxid, newestZxid, treeDigest, path } = snapshot;
-      const isFuzzy = newestZxid > zxid;
-      if (isFuzzy || treeDigest === undefined) continue;
-      const other = first.get(zxid);
-      if (other === undefined) first.set(zxid, { server, snapshot });
-      if (other === undefined || other.snapshot.treeDigest === treeDigest) continue;
-      const otherTree = other.snapshot.readTree?.();
-      const tree = snapshot.readTree?.();
-      if (otherTree === undefined || tree === undefined) continue;
-      const differences = treeDifferences(
-        { name: other.server.name, tree: otherTree },
-        { name: server.name, tree },
-      );
-      const difference = [...differences].find(({ field }) => datedFields.includes(field));
-      if (difference === undefined) continue;
-      findings.push({
-        kind: "snapshots-differ",
-        severity: "violation",
-        server: server.name,
-        otherServer: other.server.name,
-        file: path,
-        zxid,
-        details: { servers: [server.name, other.server.name], file: path, difference },
-      });
+  for (const { name: server, snapshots } of servers) {
+    for (const snapshot of snapshots) {
+      const isFuzzy = snapshot.newestZxid > snapshot.zxid;
+      if (isFuzzy || snapshot.treeDigest === undefined) continue;
+
+      const earlierSnapshots = snapshotsByZxid.get(snapshot.zxid) ?? [];
+      findings.push(...compareSnapshot({ server, snapshot }, earlierSnapshots));
+      snapshotsByZxid.set(snapshot.zxid, [...earlierSnapshots, { server, snapshot }]);
     }
   }
   return findings;
+}
+
+/**
+ * Reports the first of the other snapshots that contradicts this one. One comparison is not enough, because
+ * the first of them may be too large to read, or lack the znode on which the rest disagree.
+ */
+function compareSnapshot(own: ServerSnapshot, others: readonly ServerSnapshot[]): DiskFinding[] {
+  const { server } = own;
+  const { path: file, zxid, treeDigest } = own.snapshot;
+  for (const other of others) {
+    // An equal snapshot has been through these comparisons already.
+    if (other.snapshot.treeDigest === treeDigest) break;
+    const difference = findDatedDifference(other, own);
+    if (difference === undefined) continue;
+
+    const otherServer = other.server;
+    const details = { servers: [server, otherServer], file, difference } as const;
+    return [{ kind: "snapshots-differ", severity: "violation", server, otherServer, file, zxid, details }];
+  }
+  return [];
+}
+
+/**
+ * A missing znode proves nothing: one that is deleted while the snapshot is written may be left out, though
+ * the deletion comes later. So only `datedFields` count.
+ */
+function findDatedDifference(one: ServerSnapshot, other: ServerSnapshot): TreeDifference | undefined {
+  const tree = one.snapshot.readTree?.();
+  const otherTree = other.snapshot.readTree?.();
+  if (tree === undefined || otherTree === undefined) return undefined;
+  const differences = treeDifferences({ name: one.server, tree }, { name: other.server, tree: otherTree });
+  return [...differences].find(({ field }) => datedFields.includes(field));
 }
