@@ -16,6 +16,8 @@ const drafts: Record<string, Omit<Event, "index" | "time">> = {
   connects: sessionEventDraft({ ...client, f: "connect", resumed: true, timeoutMs: 1, lastZxidSeen: 0 }),
   fault: faultEventDraft({ family: "kill", id: 0, action: "apply" }),
   healed: faultEventDraft({ family: "kill", id: 0, action: "undone" }),
+second: faultEventDraft({ family: "pause", id: 1, action: "applied" }),
+  secondHealed: faultEventDraft({ family: "pause", id: 1, action: "undone" }),
 };
 const stoppedNs = 100e6;
 
@@ -49,6 +51,8 @@ test("there is no outage without writes", () => {
 test.each([
   ["an outage that continues", "fault 1, write 2, healed 27, ok 66", 39],
   ["an outage that begins later", "fault 1, write 2, ok 50, healed 51, write 60, ok 70", 10],
+  ["overlapping faults", "fault 1, second 2, write 3, healed 27, secondHealed 60, ok 66", 6],
+  ["an overlapping fault that still holds", "fault 1, second 2, write 3, healed 27, ok 66", undefined],
   ["a later fault", "fault 1, write 2, healed 27, ok 66, fault 70", undefined],
   ["a fault that outlasts the workload", "fault 1, write 2, healed 101", undefined],
 ])("the recovery time with %s", (_, script, ms) => {

@@ -44,7 +44,9 @@ export class OutageMeter {
   /** When the first write after that reconnection began. */
   #retriedNs: number | undefined;
   #longest: Period = { fromNs: 0, untilNs: 0 };
-  /** Undefined unless the last fault has ended. */
+  /** The ids of the faults that have taken effect and were not undone yet. */
+  readonly #activeFaults = new Set<number>();
+  /** The time since a fault was last undone; undefined if another fault has begun after that. */
   #recovery: { readonly healedNs: number; longestNs: number } | undefined;
 
   /** Clients give up at the end of the workload, so later events say nothing about outages. */
@@ -53,9 +55,7 @@ export class OutageMeter {
   }
 
   add(event: Event): void {
-    const action = parseFaultEvent(event)?.action;
-    if (action === "apply") this.#recovery = undefined;
-    if (action === "undone") this.#recovery = { healedNs: event.time, longestNs: 0 };
+    this.#addFaultEvent(event);
     if (event.time > this.#stoppedNs) return;
     if (typeof event.process === "number" && writes.has(event.f)) this.#addWrite(event.process, event);
     else this.#addSessionEvent(event);
@@ -70,14 +70,24 @@ export class OutageMeter {
   }
 
   /**
-   * The longest outage after the end of the last fault, in ms. Undefined unless that fault ended before
+   * The longest outage after the end of the last fault, in ms. Undefined unless all faults ended before
    * `nowNs`.
    */
   longestAfterFaultsMs(nowNs: number): number | undefined {
-    if (!this.#hasWrites || this.#recovery === undefined || this.#recovery.healedNs >= nowNs)
-      return undefined;
+    if (!this.#hasWrites || this.#activeFaults.size > 0) return undefined;
+    if (this.#recovery === undefined || this.#recovery.healedNs >= nowNs) return undefined;
     this.#measureUntil(nowNs);
     return Math.round(this.#recovery.longestNs / 1e6);
+  }
+
+  #addFaultEvent(event: Event): void {
+    const fault = parseFaultEvent(event);
+    if (fault?.action === "apply") this.#recovery = undefined;
+    if (fault?.action === "applied") this.#activeFaults.add(fault.id);
+    if (fault?.action === "undone") {
+      this.#activeFaults.delete(fault.id);
+      this.#recovery = { healedNs: event.time, longestNs: 0 };
+    }
   }
 
   #addWrite(process: number, event: Event): void {
