@@ -109,6 +109,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
     progress.done();
     await report(outcome, { directory, property, before: original, json: flags.json === true });
   } finally {
+    progress.done();
     clearTimeout(timer);
   }
 }

@@ -56,19 +56,25 @@ export function plainProgress(write: (line: string) => void, nowMs: () => number
 }
 
 /** The current line on a terminal. */
-interface Shown {
+interface BarLine {
   readonly stage: string;
+  /** From 0 to `barSteps`. */
+  readonly steps: number;
   readonly isKnown: boolean;
   readonly rest: string;
   readonly text: string;
 }
 
-async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
+/** The bar counts in whole steps, and is full after this many. */
+const barSteps = 1000;
+
+/** Exported for tests, which pass their own terminal. */
+export async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
   // Node does not find every name that this CommonJS module exports.
   const { SingleBar, Format } = (await import("cli-progress")).default;
   const bar = new SingleBar({
     stream,
-    format: (options, { progress }, { stage, isKnown, rest, text }: Shown) =>
+    format: (options, { progress }, { stage, isKnown, rest, text }: BarLine) =>
       isKnown
         ? `${stage} ${Format.BarFormat(progress, options)} ${percent(progress)}  ${rest}  ${text}`
         : `${stage}  ${text}`,
@@ -81,33 +87,38 @@ async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
     fps: 8,
     gracefulExit: false,
   });
-  let running = false;
-  let stage = "";
-  let stageAtMs = Date.now();
-  const stop = (): void => {
-    if (running) bar.stop();
-    running = false;
+  /** What the bar shows; undefined while there is no bar. */
+  let line: BarLine | undefined;
+  let stageStartMs = Date.now();
+  const show = (next: BarLine): void => {
+    line = next;
+    bar.start(barSteps, next.steps, next);
+  };
+  const hide = (): void => {
+    if (line !== undefined) bar.stop();
+    line = undefined;
   };
   return {
     stage(text) {
-      stop();
-      stage = redact(text);
-      stageAtMs = Date.now();
-      bar.start(1000, 0, { stage, isKnown: false, rest: "", text: "" } satisfies Shown);
-      running = true;
+      hide();
+      stageStartMs = Date.now();
+      show({ stage: redact(text), steps: 0, isKnown: false, rest: "", text: "" });
     },
     update(fraction, text) {
-      if (!running) return;
-      const done = fraction ?? 0;
-      const rest = remaining(done, Date.now() - stageAtMs);
-      const shown: Shown = { stage, isKnown: fraction !== null, rest, text: redact(text) };
-      bar.update(Math.round(1000 * done), shown);
+      if (line === undefined) return;
+      const steps = Math.round(barSteps * (fraction ?? 0));
+      const rest = remaining(fraction ?? 0, Date.now() - stageStartMs);
+      line = { stage: line.stage, steps, isKnown: fraction !== null, rest, text: redact(text) };
+      bar.update(steps, line);
     },
     note(text) {
-      stop();
+      // The note takes the bar's line, so the bar is drawn again below it.
+      const interruptedLine = line;
+      hide();
       stream.write(`${redact(text)}\n`);
+      if (interruptedLine !== undefined) show(interruptedLine);
     },
-    done: stop,
+    done: hide,
   };
 }
 
