@@ -23,3 +23,16 @@ export function firstThat(count: number, passes: (at: number) => boolean): numbe
   }
   return from;
 }
+
+/** A binary search for the index of the first item that passes; the length if none does. */
+export function searchIndex<Item>(sorted: readonly Item[], passes: (item: Item) => boolean): number {
+  return firstThat(sorted.length, (index) => passes(sorted[index]!));
+}
+
+/** A binary search for the first item that passes the test. All later items must pass, too. */
+export function searchFirst<Item>(
+  sorted: readonly Item[],
+  passes: (item: Item) => boolean,
+): Item | undefined {
+  return sorted[searchIndex(sorted, passes)];
+}

@@ -1,9 +1,11 @@
 import type { Event, Json, Blame, Finding, Zxid } from "../model/index.ts";
 import { blameAll } from "./blame.ts";
+import { sumBy } from "./collections.ts";
 import { omitUndefined } from "./omit-undefined.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
+import { initialZxid } from "./zxids.ts";
 
 /** An event, or a reference to it. */
 export type EventOrReference = Event | EventReference;
@@ -40,8 +42,8 @@ export class GuaranteeCheck {
   readonly name: string;
   /** What the guarantee says, in one sentence. */
   readonly meaning: string;
-  #checked = 0;
-  readonly #found: BrokenGuarantee[] = [];
+  #checkedCount = 0;
+  readonly #observations: BrokenGuarantee[] = [];
   readonly #counts: { [name: string]: number } = {};
   /** By reason. */
   readonly #notChecked = new Map<string, number>();
@@ -53,7 +55,7 @@ export class GuaranteeCheck {
 
   /** Counts cases that exercised the guarantee. */
   checked(times = 1): void {
-    this.#checked += times;
+    this.#checkedCount += times;
   }
 
   /** Notes a case that could not be checked because the history lacks information. */
@@ -68,44 +70,56 @@ export class GuaranteeCheck {
 
   /** Adds an observation that breaks the guarantee. */
   broken(observation: BrokenGuarantee): void {
-    this.#found.push(observation);
+    this.#observations.push(observation);
   }
 
-  /** The verdict. `what` names what was checked, for example "reads show the tree at their zxid". */
+  /**
+   * The verdict. `what` names what was checked, for example "reads show the tree at their zxid", and `unit`
+   * names the cases, for example "reads".
+   */
   verdict(what: string, unit: string, evidence?: Json): Verdict {
-    const position = ({ at }: BrokenGuarantee): number => at?.index ?? Number.MAX_SAFE_INTEGER;
-    const found = this.#found.toSorted((a, b) => position(a) - position(b));
-    const certain = found.filter(({ doubt }) => doubt === undefined);
-    const skipped = [...this.#notChecked.values()].reduce((sum, count) => sum + count, 0);
+    const observations = this.#observations.toSorted((a, b) => positionOf(a) - positionOf(b));
+    const violations = observations.filter(({ doubt }) => doubt === undefined);
+    const undecided = observations.filter(({ doubt }) => doubt !== undefined);
+    const skipped = sumBy(this.#notChecked.values(), (count) => count);
+
     const counts: { [name: string]: number } = {
-      checked: this.#checked,
-      violations: certain.length,
+      checked: this.#checkedCount,
+      violations: violations.length,
       ...this.#counts,
     };
-    if (found.length > certain.length) counts["undecided"] = found.length - certain.length;
+    if (undecided.length > 0) counts["undecided"] = undecided.length;
     if (skipped > 0) counts["not checked"] = skipped;
-    return {
+
+    const conclusion =
+      conclusionFrom(violations) ?? conclusionFrom(undecided) ?? this.#withoutFindings(what, unit, skipped);
+    const verdict = {
       name: this.name,
       meaning: this.meaning,
-      ...(conclusionFrom(certain) ?? conclusionFrom(found) ?? this.#withoutFindings(what, unit, skipped)),
-      findings: found.map(toFinding),
-      coverage: { examined: this.#checked, skipped },
+      ...conclusion,
+      findings: observations.map(toFinding),
+      coverage: { examined: this.#checkedCount, skipped },
       counts,
-      ...(evidence === undefined ? {} : { evidence }),
     };
+    return evidence === undefined ? verdict : { ...verdict, evidence };
   }
 
   #withoutFindings(what: string, unit: string, skipped: number): Conclusion {
     const leftOut = `${skipped} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
-    if (this.#checked > 0)
-      return {
-        verdict: "holds",
-        detail: `${what}: ${this.#checked} ${unit}${skipped > 0 ? `; ${leftOut}` : ""}`,
-      };
+    if (this.#checkedCount > 0) {
+      const detail = `${what}: ${this.#checkedCount} ${unit}`;
+      return { verdict: "holds", detail: skipped > 0 ? `${detail}; ${leftOut}` : detail };
+    }
     if (skipped > 0) return { verdict: "unknown", detail: leftOut };
+
     const detail = `the history has no operation that exercises "${what}"`;
     return { verdict: "holds", vacuous: true, detail };
   }
+}
+
+/** Observations are in the order of the history. One without an event comes last. */
+function positionOf({ at }: BrokenGuarantee): number {
+  return at?.index ?? Number.MAX_SAFE_INTEGER;
 }
 
 type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
@@ -122,17 +136,19 @@ function conclusionFrom([first, ...others]: readonly BrokenGuarantee[]): Conclus
 
 /** An observation as a finding. The unexplained event supplies the fields that the observation leaves out. */
 export function toFinding(observation: BrokenGuarantee): Finding {
-  const at = observation.at && eventOf(observation.at);
-  const { kind, details, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
+  const event = observation.at && eventOf(observation.at);
+  const { kind, details, doubt, path } = observation;
+  const zxid = observation.zxid ?? event?.zxid ?? initialZxid;
   return omitUndefined({
     kind,
     severity: doubt === undefined ? "violation" : "undecided",
-    blame: observation.blame ?? blameAll([at?.server]),
-    timeNs: at?.time,
-    zxid: zxid > 0 ? zxid : undefined,
+    blame: observation.blame ?? blameAll([event?.server]),
+    timeNs: event?.time,
+    zxid: zxid > initialZxid ? zxid : undefined,
+    // An operation without a path, such as a multi, has the empty one.
     path: path === "" ? undefined : path,
-    session,
-    events: involved(observation).map(({ index }) => index),
+    session: observation.session ?? event?.session,
+    events: involvedEvents(observation).map(({ index }) => index),
     details: doubt === undefined ? details : { ...details, doubt },
   });
 }
@@ -143,7 +159,7 @@ export function toViolation(observation: BrokenGuarantee): Violation {
   const violation = {
     summary: describeBriefly(observation),
     isInDetail: true,
-    events: involved(observation).map(eventOf),
+    events: involvedEvents(observation).map(eventOf),
   };
   return at === undefined ? violation : { ...violation, earliest: eventOf(at) };
 }
@@ -152,7 +168,7 @@ function eventOf(witness: EventOrReference): Event {
   return witness instanceof EventReference ? witness.read() : witness;
 }
 
-function involved({ at, with: others = [] }: BrokenGuarantee): EventOrReference[] {
+function involvedEvents({ at, with: others = [] }: BrokenGuarantee): EventOrReference[] {
   const all = new Map<number, EventOrReference>();
   for (const event of [at, ...others]) if (event !== undefined) all.set(event.index, event);
   return [...all.values()].sort((a, b) => a.index - b.index);

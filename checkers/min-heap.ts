@@ -1,5 +1,6 @@
-/** A min-heap. An item's key must not change while the item is in the heap. */
+/** A binary min-heap. An item's key must not change while the item is in the heap. */
 export class MinHeap<Item> {
+  /** A binary tree, level by level. No item has a greater key than its children. */
   readonly #items: Item[] = [];
   readonly #key: (item: Item) => number;
 
@@ -17,40 +18,53 @@ export class MinHeap<Item> {
   }
 
   push(item: Item): void {
-    const items = this.#items;
-    let at = items.length;
-    items.push(item);
-    while (at > 0) {
-      const parent = (at - 1) >>> 1;
-      if (this.#key(items[parent] as Item) <= this.#key(item)) break;
-      items[at] = items[parent] as Item;
-      at = parent;
+    // The item begins as the last leaf. Greater ancestors move down until it fits.
+    const key = this.#key(item);
+    let index = this.#items.length;
+    while (index > 0 && this.#keyAt(parentOf(index)) > key) {
+      this.#items[index] = this.#items[parentOf(index)]!;
+      index = parentOf(index);
     }
-    items[at] = item;
+    this.#items[index] = item;
   }
 
   /** Removes the least item, unless its key is above `limit`. */
   popUntil(limit: number): Item | undefined {
-    const items = this.#items;
-    if (items.length === 0 || this.#key(items[0] as Item) > limit) return undefined;
-    const first = items[0] as Item;
-    const last = items.pop() as Item;
-    if (items.length > 0) this.#sink(last);
-    return first;
+    if (this.size === 0 || this.#keyAt(0) > limit) return undefined;
+    const { least } = this;
+    const last = this.#items.pop()!;
+    if (this.size > 0) this.#replaceRoot(last);
+    return least;
   }
 
-  #sink(item: Item): void {
-    const items = this.#items;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= items.length) break;
-      if (child + 1 < items.length && this.#key(items[child + 1] as Item) < this.#key(items[child] as Item))
-        child++;
-      if (this.#key(items[child] as Item) >= this.#key(item)) break;
-      items[at] = items[child] as Item;
-      at = child;
+  /** Lesser descendants move up until the item fits. */
+  #replaceRoot(item: Item): void {
+    const key = this.#key(item);
+    let index = 0;
+    while (leftChildOf(index) < this.size) {
+      const child = this.#lesserChildOf(index);
+      if (this.#keyAt(child) >= key) break;
+      this.#items[index] = this.#items[child]!;
+      index = child;
     }
-    items[at] = item;
+    this.#items[index] = item;
   }
+
+  #lesserChildOf(index: number): number {
+    const left = leftChildOf(index);
+    const right = left + 1;
+    return right < this.size && this.#keyAt(right) < this.#keyAt(left) ? right : left;
+  }
+
+  #keyAt(index: number): number {
+    return this.#key(this.#items[index]!);
+  }
+}
+
+function parentOf(index: number): number {
+  return Math.floor((index - 1) / 2);
+}
+
+function leftChildOf(index: number): number {
+  return 2 * index + 1;
 }

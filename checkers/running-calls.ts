@@ -9,15 +9,58 @@ import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_th
 const key = "zabcheck.running-calls";
 const threadsMax = 256;
 const nameMax = 60;
-/**
- * The layout of a thread's part of the shared memory, as offsets of 32-bit words. `ticks` grows whenever a
- * call begins or ends, so a thread is stuck if it stands still while `depth`, the number of open calls, is
- * above 0. `length` and `name` hold the name of the last call. `count` is the size of the part.
- */
-const word = { ticks: 0, depth: 1, length: 2, name: 3, count: 3 + nameMax } as const;
+
+/** The offsets of the 32-bit words in a `ThreadSlot`. The name takes one word for each character. */
+const offsets = { ticks: 0, depth: 1, nameLength: 2, name: 3 } as const;
+const wordsPerThread = offsets.name + nameMax;
 
 /** The word after those of all threads: 1 if they should end. */
-const ending: number = word.count * threadsMax;
+const endFlagOffset = wordsPerThread * threadsMax;
+
+/** One thread's part of the shared memory. Only that thread writes it. */
+class ThreadSlot {
+  readonly #words: Int32Array;
+  #lastName: string | undefined;
+
+  constructor(sharedWords: Int32Array, thread: number) {
+    this.#words = sharedWords.subarray(thread * wordsPerThread, (thread + 1) * wordsPerThread);
+  }
+
+  /**
+   * Grows whenever a call begins or ends. So a thread is stuck if this stands still while it is in a call.
+   */
+  get ticks(): number {
+    return Atomics.load(this.#words, offsets.ticks);
+  }
+
+  get isInCall(): boolean {
+    return this.#words[offsets.depth] !== 0;
+  }
+
+  /** The name of the call that began last. */
+  get name(): string {
+    const length = this.#words[offsets.nameLength]!;
+    return String.fromCodePoint(...this.#words.subarray(offsets.name, offsets.name + length));
+  }
+
+  enter(name: string): void {
+    if (name !== this.#lastName) this.#writeName(name);
+    this.#words[offsets.depth]! += 1;
+    this.#words[offsets.ticks]! += 1;
+  }
+
+  leave(): void {
+    this.#words[offsets.depth]! -= 1;
+    this.#words[offsets.ticks]! += 1;
+  }
+
+  #writeName(name: string): void {
+    const length = Math.min(name.length, nameMax);
+    for (let i = 0; i < length; i++) this.#words[offsets.name + i] = name.charCodeAt(i);
+    this.#words[offsets.nameLength] = length;
+    this.#lastName = name;
+  }
+}
 
 /** A call that has not returned. */
 export interface RunningCall {
@@ -35,57 +78,46 @@ export interface ThreadWatch {
 
 /** Watches the threads that are started from now on. */
 export function watchThreads(): ThreadWatch {
-  const words = new Int32Array(new SharedArrayBuffer(4 * (ending + 1)));
+  const words = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT * (endFlagOffset + 1)));
   setEnvironmentData(key, words);
-  const seen = Array.from({ length: threadsMax }, () => ({ ticks: 0, sinceMs: 0 }));
+  const threads = Array.from({ length: threadsMax }, (_, thread) => ({
+    slot: new ThreadSlot(words, thread),
+    lastTicks: 0,
+    lastProgressMs: 0,
+  }));
+
   const running = (nowMs: number): RunningCall | undefined => {
     let longest: RunningCall | undefined;
-    for (const [thread, last] of seen.entries()) {
-      const threadWords = words.subarray(thread * word.count, (thread + 1) * word.count);
-      const ticks = Atomics.load(threadWords, word.ticks);
-      if (ticks !== last.ticks || threadWords[word.depth] === 0)
-        Object.assign(last, { ticks, sinceMs: nowMs });
-      else if (longest === undefined || last.sinceMs < longest.sinceMs)
-        longest = { name: nameIn(threadWords), sinceMs: last.sinceMs };
+    for (const thread of threads) {
+      const { ticks, isInCall } = thread.slot;
+      if (ticks !== thread.lastTicks || !isInCall) {
+        thread.lastTicks = ticks;
+        thread.lastProgressMs = nowMs;
+      } else if (longest === undefined || thread.lastProgressMs < longest.sinceMs) {
+        longest = { name: thread.slot.name, sinceMs: thread.lastProgressMs };
+      }
     }
     return longest;
   };
-  return { running, end: () => Atomics.store(words, ending, 1) };
-}
-
-function nameIn(threadWords: Int32Array): string {
-  return String.fromCodePoint(...threadWords.subarray(word.name, word.name + threadWords[word.length]!));
+  return { running, end: () => Atomics.store(words, endFlagOffset, 1) };
 }
 
 // The rest of this file runs in the watched threads. Without a watcher, it does nothing.
 
 const sharedWords = getEnvironmentData(key) as Int32Array | undefined;
-const first = word.count * (threadId % threadsMax);
-const threadWords = sharedWords?.subarray(first, first + word.count);
+const ownSlot = sharedWords && new ThreadSlot(sharedWords, threadId % threadsMax);
 
 /** Whether the user has interrupted the command. */
 export function isEnding(): boolean {
-  return sharedWords !== undefined && Atomics.load(sharedWords, ending) === 1;
+  return sharedWords !== undefined && Atomics.load(sharedWords, endFlagOffset) === 1;
 }
-
-let lastName = "";
 
 /** Notes that a function of a model is called. `leave` must follow. */
 export function enter(name: string): void {
-  if (threadWords === undefined) return;
-  if (name !== lastName) {
-    const length = Math.min(name.length, nameMax);
-    for (let i = 0; i < length; i++) threadWords[word.name + i] = name.charCodeAt(i);
-    threadWords[word.length] = length;
-    lastName = name;
-  }
-  threadWords[word.depth]! += 1;
-  threadWords[word.ticks]! += 1;
+  ownSlot?.enter(name);
 }
 
 /** Notes that the function has returned. */
 export function leave(): void {
-  if (threadWords === undefined) return;
-  threadWords[word.depth]! -= 1;
-  threadWords[word.ticks]! += 1;
+  ownSlot?.leave();
 }
