@@ -5,13 +5,14 @@ import {
   type Transaction,
   ZnodeTree,
   type Zxid,
-  counterOf,
   digestVersion,
-  epochOf,
   makeZxid,
 } from "../../model/index.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { runsOf } from "../transaction-logs/index.ts";
+import { afterAllZxids, initialZxid, isFirstInEpoch } from "../zxids.ts";
+import { isDecodedAfter } from "./disk-records.ts";
+import { lastCommitted } from "./last-committed.ts";
 import { newestOnDisk } from "./server.ts";
 
 /*
@@ -42,11 +43,11 @@ export interface Branch {
    */
   readonly times: ReadonlyMap<Zxid, number>;
   /**
-   * True if its tree is not the one that its last leader had, as when that leader took another history for
-   * its own.
+   * True if its tree combines two histories. That happens when a leader takes the server's history for its
+   * own, and sends only later transactions.
    */
   readonly isMixed: boolean;
-  /** Where its log changes the epoch. It has no transaction between these two. */
+  /** Where its log changes the epoch, such as from 1:9 to 2:1. It has no transaction between these two. */
   readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
   /** False if only a snapshot is left of it. */
   readonly hasRecords: boolean;
@@ -56,7 +57,7 @@ export interface Branch {
 
 /** The history with which the server would continue, as far as it can be read. */
 export function currentBranch(disk: ServerDisk): Branch {
-  return { ...branchBefore(disk, Infinity), newest: newestOnDisk(disk) };
+  return { ...branchBefore(disk, afterAllZxids), newest: newestOnDisk(disk) };
 }
 
 /**
@@ -69,13 +70,17 @@ export function* replacedBranches(
 ): Generator<{ readonly before: Branch; readonly after: Branch }> {
   for (const { zxid } of receivedSnapshots(disk).toReversed()) {
     const before = branchBefore(disk, zxid);
-    if (before.tree !== undefined && before.zxid > 0) yield { before, after: branchBefore(disk, zxid + 1) };
+    if (before.tree === undefined || before.zxid === initialZxid) continue;
+    yield { before, after: branchUpTo(disk, zxid) };
   }
+
+  // In a mixed branch, no snapshot marks where the other history began. Its transactions can have overwritten
+  // what any earlier snapshot has, so each snapshot that is not mixed itself counts as a replaced branch.
   if (!current.isMixed) return;
-  // The transactions of another history can have overwritten what any of its own snapshots has.
   for (const { zxid } of validSnapshots(disk).toReversed()) {
-    const before = branchBefore(disk, zxid + 1);
-    if (before.tree !== undefined && !before.isMixed && zxid > 0) yield { before, after: current };
+    if (zxid === initialZxid) continue;
+    const before = branchUpTo(disk, zxid);
+    if (before.tree !== undefined && !before.isMixed) yield { before, after: current };
   }
 }
 
@@ -83,41 +88,92 @@ function validSnapshots({ snapshots }: ServerDisk): readonly SnapshotFile[] {
   return snapshots.filter(({ invalid, unread }) => invalid === undefined && unread === undefined);
 }
 
-/** A server's own snapshot has the zxid of a record in its log. */
+/** A server's own snapshot has the zxid of a record in its log, so any other one came from a leader. */
 function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
-  const runs = runsOf(disk).flatMap((log) => log.runs);
-  return validSnapshots(disk).filter(
-    ({ zxid }) => zxid > 0 && !runs.some(({ from, to }) => from <= zxid && zxid <= to),
-  );
+  const loggedRanges = runsOf(disk).flatMap((log) => log.runs);
+  const isLogged = (zxid: Zxid): boolean => loggedRanges.some(({ from, to }) => from <= zxid && zxid <= to);
+  return validSnapshots(disk).filter(({ zxid }) => zxid > initialZxid && !isLogged(zxid));
+}
+
+function branchUpTo(disk: ServerDisk, lastZxid: Zxid): Branch {
+  return branchBefore(disk, lastZxid + 1);
 }
 
 /** The history that the disk's snapshots and records below `end` describe. */
 function branchBefore(disk: ServerDisk, end: Zxid): Branch {
   const snapshots = validSnapshots(disk).filter(({ zxid }) => zxid < end);
-  // Earlier records may belong to another history. A purge can have deleted the snapshot that would show
-  // that.
-  const first = receivedSnapshots(disk).findLast(({ zxid }) => zxid < end) ?? snapshots[0];
-  const begin = first?.zxid ?? 0;
-  const transactions = disk.logs
-    .flatMap((log) => log.records.concat(log.end.behind?.records ?? []))
-    .map(({ transaction }) => transaction)
-    .filter(({ header }) => begin <= header.zxid && header.zxid < end);
-  const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
+  const lastSnapshot = snapshots.at(-1);
+  const { tree, zxid, files } = replay(disk, lastSnapshot, end);
 
-  const oldestTree = begin < zxid ? first?.readTree?.() : undefined;
-  const { times, hasConflict } = collectTimes(transactions, [oldestTree, tree]);
-  const isMixed = hasWrongDigest(disk, tree, snapshots.at(-1)) || hasConflict;
+  // The branch begins at the last received snapshot. If there is none, a purge may have deleted it, so the
+  // records before the oldest snapshot are not trusted either.
+  const firstSnapshot = receivedSnapshots(disk).findLast((snapshot) => snapshot.zxid < end) ?? snapshots[0];
+  const begin = firstSnapshot?.zxid ?? initialZxid;
+  const transactions = allTransactions(disk).filter(
+    ({ header }) => begin <= header.zxid && header.zxid < end,
+  );
 
-  const committed = lastCommitted(zxid, snapshots, transactions);
+  const firstTree = begin < zxid ? firstSnapshot?.readTree?.() : undefined;
+  const { times, hasConflict } = collectTimes(transactions, [firstTree, tree]);
   // Only a complete log proves that there was no transaction between two epochs.
-  const isComplete =
-    disk.skimmed === undefined &&
-    disk.strange === undefined &&
-    snapshots.length > 0 &&
-    !disk.logs.some(hidesRecords);
-  const jumps = isComplete ? jumpsIn(transactions, begin) : [];
-  const hasRecords = transactions.length > 0;
-  return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, hasRecords, files };
+  const canProveJumps = snapshots.length > 0 && isLogComplete(disk);
+  return {
+    server: disk.name,
+    tree,
+    zxid,
+    newest: zxid,
+    committed: lastCommitted(zxid, snapshots, transactions),
+    times,
+    isMixed: hasConflict || hasWrongDigest(disk, tree, lastSnapshot),
+    jumps: canProveJumps ? jumpsIn(transactions, begin) : [],
+    hasRecords: transactions.length > 0,
+    files,
+  };
+}
+
+/** The first leader begins epoch 1, and counts its transactions from 1. */
+const firstZxidOfEnsemble = makeZxid(1, 1);
+
+/** Applies the log to a snapshot, up to `end` or the first transaction that is missing. */
+function replay(
+  disk: ServerDisk,
+  snapshot: SnapshotFile | undefined,
+  end: Zxid,
+): Pick<Branch, "tree" | "zxid" | "files"> {
+  let zxid = snapshot?.zxid ?? initialZxid;
+  const firstLogged = disk.logs[0]?.firstZxid ?? initialZxid;
+  const lacksBeginning = snapshot === undefined && firstLogged > firstZxidOfEnsemble;
+  if (lacksBeginning || !isDecodedAfter(disk, zxid)) return { tree: undefined, zxid, files: [] };
+
+  const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
+  const files = new Set(snapshot === undefined ? [] : [snapshot.path]);
+  // 1:6 always follows 1:5. But 2:1 follows it only if no damage or hole can have hidden a 1:6.
+  let mayHaveMissedRecords = false;
+  for (const log of disk.logs) {
+    for (const { transaction } of log.records) {
+      const { header, body } = transaction;
+      // This log overlaps what was applied, so earlier damage has hidden nothing.
+      if (header.zxid === zxid) mayHaveMissedRecords = false;
+      if (header.zxid <= zxid || header.zxid >= end) continue;
+
+      const isNext: boolean =
+        header.zxid === zxid + 1 || (isFirstInEpoch(header.zxid) && !mayHaveMissedRecords);
+      mayHaveMissedRecords = !isNext;
+      if (!isNext) continue;
+
+      tree?.applyWithoutResponse(header, body);
+      zxid = header.zxid;
+      files.add(log.path);
+    }
+    if (hidesRecords(log)) mayHaveMissedRecords = true;
+  }
+  return { tree, zxid, files: [...files] };
+}
+
+/** Includes intact records after the point at which the server stops reading a log. */
+function allTransactions({ logs }: ServerDisk): readonly Transaction[] {
+  const records = logs.flatMap((log) => log.records.concat(log.end.behind?.records ?? []));
+  return records.map(({ transaction }) => transaction);
 }
 
 /**
@@ -130,7 +186,7 @@ function collectTimes(
   const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
   let hasConflict = false;
   for (const tree of trees) {
-    for (const [zxid, timeMs] of timesIn(tree)) {
+    for (const { zxid, timeMs } of timesIn(tree)) {
       if (times.has(zxid) && times.get(zxid) !== timeMs) hasConflict = true;
       times.set(zxid, timeMs);
     }
@@ -139,117 +195,47 @@ function collectTimes(
 }
 
 /** The zxids in the Stats of a tree, each with its time. */
-function* timesIn(tree: ZnodeTree | undefined): Generator<readonly [Zxid, number]> {
+function* timesIn(tree: ZnodeTree | undefined): Generator<{ readonly zxid: Zxid; readonly timeMs: number }> {
   for (const [path, { czxid, ctime, mzxid, mtime }] of tree?.entries() ?? []) {
-    if (czxid > 0) yield [czxid, ctime];
-    // Each server writes its configuration there by itself.
-    if (mzxid > 0 && path !== "/zookeeper/config") yield [mzxid, mtime];
+    if (czxid > initialZxid) yield { zxid: czxid, timeMs: ctime };
+    // Each server writes its configuration there by itself, so that time need not be a leader's.
+    if (mzxid > initialZxid && path !== "/zookeeper/config") yield { zxid: mzxid, timeMs: mtime };
   }
 }
 
-/**
- * Compares the tree with the digest that the leader logged last, unless the snapshot is still fuzzy there.
- */
+/** Compares the tree with the digest that the leader logged with its last transaction. */
 function hasWrongDigest(
   { logs }: ServerDisk,
   tree: ZnodeTree | undefined,
   snapshot: SnapshotFile | undefined,
 ): boolean {
-  if (tree === undefined || snapshot === undefined || tree.lastProcessedZxid <= lastShown(snapshot))
-    return false;
+  if (tree === undefined || snapshot === undefined) return false;
+  // A snapshot can contain effects of later transactions. Until the replay has passed those, digests differ.
+  if (tree.lastProcessedZxid <= lastShown(snapshot)) return false;
+
   const last = logs
     .flatMap(({ records }) => records)
     .findLast(({ transaction }) => transaction.header.zxid === tree.lastProcessedZxid);
   return last?.digest?.version === digestVersion && Number(last.digest.value) !== tree.digest;
 }
 
+/** True if every record of every log was decoded, and no file is malformed. */
+function isLogComplete(disk: ServerDisk): boolean {
+  if (disk.skimmed !== undefined || disk.strange !== undefined) return false;
+  return !disk.logs.some(hidesRecords);
+}
+
+/** True if the file may have more records than `records` lists. */
 function hidesRecords({ end }: LogFile): boolean {
   return end.kind === "damaged" || end.kind === "unread" || end.behind !== undefined;
 }
 
 function jumpsIn(transactions: readonly Transaction[], begin: Zxid): Branch["jumps"] {
-  return transactions
-    .map(({ header }, at) => ({ from: transactions[at - 1]?.header.zxid ?? begin, to: header.zxid }))
-    .filter(({ to }) => counterOf(to) === 1);
-}
-
-/** Applies the log to a snapshot, up to `end` or the first transaction that is missing. */
-function replay(
-  disk: ServerDisk,
-  snapshot: SnapshotFile | undefined,
-  end: Zxid,
-): Pick<Branch, "tree" | "zxid" | "files"> {
-  const { logs, skimmed = [] } = disk;
-  let zxid = snapshot?.zxid ?? 0;
-  const files = new Set(snapshot === undefined ? [] : [snapshot.path]);
-  const isSkimmed = skimmed.some(({ runs }) => runs.some(({ to }) => to > zxid));
-  const lacksBeginning = snapshot === undefined && (logs[0]?.firstZxid ?? 0) > makeZxid(1, 1);
-  if (isSkimmed || lacksBeginning) return { tree: undefined, zxid, files: [] };
-  const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
-
-  // True after damage or a hole. These can hide the end of an epoch, so the next epoch may not follow them.
-  let isBroken = false;
-  for (const log of logs) {
-    for (const { header, body } of log.records.map(({ transaction }) => transaction)) {
-      // This log overlaps what was applied, so earlier damage has hidden nothing.
-      if (header.zxid === zxid) isBroken = false;
-      if (header.zxid <= zxid || header.zxid >= end) continue;
-      const isNext = header.zxid === zxid + 1;
-      const beginsNextEpoch: boolean = !isBroken && counterOf(header.zxid) === 1;
-      isBroken = !isNext && !beginsNextEpoch;
-      if (isBroken) continue;
-      tree?.applyWithoutResponse(header, body);
-      zxid = header.zxid;
-      files.add(log.path);
-    }
-    isBroken ||= hidesRecords(log);
+  const jumps = [];
+  let previous = begin;
+  for (const { header } of transactions) {
+    if (isFirstInEpoch(header.zxid)) jumps.push({ from: previous, to: header.zxid });
+    previous = header.zxid;
   }
-  return { tree, zxid, files: [...files] };
-}
-
-/** A leader without a quorum gives up after syncLimit, which is usually 10 s. */
-const uncommittedMsMax = 600_000;
-
-/**
- * The newest zxid that was surely committed. The end of a log may have proposals that never were, and no log
- * records a commit. But commits come in order, so each sign of one is a lower bound, and the greatest counts.
- */
-function lastCommitted(
-  last: Zxid,
-  snapshots: readonly SnapshotFile[],
-  transactions: readonly Transaction[],
-): Zxid {
-  // A standalone server needs no quorum.
-  if (epochOf(last) === 0) return last;
-  // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction
-  // confirms one.
-  const applied = snapshots.findLast(({ zxid }) => zxid < last)?.zxid ?? 0;
-  // A leader proposes only after a quorum has accepted all that came before its epoch.
-  const epochStart = makeZxid(epochOf(last), 0);
-  return Math.max(applied, epochStart, lastOldTransaction(transactions), lastUsedSession(transactions));
-}
-
-/** The newest transaction after which the log goes on for longer than a leader lasts without a quorum. */
-function lastOldTransaction(transactions: readonly Transaction[]): Zxid {
-  const lastMs = transactions.at(-1)?.header.timeMs ?? 0;
-  return transactions
-    .filter(({ header }) => lastMs - header.timeMs > uncommittedMsMax)
-    .reduce((newest, { header }) => Math.max(newest, header.zxid), 0);
-}
-
-/**
- * The newest createSession whose client went on to write. A client waits for its session, so that was
- * committed. An ephemeral znode proves nothing: a local session becomes global together with it.
- */
-function lastUsedSession(transactions: readonly Transaction[]): Zxid {
-  let newest: Zxid = 0;
-  const unusedSince = new Map<string, Zxid>();
-  for (const { header, body } of transactions) {
-    const hasWaited =
-      body.type === "setData" || body.type === "delete" || (body.type === "create" && !body.ephemeral);
-    if (hasWaited) newest = Math.max(newest, unusedSince.get(header.session) ?? 0);
-    if (body.type === "createSession") unusedSince.set(header.session, header.zxid);
-    else unusedSince.delete(header.session);
-  }
-  return newest;
+  return jumps;
 }

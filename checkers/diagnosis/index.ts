@@ -1,31 +1,35 @@
-import { type Finding, type ServerDisk, defaultRelease, hexZxid } from "../../model/index.ts";
+import type { Finding, ServerDisk } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
-import { reasonOf } from "../sentences/index.ts";
+import { maxBy } from "../collections.ts";
 import { type RepairStep, describeRepairStep } from "../sentences/repairs.ts";
-import {
-  type ReadServerLog,
-  type ServerEvent,
-  describeDetails,
-  analyzeServerLogs,
-  preventsStart,
-} from "../server-logs/index.ts";
+import { type ReadServerLog, analyzeServerLogs, preventsStart } from "../server-logs/index.ts";
 import {
   checkTransactionLogs,
   configuredVoters,
   type TransactionLogOptions,
 } from "../transaction-logs/index.ts";
 import { type Verdict, storedVerdict } from "../verdict.ts";
-import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
-import { checkOneEnsemble, checkStarts, remediesFor, roleOf } from "./members.ts";
-import { type DiskDivergence, checkOneHistory, findDivergences } from "./one-history.ts";
+import { initialZxid } from "../zxids.ts";
+import { type DiskDivergence, findDivergences } from "./divergences.ts";
+import { checkNothingForgotten } from "./loss.ts";
+import { checkOneEnsemble } from "./members.ts";
+import { nextRelease } from "./next-release.ts";
+import { checkOneHistory } from "./one-history.ts";
+import { type ServerOverview, overviewOf } from "./overview.ts";
 import { planRepair } from "./repair.ts";
 import { Replicas } from "./replicas.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
 import { checkServes, isServing } from "./service.ts";
+import { checkStarts, remediesFor } from "./start-check.ts";
 import { predictStart } from "./start.ts";
 import { summaryOf } from "./summary.ts";
+import { type TimelineEntry, timelineOf } from "./timeline.ts";
+import { differingZnodes } from "./tree-at-start.ts";
 import { type EnsembleWarning, checkWarnings, warningsOf } from "./warnings.ts";
 
+export { nextRelease } from "./next-release.ts";
+export type { ServerOverview } from "./overview.ts";
+export type { TimelineEntry } from "./timeline.ts";
 export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
 
 export interface DiagnosisOptions extends TransactionLogOptions {
@@ -39,30 +43,6 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly restores?: Verdict | undefined;
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
-}
-
-/** One row of the table of servers. What was not given is undefined. */
-export interface ServerOverview {
-  readonly name: string;
-  readonly id: number | undefined;
-  readonly currentEpoch: number | undefined;
-  readonly acceptedEpoch: number | undefined;
-  /** In hex. */
-  readonly lastZxid: string | undefined;
-  readonly znodes: number | undefined;
-  readonly lastRole: string | undefined;
-  readonly release: string;
-  /** "yes" says only that it can load its data. */
-  readonly starts: "yes" | "no" | "unknown" | undefined;
-  /** Why it does not start, or why that is unknown. */
-  readonly reason: string | undefined;
-}
-
-export interface TimelineEntry {
-  /** In ms since 1970. */
-  readonly timeMs: number;
-  readonly server: string;
-  readonly text: string;
 }
 
 /** The results of `zabcheck diagnose`, in the order in which it prints them. */
@@ -96,21 +76,21 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const warnings = warningsOf(servers);
   const replicas = new Replicas(servers, options.voters);
   const divergences = findDivergences(replicas);
-  const found = runChecks({ servers, disks, logs, replicas, divergences, warnings }, options);
+  const verdicts = runChecks({ servers, disks, logs, replicas, divergences, warnings }, options);
 
-  // Disks that were lost look like several known defects, but are none of them.
+  // Lost disks have the same symptoms as several known defects, so no defect is blamed after such a loss.
   const hasLostDisks = divergences.some(({ kind }) => kind === "began-again" || kind === "stale-quorum");
   const evidence = { ...run, logs, disks, release: options.release };
-  const checks = (hasLostDisks ? found : attribute(found, evidence)).map(storedVerdict);
+  const checks = (hasLostDisks ? verdicts : attribute(verdicts, evidence)).map(storedVerdict);
 
-  const steps = planRepair(replicas, {
-    divergences,
-    violations: found
-      .flatMap(({ findings = [] }) => findings)
-      .filter(({ severity }) => severity === "violation"),
-    missing: unread.length === 0 ? replicas.missing : [...replicas.missing, { part: "unread" }],
-  });
-  // A server that starts again on its own disk can erase another history, or lose its own.
+  const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
+  const violations = findings.filter(({ severity }) => severity === "violation");
+  const missing = [...replicas.missing];
+  if (unread.length > 0) missing.push({ part: "unread" });
+  const steps = planRepair(replicas, { divergences, violations, missing });
+
+  // A remedy makes a server start on its own disk. If the disks have diverged, that can erase a history. If
+  // the repair moves a disk aside, that takes the remedy's place.
   const needsRemedies = divergences.length === 0 && !steps.some(({ kind }) => kind === "move-aside");
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {
@@ -125,12 +105,37 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   };
 }
 
-/** Compares the znodes of the other servers with those of the newest server that can start. */
-function differencesFromNewest(servers: readonly ExaminedServer[]): readonly string[] {
-  const [reference] = servers
-    .filter(({ start }) => start?.starts === "yes")
-    .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
-  return reference === undefined ? [] : differingZnodes(servers, reference);
+/** Predicts whether a server starts, from its own files. */
+function examineServer(
+  server: GivenServer,
+  all: readonly GivenServer[],
+  asked: string | undefined,
+): ExaminedServer {
+  const { disk, log, status } = server;
+  const release = nextRelease(server, all, asked);
+  const otherDisks = all.filter((other) => other !== server).flatMap((other) => other.disk ?? []);
+  const conditions = {
+    release,
+    needsId: otherDisks.length > 0 && otherDisks.every(({ id }) => id !== undefined),
+    isServing: isServing(server),
+    maxBufferBytes: log?.facts?.maxBufferBytes,
+  };
+  return {
+    ...server,
+    id: disk?.id ?? status?.id ?? log?.facts?.id,
+    release,
+    start: disk && predictStart(disk, conditions),
+    newest: disk && newestOnDisk(disk),
+  };
+}
+
+/** If a real server has failed to restore the snapshot that we expect it to load, our prediction is wrong. */
+function withFailedRestore(server: ExaminedServer, findings: readonly Finding[]): ExaminedServer {
+  const file = server.start?.starts === "yes" ? server.start.snapshot?.path : undefined;
+  const failed = findings.find((finding) => finding.kind === "restore-failed" && finding.file === file);
+  if (failed === undefined) return server;
+  const reason = failed.details?.["exception"] as string;
+  return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
 }
 
 /** The servers, and the results that both the checks and the rest of a diagnosis need. */
@@ -169,31 +174,6 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   return verdicts;
 }
 
-/** What the real server did counts more than our prediction. */
-function withFailedRestore(server: ExaminedServer, findings: readonly Finding[]): ExaminedServer {
-  const file = server.start?.starts === "yes" ? server.start.snapshot?.path : undefined;
-  const failed = findings.find((finding) => finding.kind === "restore-failed" && finding.file === file);
-  if (failed === undefined) return server;
-  const reason = failed.details?.["exception"] as string;
-  return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
-}
-
-/**
- * The release that a server will run: the one that was asked for, its last one, that of another server, or a
- * guess.
- */
-export function nextRelease(
-  server: GivenServer,
-  all: readonly GivenServer[],
-  asked: string | undefined,
-): string {
-  const lastOf = (given: GivenServer): string | undefined =>
-    given.status?.release ?? given.log?.releases.at(-1);
-  return (
-    asked ?? lastOf(server) ?? all.map(lastOf).find((release) => release !== undefined) ?? likelyRelease(all)
-  );
-}
-
 /**
  * Drops the log's complaints that the server could not start, because an operator may have repaired it since.
  * If not, `checkStarts` and `checkServes` report it.
@@ -212,100 +192,9 @@ function unreadFiles(reasons: readonly string[]): Verdict {
   };
 }
 
-function examineServer(
-  server: GivenServer,
-  all: readonly GivenServer[],
-  asked: string | undefined,
-): ExaminedServer {
-  const { disk, log, status } = server;
-  const release = nextRelease(server, all, asked);
-  const others = all.flatMap((other) => (other === server ? [] : (other.disk ?? [])));
-  const conditions = {
-    release,
-    needsId: others.length > 0 && others.every(({ id }) => id !== undefined),
-    isServing: isServing(server),
-    maxBufferBytes: log?.facts?.maxBufferBytes,
-  };
-  return {
-    ...server,
-    id: disk?.id ?? status?.id ?? log?.facts?.id,
-    release,
-    start: disk && predictStart(disk, conditions),
-    newest: disk && newestOnDisk(disk),
-  };
-}
-
-/**
- * For disks without logs. Since 3.5.3 a server writes snapshot.0 when it first starts, since 3.6 it logs
- * digests, and its snapshots contain the configuration. Disks with none of these are most likely from 3.4,
- * which needs no snapshot.
- */
-function likelyRelease(all: readonly GivenServer[]): string {
-  const disks = all.flatMap(({ disk }) => disk ?? []);
-  const snapshots = disks.flatMap((disk) => disk.snapshots);
-  const hasOnlyOldSnapshots = snapshots.every(
-    ({ zxid, invalid, digest, configuration }) =>
-      zxid > 0 && [invalid, digest, configuration].every((sign) => sign === undefined),
-  );
-  const logsDigests = disks.some(({ logs }) => logs.some(({ records }) => records[0]?.digest !== undefined));
-  const isOld = snapshots.length > 0 && hasOnlyOldSnapshots && !logsDigests;
-  return isOld ? "3.4.14" : defaultRelease;
-}
-
-function lastZxidOnDisk({ start, newest }: ExaminedServer): number | undefined {
-  if (start?.starts === "yes") return start.zxid;
-  return start?.starts === "no" ? newest : undefined;
-}
-
-/** How many znodes the server would load. Its tree is needed only if transactions follow the snapshot. */
-function znodesOnDisk(server: ExaminedServer): number | undefined {
-  const { start } = server;
-  const endsAtSnapshot = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
-  return endsAtSnapshot ? start.snapshot?.nodes : treeAtStart(server)?.size;
-}
-
-function overviewOf(server: ExaminedServer): ServerOverview {
-  const { name, id, release, disk, start, status, log } = server;
-  const zxid = lastZxidOnDisk(server) ?? status?.zxid ?? log?.facts?.zxid;
-  const state = log?.facts?.last.state;
-  const hasFailed = start?.starts === "yes" && state === "has failed" && !isServing(server);
-  const outlook = hasFailed
-    ? ({ starts: "unknown", reason: "its data can be loaded, but it ended with an error" } as const)
-    : start;
-  return {
-    name,
-    id,
-    release,
-    currentEpoch: disk?.currentEpoch?.epoch,
-    acceptedEpoch: disk?.acceptedEpoch?.epoch,
-    lastZxid: zxid === undefined ? undefined : hexZxid(zxid),
-    znodes: znodesOnDisk(server) ?? status?.nodes,
-    lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
-    starts: outlook?.starts,
-    reason: outlook === undefined || outlook.starts === "yes" ? undefined : reasonOf(outlook),
-  };
-}
-
-function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[] {
-  const entries: TimelineEntry[] = [];
-  for (const { name: server, log } of servers) {
-    if (log === undefined) continue;
-    const add = (timeMs: number | undefined, text: string): void => {
-      if (timeMs !== undefined) entries.push({ timeMs, server, text });
-    };
-    for (const event of log.events) add(event.timeMs, describeEvent(event));
-    for (const { timeMs, text, count } of log.complaints)
-      add(timeMs, `logs ${count === 1 ? "" : `${count} times: `}${text}`);
-    const last = log.facts?.last;
-    if (last?.state === "has failed") add(last.sinceMs, "exits with an error");
-    if (last?.state === "has stopped") add(last.sinceMs, "stops");
-  }
-  return entries.toSorted((a, b) => a.timeMs - b.timeMs);
-}
-
-function describeEvent(event: ServerEvent): string {
-  const { kind } = event;
-  const what = kind === "DIFF" || kind === "TRUNC" || kind === "SNAP" ? `is synchronized by ${kind}` : kind;
-  const details = describeDetails(event);
-  return details === undefined ? what : `${what} (${details})`;
+/** Compares the znodes of the other servers with those of the newest server that can start. */
+function differencesFromNewest(servers: readonly ExaminedServer[]): readonly string[] {
+  const startingServers = servers.filter(({ start }) => start?.starts === "yes");
+  const reference = maxBy(startingServers, ({ newest }) => newest ?? initialZxid);
+  return reference === undefined ? [] : differingZnodes(servers, reference);
 }

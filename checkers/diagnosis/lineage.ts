@@ -1,5 +1,7 @@
 import { type Znode, type ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
 import { ownerKind, parentPath } from "../../model/sequential/znodes/index.ts";
+import { groupBy } from "../group-by.ts";
+import { initialZxid, newestOf, standaloneEpoch } from "../zxids.ts";
 import type { Branch } from "./branches.ts";
 
 /*
@@ -19,9 +21,9 @@ import type { Branch } from "./branches.ts";
  *   But it has gone past 1:3, so /b is also *skipped*: the branches have diverged.
  */
 
-/** How much of one branch another one has. Znodes are those that outlive their sessions. */
+/** How much of one branch another one has. Ephemeral znodes are ignored. */
 export interface Lineage {
-  /** Both have the same history up to this zxid; 0 if nothing links them. */
+  /** Both have the same history up to this zxid; `initialZxid` if nothing links them. */
   readonly common: Zxid;
   /** True if one zxid names different transactions. */
   readonly hasConflict: boolean;
@@ -36,12 +38,12 @@ export interface Lineage {
   readonly isContained: boolean;
 }
 
-/** Two branches whose trees could be read. */
+/** Two branches whose trees could be read. In comments, "we" are `own`, and "they" are `other`. */
 interface Comparison {
   readonly own: Branch;
   readonly other: Branch;
-  readonly ours: ZnodeTree;
-  readonly theirs: ZnodeTree;
+  readonly ownTree: ZnodeTree;
+  readonly otherTree: ZnodeTree;
   /** The end of the common past. */
   readonly common: Zxid;
   /** True if all of `own` is in the common past. */
@@ -59,14 +61,22 @@ export function compareBranches(own: Branch, other: Branch): Lineage {
 
   // A damaged log can stop a tree before the common past ends. A mixed tree has applied one history on top
   // of another, so a shared transaction does not imply that it has the earlier ones.
-  const appliedByBoth = own.isMixed || other.isMixed ? 0 : Math.min(common, own.zxid, other.zxid);
-  const comparison = { own, other, ours: own.tree, theirs: other.tree, common, isPrefix, appliedByBoth };
+  const appliedByBoth = own.isMixed || other.isMixed ? initialZxid : Math.min(common, own.zxid, other.zxid);
+  const comparison = {
+    own,
+    other,
+    ownTree: own.tree,
+    otherTree: other.tree,
+    common,
+    isPrefix,
+    appliedByBoth,
+  };
 
-  const writes = persistentPaths(own.tree).filter((path) => !isMatched(comparison, path));
-  const unmatched = [...writes, ...unmatchedDeletions(comparison)];
+  const unmatchedWrites = persistentPaths(own.tree).filter((path) => !isMatched(comparison, path));
+  const unmatched = [...unmatchedWrites, ...unmatchedDeletions(comparison)];
   const skipped = new Set([
-    ...writes.filter((path) => isSkipped(comparison, path)),
-    ...tooManyToBeDeleted(comparison, writes),
+    ...unmatchedWrites.filter((path) => isSkipped(comparison, path)),
+    ...tooManyToBeDeleted(comparison, unmatchedWrites),
   ]);
 
   // The trees say nothing about transactions that `own` has but could not replay. If there are any, they
@@ -82,61 +92,69 @@ export function compareBranches(own: Branch, other: Branch): Lineage {
   };
 }
 
-/** True if their tree has the content of our znode, or had it and has changed it since. */
-function isMatched(comparison: Comparison, path: string): boolean {
-  const { ours, theirs, appliedByBoth } = comparison;
-  if (mayLackAclChange(comparison, path)) return false;
-  const node = ours.node(path)!;
-  const isOverwritten = node.mzxid <= appliedByBoth && lastChange(theirs, path) > appliedByBoth;
-  return isOverwritten || hasContentOf(node, theirs.node(path));
-}
-
-/** True if `other` has provably gone past the last write of this unmatched znode. */
-function isSkipped(comparison: Comparison, path: string): boolean {
-  const { other, ours, theirs, common } = comparison;
-  const written = ours.node(path)!.mzxid;
-  // In the example, their log jumps from 1:2 to 2:1, over 1:3.
-  if (written > common && other.jumps.some(({ from, to }) => from < written && written < to)) return true;
-  // The ACL may have changed after `written`, at a zxid that they have not reached.
-  if (mayLackAclChange(comparison, path)) return false;
-  // They have reached that zxid, and no later change can have hidden the write.
-  return written <= other.zxid && lastChange(theirs, path) <= written;
-}
-
-/** The znodes that both trees once had, and that only ours has deleted. */
-function unmatchedDeletions({ ours, theirs, appliedByBoth }: Comparison): readonly string[] {
-  return persistentPaths(theirs).filter(
-    (path) => theirs.node(path)!.czxid <= appliedByBoth && ours.node(path) === undefined,
-  );
-}
-
-/** The znodes that clients have written, without the ephemeral ones. */
-function persistentPaths(tree: ZnodeTree): readonly string[] {
-  return [...tree.entries()].flatMap(([path, { mzxid, ephemeralOwner }]) => {
-    const isServerManaged = mzxid === 0 || path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
-    return isServerManaged || ownerKind(ephemeralOwner) === "session" ? [] : [path];
-  });
-}
-
 /**
  * Where the common past ends. A zxid with the same time in both branches is the same transaction, and ZAB
  * then guarantees the same history before it. An epoch has one leader, which sends one sequence to everybody.
  * So the branches also agree on the rest of that epoch, as far as both have it.
  */
 function commonPast(own: Branch, other: Branch): Pick<Lineage, "common" | "hasConflict"> {
-  const inBoth = [...own.times.keys()].filter((zxid) => other.times.has(zxid)).toSorted((a, b) => a - b);
-  const conflict = inBoth.findIndex((zxid) => own.times.get(zxid) !== other.times.get(zxid));
-  if (conflict !== -1) return { common: inBoth[conflict - 1] ?? 0, hasConflict: true };
-  const shared = inBoth.at(-1) ?? 0;
-  const epoch = epochOf(shared);
-  // That argument fails for epoch 0, in which every standalone server writes.
-  const common = epoch === 0 ? shared : Math.min(lastIn(own, epoch), lastIn(other, epoch));
-  return { common, hasConflict: false };
+  const zxidsInBoth = [...own.times.keys()].filter((zxid) => other.times.has(zxid));
+  let lastShared = initialZxid;
+  for (const zxid of zxidsInBoth.toSorted((a, b) => a - b)) {
+    if (own.times.get(zxid) !== other.times.get(zxid)) return { common: lastShared, hasConflict: true };
+    lastShared = zxid;
+  }
+
+  // All standalone servers write in the same epoch, so the rest of that one can differ.
+  const epoch = epochOf(lastShared);
+  if (epoch === standaloneEpoch) return { common: lastShared, hasConflict: false };
+  return { common: Math.min(lastInEpoch(own, epoch), lastInEpoch(other, epoch)), hasConflict: false };
 }
 
-function lastIn({ times, newest }: Branch, epoch: number): Zxid {
+function lastInEpoch({ times, newest }: Branch, epoch: number): Zxid {
   if (epochOf(newest) === epoch) return newest;
-  return [...times.keys()].reduce((last, zxid) => (epochOf(zxid) === epoch ? Math.max(last, zxid) : last), 0);
+  return newestOf([...times.keys()].filter((zxid) => epochOf(zxid) === epoch));
+}
+
+/** The znodes that clients have written, without the ephemeral ones. */
+function persistentPaths(tree: ZnodeTree): readonly string[] {
+  const paths: string[] = [];
+  for (const [path, { mzxid, ephemeralOwner }] of tree.entries()) {
+    const isBuiltIn = mzxid === initialZxid;
+    const isWrittenByServer = path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
+    if (isBuiltIn || isWrittenByServer) continue;
+    if (ownerKind(ephemeralOwner) !== "session") paths.push(path);
+  }
+  return paths;
+}
+
+/** True if their tree has the content of our znode, or had it and has changed it since. */
+function isMatched(comparison: Comparison, path: string): boolean {
+  const { ownTree, otherTree, appliedByBoth } = comparison;
+  if (mayLackAclChange(comparison, path)) return false;
+  const node = ownTree.node(path)!;
+  const isOverwritten = node.mzxid <= appliedByBoth && lastChange(otherTree, path) > appliedByBoth;
+  return isOverwritten || hasContentOf(node, otherTree.node(path));
+}
+
+/** True if `other` has provably gone past the last write of this unmatched znode. */
+function isSkipped(comparison: Comparison, path: string): boolean {
+  const { other, ownTree, otherTree, common } = comparison;
+  const writeZxid = ownTree.node(path)!.mzxid;
+  // In the example, their log jumps from 1:2 to 2:1, over 1:3.
+  const isJumpedOver = other.jumps.some(({ from, to }) => from < writeZxid && writeZxid < to);
+  if (writeZxid > common && isJumpedOver) return true;
+  // The ACL may have changed after `writeZxid`, at a zxid that they have not reached.
+  if (mayLackAclChange(comparison, path)) return false;
+  // They have reached that zxid, and no later change can have hidden the write.
+  return writeZxid <= other.zxid && lastChange(otherTree, path) <= writeZxid;
+}
+
+/** The znodes that both trees once had, and that only ours has deleted. */
+function unmatchedDeletions({ ownTree, otherTree, appliedByBoth }: Comparison): readonly string[] {
+  return persistentPaths(otherTree).filter(
+    (path) => otherTree.node(path)!.czxid <= appliedByBoth && ownTree.node(path) === undefined,
+  );
 }
 
 function isSameZnode(one: Znode, other: Znode): boolean {
@@ -145,16 +163,18 @@ function isSameZnode(one: Znode, other: Znode): boolean {
 
 /** An operator who brings a znode back gives it a new Stat, so only its data and ACL count. */
 function hasContentOf(node: Znode, other: Znode | undefined): boolean {
-  return other?.data === node.data && (isSameZnode(node, other) || aclText(node) === aclText(other));
+  if (other === undefined || other.data !== node.data) return false;
+  // If it is the very same znode, `mayLackAclChange` has compared the ACLs already.
+  return isSameZnode(node, other) || aclText(node) === aclText(other);
 }
 
 /**
  * True if both trees have this very znode, and their ACL may be older than ours. A change of an ACL leaves no
  * zxid in the Stat. So a higher ACL version is only a later one if they have our whole history.
  */
-function mayLackAclChange({ ours, theirs, isPrefix }: Comparison, path: string): boolean {
-  const node = ours.node(path)!;
-  const counterpart = theirs.node(path);
+function mayLackAclChange({ ownTree, otherTree, isPrefix }: Comparison, path: string): boolean {
+  const node = ownTree.node(path)!;
+  const counterpart = otherTree.node(path);
   if (counterpart === undefined || !isSameZnode(node, counterpart)) return false;
   const isTheirsLater = isPrefix && counterpart.aversion > node.aversion;
   return aclText(node) !== aclText(counterpart) && !isTheirsLater;
@@ -179,9 +199,10 @@ function lastChange(tree: ZnodeTree, path: string): Zxid {
 /** How many children of this znode were ever deleted. */
 function deletionsUnder(tree: ZnodeTree, path: string): number {
   const { creates, children } = tree.node(path)!;
-  // No transaction has created /zookeeper.
-  const living = (children?.size ?? 0) - (path === "/" ? 1 : 0);
-  return creates - living;
+  // No transaction has created /zookeeper, so `creates` of the root does not count it.
+  const builtInChildren = path === "/" ? 1 : 0;
+  const remainingChildren = (children?.size ?? 0) - builtInChildren;
+  return creates - remainingChildren;
 }
 
 /**
@@ -189,20 +210,18 @@ function deletionsUnder(tree: ZnodeTree, path: string): number {
  * If five of its children are absent and it has deleted two, some were skipped. This returns all five.
  */
 function tooManyToBeDeleted(
-  { own, other, ours, theirs }: Comparison,
+  { own, other, ownTree, otherTree }: Comparison,
   unmatched: readonly string[],
 ): readonly string[] {
   // They need only have the creates that were committed, and that their tree has reached.
   const dueUpTo = Math.min(own.committed, other.zxid);
   const absent = unmatched.filter(
-    (path) => theirs.node(path) === undefined && ours.node(path)!.czxid <= dueUpTo,
+    (path) => otherTree.node(path) === undefined && ownTree.node(path)!.czxid <= dueUpTo,
   );
-  const counts = new Map<string, number>();
-  for (const parent of absent.map(parentPath)) counts.set(parent, (counts.get(parent) ?? 0) + 1);
-  return absent.filter((path) => {
-    const parent = parentPath(path);
-    const counterpart = theirs.node(parent);
-    if (counterpart === undefined || !isSameZnode(ours.node(parent)!, counterpart)) return false;
-    return counts.get(parent)! > deletionsUnder(theirs, parent);
+
+  return [...groupBy(absent, parentPath)].flatMap(([parent, absentChildren]) => {
+    const counterpart = otherTree.node(parent);
+    if (counterpart === undefined || !isSameZnode(ownTree.node(parent)!, counterpart)) return [];
+    return absentChildren.length > deletionsUnder(otherTree, parent) ? absentChildren : [];
   });
 }

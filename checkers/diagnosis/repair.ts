@@ -1,9 +1,12 @@
 import { type Finding, blamedServers, diskKinds } from "../../model/index.ts";
+import { maxBy } from "../collections.ts";
 import { names } from "../names-of.ts";
 import type { MissingFiles, RepairStep } from "../sentences/repairs.ts";
-import type { DiskDivergence } from "./one-history.ts";
+import { initialZxid } from "../zxids.ts";
+import type { DiskDivergence } from "./divergences.ts";
+import { hasOnlyMyid } from "./missing-files.ts";
 import type { RefusalName } from "./refusals.ts";
-import { type DiskReplica, type Replicas, byVote, hasOnlyMyid } from "./replicas.ts";
+import { type DiskReplica, type Replicas, byVote } from "./replicas.ts";
 
 /*
  * Plans what an operator should do about broken disks. The usual cure is to empty a server's folders, so that
@@ -90,21 +93,20 @@ function chooseRepair(
     (replica) => !damaged.includes(replica) && isSource(replica, replicas, evidence),
   );
   if (source === undefined) return salvage(replicas, damaged);
-  const stale = new Set(losses.flatMap(({ lacking }) => lacking));
-  const targets = replicas.all.filter(
-    (replica) =>
-      replica !== source &&
-      (damaged.includes(replica) || stale.has(replica.name) || !canFollow(replica, source, replicas)),
-  );
+
+  const serversWithLoss = new Set(losses.flatMap(({ lacking }) => lacking));
+  const isBroken = (replica: DiskReplica): boolean =>
+    damaged.includes(replica) || serversWithLoss.has(replica.name);
+  const others = replicas.all.filter((replica) => replica !== source);
+  const targets = others.filter((replica) => isBroken(replica) || !canFollow(replica, source, replicas));
   return resynchronize(source, targets, replicas);
 }
 
 /** True if its data keep it from starting, or a violation blames its disk for certain (not as `oneOf`). */
 function isDamaged({ name, start }: DiskReplica, violations: readonly Finding[]): boolean {
   if (start?.starts === "no" && dataRefusals.has(start.kind)) return true;
-  return violations.some(
-    ({ kind, blame }) => kind in diskKinds && "all" in blame && blame.all.includes(name),
-  );
+  const diskViolations = violations.filter(({ kind }) => kind in diskKinds);
+  return diskViolations.some(({ blame }) => "all" in blame && blame.all.includes(name));
 }
 
 /** True if it can lead, and provably has what every other disk has. */
@@ -117,7 +119,8 @@ function isSource(
   if (!isVoter || !loadsWholeHistory) return false;
   if (violations.some(({ kind }) => blockingKinds.has(kind))) return false;
 
-  // Of two disks that contradict each other, either may be wrong, unless they are two histories.
+  // If two disks contradict each other, either may be wrong, so neither can be the source. The exception is a
+  // split into two histories: that explains the contradiction without a fault of this disk.
   const isSuspect = violations.some(
     ({ kind, blame }) => kind in diskKinds && blamedServers(blame).includes(name),
   );
@@ -135,7 +138,7 @@ function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas
   const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
   const sourceWinsElection = byVote(source, replica) <= 0;
   const isEmpty = replica.branch.times.size === 0;
-  const sharesPast = common > 0;
+  const sharesPast = common > initialZxid;
   return sourceWinsElection && !hasConflict && (sharesPast || isEmpty);
 }
 
@@ -144,7 +147,8 @@ function resynchronize(
   targets: readonly DiskReplica[],
   replicas: Replicas,
 ): readonly RepairStep[] {
-  // A server that serves can have acknowledged writes since its files were collected.
+  // A server that serves can have acknowledged writes since its files were collected. So it must be stopped
+  // and diagnosed again before its disk is given up.
   const serving = targets.filter(isServing);
   if (serving.length > 0) return [{ kind: "stop", servers: names(serving) }, { kind: "diagnose" }];
 
@@ -176,7 +180,7 @@ function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly 
     if (damaged.includes(replica)) return 0;
     return replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
   };
-  const main = replicas.all.toSorted((a, b) => countContainedDisks(b) - countContainedDisks(a))[0]!;
+  const main = maxBy(replicas.all, countContainedDisks)!;
 
   // These servers may have something that the main history lacks.
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));

@@ -1,8 +1,11 @@
-import { type ServerDisk, counterOf, epochOf } from "../../model/index.ts";
+import { type ServerDisk, epochOf } from "../../model/index.ts";
+import { getOrCreate } from "../collections.ts";
 import type { MissingFiles } from "../sentences/repairs.ts";
-import { configuredVoters, runsOf } from "../transaction-logs/index.ts";
+import { configuredVoters } from "../transaction-logs/index.ts";
+import { initialZxid, standaloneEpoch } from "../zxids.ts";
 import { type Branch, currentBranch } from "./branches.ts";
 import { type Lineage, compareBranches } from "./lineage.ts";
+import { hasOnlyMyid, missingFilesOf } from "./missing-files.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A server whose whole disk was given. */
@@ -27,30 +30,16 @@ export class Replicas {
 
   /** `voters` are their names; by default the newest configuration on the disks decides. */
   constructor(servers: readonly ExaminedServer[], voters: readonly string[] | undefined) {
-    const { size, isVoter } = inferMembership(servers, voters);
-    const missing = servers.flatMap((server) => missingFilesOf(server) ?? []);
-    if (size === undefined) missing.push({ part: "configuration" });
-    else if (servers.filter(isVoter).length < size) missing.push({ part: "voters" });
-    this.missing = missing;
-    this.quorum = Math.floor((size ?? servers.length) / 2) + 1;
-
-    this.all = servers
-      .filter((server) => missingFilesOf(server) === undefined || hasOnlyMyid(server))
-      .map((server): DiskReplica => {
-        const disk = server.disk!;
-        const branch = currentBranch(disk);
-        const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
-        return { ...server, disk, branch, epoch, isVoter: isVoter(server) };
-      })
-      .toSorted(byVote);
+    const membership = inferMembership(servers, voters);
+    this.missing = listMissingFiles(servers, membership);
+    this.quorum = Math.floor((membership.size ?? servers.length) / 2) + 1;
+    this.all = servers.flatMap((server) => asReplica(server, membership) ?? []).toSorted(byVote);
   }
 
-  /** What `other` has of `own`. */
+  /** How much of the history `own` is in the history `other`. */
   lineage(own: Branch, other: Branch): Lineage {
-    const known = this.#lineages.get(own) ?? new Map<Branch, Lineage>();
-    this.#lineages.set(own, known);
-    if (!known.has(other)) known.set(other, compareBranches(own, other));
-    return known.get(other)!;
+    const lineagesOfOwn = getOrCreate(this.#lineages, own, () => new Map<Branch, Lineage>());
+    return getOrCreate(lineagesOfOwn, other, () => compareBranches(own, other));
   }
 
   /** True if there is proof that `source` can replace `target`. */
@@ -87,39 +76,26 @@ function inferMembership(
   return { size: isStandalone(servers) ? 1 : undefined, isVoter: () => true };
 }
 
-/** The first leader of an ensemble begins epoch 1, so only a standalone server writes in epoch 0. */
 function isStandalone(servers: readonly ExaminedServer[]): boolean {
-  const newest = servers[0]?.newest ?? 0;
-  return servers.length === 1 && newest > 0 && epochOf(newest) === 0;
+  if (servers.length !== 1) return false;
+  const newest = servers[0]?.newest ?? initialZxid;
+  return newest > initialZxid && epochOf(newest) === standaloneEpoch;
 }
 
-/** Such a server starts empty. If its logs were only left out, it refuses to start, which does no harm. */
-export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
-  if (disk?.id === undefined || status?.zxid !== undefined) return false;
-  const hasData = runsOf(disk).length > 0 || disk.snapshots.length > 0;
-  return !hasData && disk.currentEpoch === undefined && disk.acceptedEpoch === undefined;
+function listMissingFiles(servers: readonly ExaminedServer[], { size, isVoter }: Membership): MissingFiles[] {
+  const missing = servers.flatMap((server) => missingFilesOf(server) ?? []);
+  if (size === undefined) missing.push({ part: "configuration" });
+  else if (servers.filter(isVoter).length < size) missing.push({ part: "voters" });
+  return missing;
 }
 
-/** The folder of a server that seems to have been left out; undefined if its whole disk was given. */
-function missingFilesOf(server: ExaminedServer): MissingFiles | undefined {
-  const { name, disk, start } = server;
-  const lacksFilesToPredictStart = start?.starts === "unknown" && start.needsSetting !== true;
-  if (disk === undefined || lacksFilesToPredictStart) return { part: "dataDir", server: name };
-  const hasLogs = disk.logs.length > 0 || disk.skimmed !== undefined;
-  return hasLogs || seemsToHaveNoLog(server, disk) ? undefined : { part: "dataLogDir", server: name };
-}
+/** Undefined if a part of the server's disk seems to have been left out. */
+function asReplica(server: ExaminedServer, { isVoter }: Membership): DiskReplica | undefined {
+  const { disk } = server;
+  const isWhole = missingFilesOf(server) === undefined || hasOnlyMyid(server);
+  if (disk === undefined || !isWhole) return undefined;
 
-/**
- * No transaction log was given. Either the server has none, or they are in a separate `dataLogDir` that the
- * operator forgot. We assume the second, unless there is a sign of the first.
- */
-function seemsToHaveNoLog({ status, newest = 0, hasEmptyFolder }: ExaminedServer, disk: ServerDisk): boolean {
-  const reportedZxid = status?.zxid;
-  // A zxid with the counter 0 only begins an epoch, and is in no log.
-  const isAheadOfFiles = reportedZxid !== undefined && reportedZxid > newest && counterOf(reportedZxid) > 0;
-  if (isAheadOfFiles) return false;
-
-  const settings = (disk.configurations ?? []).join("\n");
-  const configuresOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
-  return hasEmptyFolder === true || configuresOneFolder || reportedZxid === newest;
+  const branch = currentBranch(disk);
+  const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
+  return { ...server, disk, branch, epoch, isVoter: isVoter(server) };
 }

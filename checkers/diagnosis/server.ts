@@ -1,7 +1,7 @@
 import type { ServerDisk, Zxid } from "../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
-import type { StartOutlook } from "./start.ts";
+import type { StartOutlook } from "./start-outlook.ts";
 
 /** A saved response to `srvr`, `stat`, `mntr` or `conf`. */
 export interface SavedStatus {

@@ -2,8 +2,8 @@ import type { Finding } from "../../model/index.ts";
 import { namesOf } from "../names-of.ts";
 import { warningKinds } from "../server-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { undecidedOn, violationOn, serverCoverage, verdictFromFindings } from "./members.ts";
 import type { GivenServer } from "./server.ts";
+import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 import { bestFirst, explanationFor } from "./warnings.ts";
 
 /*

@@ -9,7 +9,8 @@ import {
 } from "../../model/index.ts";
 import { s1, zx } from "../transaction-logs/testing/rows.ts";
 import { snapshot } from "../transaction-logs/testing/server-disks.ts";
-import { type StartConditions, predictStart } from "./start.ts";
+import type { StartConditions } from "./start-outlook.ts";
+import { predictStart } from "./start.ts";
 
 /* stock-servers.slow.test.ts in harness/commands/diagnose compares these predictions with real servers. */
 

@@ -1,11 +1,12 @@
 import type { Finding } from "../../model/index.ts";
+import { minBy } from "../collections.ts";
 import { describeBriefly } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity, worst } from "../verdict.ts";
 import type { GivenServer } from "./server.ts";
 import { isServing } from "./service.ts";
 
 /** The properties that matter most, in this order: the first violated one gives the summary. */
-const byWeight = [
+const checksByImportance = [
   "one-history",
   "nothing-forgotten",
   "nothing-missing",
@@ -25,10 +26,45 @@ const columnsMax = 100;
  */
 export function summaryOf(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
-  const rank = outcome === "unknown" ? rankOfDoubt : rankOfProblem;
-  const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
-  if (first === undefined || outcome === "holds") return describeHealth(checks, servers);
-  return describeProblem(first, servers.length);
+  const worstChecks = checks.filter(({ verdict }) => verdict === outcome);
+  const mainCheck = outcome === "unknown" ? mainDoubtOf(worstChecks) : mainProblemOf(worstChecks);
+  if (mainCheck === undefined || outcome === "holds") return describeHealth(checks, servers);
+  return describeProblem(mainCheck, servers.length);
+}
+
+function mainProblemOf(checks: readonly Verdict[]): Verdict | undefined {
+  // Servers that each run alone also have different data. The summary names the cause, not that consequence.
+  const hasStandaloneServers = ({ findings = [] }: Verdict): boolean =>
+    findings.filter(({ kind }) => kind === "standalone-server").length > 1;
+  return checks.find(hasStandaloneServers) ?? firstInOrder(checks, checksByImportance);
+}
+
+/**
+ * Chooses among unknown verdicts. What a log says comes before what is missing, so that an additional file
+ * which cannot be read never hides it.
+ */
+function mainDoubtOf(checks: readonly Verdict[]): Verdict | undefined {
+  const recognizedError = checks.find(
+    ({ name, findings = [] }) => name === "server-logs" && findings[0]?.kind !== "unknown-error",
+  );
+  if (recognizedError !== undefined) return recognizedError;
+
+  // An outage comes next if its reason is known, and last otherwise.
+  const outage = checks.find(({ name }) => name === "serves");
+  if (outage?.findings?.some(hasReason) === true) return outage;
+
+  const otherChecks = checks.filter((check) => check !== outage);
+  const order = ["warnings", "server-logs", "files-read", "logs-readable", ...checksByImportance];
+  return firstInOrder(otherChecks, order) ?? outage;
+}
+
+/** Checks that the order does not name come last. */
+function firstInOrder(checks: readonly Verdict[], order: readonly string[]): Verdict | undefined {
+  return minBy(checks, ({ name }) => (order.includes(name) ? order.indexOf(name) : order.length));
+}
+
+function hasReason({ details }: Finding): boolean {
+  return details?.["reason"] !== undefined;
 }
 
 function describeProblem(check: Verdict, serverCount: number): string {
@@ -36,44 +72,20 @@ function describeProblem(check: Verdict, serverCount: number): string {
   const findings = allFindings.filter(({ severity }) => outcomeOfSeverity[severity] === check.verdict);
   const isAboutAll = serverCount > 1 && findings.length === serverCount;
   const prefix = prefixOf(check, isAboutAll);
-  const sentence = (text: string): string => `${prefix}${text}${/[.?]$/.test(text) ? "" : "."}`;
-  const full = sentence(check.violation?.summary ?? check.detail);
+  const full = withFullStop(prefix + (check.violation?.summary ?? check.detail));
 
   // The server that knows the reason for an outage need not be the one that proves it.
   const withReason = check.name === "serves" ? allFindings.find(hasReason) : undefined;
   const mainFinding = withReason ?? findings[0];
   if (mainFinding === undefined) return inTwoLines(full);
+
   // The verdict's full text is better, if it includes the main finding and fits.
   if (findings.includes(mainFinding) && inTwoLines(full) === full) return full;
-  return inTwoLines(sentence(describeBriefly(mainFinding)));
+  return inTwoLines(withFullStop(prefix + describeBriefly(mainFinding)));
 }
 
-function hasReason({ details }: Finding): boolean {
-  return details?.["reason"] !== undefined;
-}
-
-function rankIn(order: readonly string[], name: string): number {
-  return order.includes(name) ? order.indexOf(name) : order.length;
-}
-
-/** Ranks before and after all that `rankIn` returns. */
-const ranks = { first: -2, second: -1, last: Infinity };
-
-/** The lowest rank gives the summary. */
-function rankOfProblem({ name, findings = [] }: Verdict): number {
-  // Servers that each run alone have different data, but that is only the consequence.
-  const standaloneCount = findings.filter(({ kind }) => kind === "standalone-server").length;
-  return standaloneCount > 1 ? ranks.first : rankIn(byWeight, name);
-}
-
-/**
- * Like `rankOfProblem`, for unknown verdicts. What a log says comes before what is missing, so that one more
- * file never hides it: first a recognized error, then the reason why a server does not serve.
- */
-function rankOfDoubt({ name, findings = [] }: Verdict): number {
-  if (name === "server-logs" && findings[0]?.kind !== "unknown-error") return ranks.first;
-  if (name === "serves") return findings.some(hasReason) ? ranks.second : ranks.last;
-  return rankIn(["warnings", "server-logs", "files-read", "logs-readable", ...byWeight], name);
+function withFullStop(text: string): string {
+  return /[.?]$/.test(text) ? text : `${text}.`;
 }
 
 function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
@@ -82,8 +94,10 @@ function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): stri
   if (verdict === "unknown" && name === "server-logs")
     return "Inconclusive: a log reports a problem that the other files do not confirm. ";
   if (verdict === "unknown") return name === "warnings" ? "" : "Inconclusive: ";
+
   const missing = counts?.["missing"] ?? 0;
-  return missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `;
+  if (missing === 0) return "";
+  return missing === 1 ? "1 transaction is missing: " : `${missing} transactions are missing: `;
 }
 
 function describeService(servers: readonly GivenServer[]): string {

@@ -1,8 +1,9 @@
+import { sumBy } from "../collections.ts";
 import { groupBy } from "../group-by.ts";
 import { type WarningGroup, isAlarming, warningKinds } from "../server-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { undecidedOn, verdictFromFindings } from "./members.ts";
 import type { GivenServer } from "./server.ts";
+import { undecidedOn, verdictFromFindings } from "./verdicts.ts";
 
 /*
  * Ranks the warnings in the servers' logs for an operator. A *template* is a message without the parts that
@@ -25,7 +26,7 @@ export interface EnsembleWarning {
 
 /** A warning that is more frequent than this may precede the outages by chance. */
 const countPerOutageMax = 10;
-/** Each restart of a leader interrupts the others once, and its log may be missing. */
+/** Each restart of a leader causes an outage. We allow for this many that no given log shows. */
 const unseenStartsMax = 2;
 /** One failure often logs several lines. That with the exception says most, so it counts this many times. */
 const exceptionWeight = 3;
@@ -38,9 +39,12 @@ export function bestFirst<Item>(
   scores: (item: Item) => readonly (number | boolean)[],
 ): Item[] {
   return items.toSorted((a, b) => {
-    const ofA = scores(a);
-    const differences = scores(b).map((score, at) => Number(score) - Number(ofA[at]));
-    return differences.find((difference) => difference !== 0) ?? 0;
+    const scoresOfA = scores(a);
+    for (const [criterion, scoreOfB] of scores(b).entries()) {
+      const difference = Number(scoreOfB) - Number(scoresOfA[criterion]);
+      if (difference !== 0) return difference;
+    }
+    return 0;
   });
 }
 
@@ -55,40 +59,56 @@ function groupsOf({ name, log }: GivenServer): readonly ServerWarnings[] {
  * logs it.
  */
 export function explanationFor(server: GivenServer, all: readonly GivenServer[]): ServerWarnings | undefined {
-  const { state, sinceMs = Infinity } = server.log?.facts?.last ?? {};
-  const ofServer = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
+  const state = server.log?.facts?.last.state;
+  const candidates = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
   // Only a server that tries to join depends on what the others do with its connections.
-  const peers = state === "joins" ? all.filter((other) => other !== server) : [];
-  const ofOthers = peers
-    .flatMap(groupsOf)
-    .filter(({ kind, isOfQuorum, firstMs = 0 }) => kind === "unusual" && isOfQuorum && firstMs >= sinceMs);
-  // The criteria, from the most important one on.
-  return bestFirst([...ofServer, ...ofOthers], (group) => [
-    group.isSinceStart,
-    // A fatal exception explains an exit, and a problem of the quorum explains a failure to join.
-    state === "has failed" && group.isFatal && group.hasException,
-    group.isOfQuorum || state !== "joins",
-    warningKinds.indexOf(group.kind),
-    group.server === server.name,
-    group.hasException,
-    group.count,
-  ])[0];
+  if (state === "joins") candidates.push(...quorumWarningsOfPeers(server, all));
+
+  const [best] = bestFirst(candidates, (group) => {
+    const explainsExit = state === "has failed" && group.isFatal && group.hasException;
+    const explainsFailureToJoin = state === "joins" && group.isOfQuorum;
+    const gravity = warningKinds.indexOf(group.kind);
+    const isOwn = group.server === server.name;
+    return [
+      group.isSinceStart,
+      explainsExit,
+      explainsFailureToJoin,
+      gravity,
+      isOwn,
+      group.hasException,
+      group.count,
+    ];
+  });
+  return best;
+}
+
+/** The unusual warnings about the quorum that the others began to log while this server tried to join. */
+function quorumWarningsOfPeers(server: GivenServer, all: readonly GivenServer[]): readonly ServerWarnings[] {
+  const joinStartMs = server.log?.facts?.last.sinceMs;
+  if (joinStartMs === undefined) return [];
+  const groups = all.filter((other) => other !== server).flatMap(groupsOf);
+  return groups
+    .filter(({ kind, isOfQuorum }) => kind === "unusual" && isOfQuorum)
+    .filter(({ firstMs = 0 }) => firstMs >= joinStartMs);
 }
 
 /** All groups of all logs, the best explanation of an outage first. */
 export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWarning[] {
-  const starts = servers
-    .flatMap(({ log }) => log?.events ?? [])
-    .filter(({ kind }) => kind === "starts").length;
-  const merged = [...groupBy(servers.flatMap(groupsOf), ({ template }) => template).values()].map(
-    (groups) => ({ first: groups[0]!, warning: mergeGroups(groups, starts) }),
-  );
-  return bestFirst(merged, ({ first, warning }) => [
-    warning.isAlarming,
-    warning.isAlarming && warning.outages > 0,
-    warningKinds.indexOf(first.kind),
-    warning.count * (first.hasException ? exceptionWeight : 1),
-  ]).map(({ warning }) => warning);
+  const events = servers.flatMap(({ log }) => log?.events ?? []);
+  const starts = events.filter(({ kind }) => kind === "starts").length;
+  const groupsByTemplate = groupBy(servers.flatMap(groupsOf), ({ template }) => template);
+  const merged = [...groupsByTemplate.values()].map((groups) => ({
+    firstGroup: groups[0]!,
+    warning: mergeGroups(groups, starts),
+  }));
+
+  const ranking = bestFirst(merged, ({ firstGroup, warning }) => {
+    const explainsOutage = warning.isAlarming && warning.outages > 0;
+    const gravity = warningKinds.indexOf(firstGroup.kind);
+    const weightedCount = warning.count * (firstGroup.hasException ? exceptionWeight : 1);
+    return [warning.isAlarming, explainsOutage, gravity, weightedCount];
+  });
+  return ranking.map(({ warning }) => warning);
 }
 
 /** Merges the groups of one template. `starts` counts the starts of servers in all logs. */
@@ -96,14 +116,13 @@ function mergeGroups(groups: readonly ServerWarnings[], starts: number): Ensembl
   const first = groups[0]!;
   const times = groups.flatMap(({ firstMs, lastMs }) => [firstMs, lastMs]).filter((ms) => ms !== undefined);
   times.sort((a, b) => a - b);
-  const count = groups.reduce((sum, group) => sum + group.count, 0);
-  const outages = groups.reduce((sum, group) => sum + group.outages, 0);
+  const count = sumBy(groups, (group) => group.count);
+  const outages = sumBy(groups, (group) => group.outages);
   const isChance = count > countPerOutageMax * outages;
+
   // Even a usual warning is alarming if it precedes more outages than restarts can explain.
-  const exceedsRestarts =
-    first.kind !== "notice" &&
-    !first.isChecked &&
-    groups.some((group) => group.outages > starts + unseenStartsMax);
+  const canAlarm = first.kind !== "notice" && !first.isChecked;
+  const exceedsRestarts = canAlarm && groups.some((group) => group.outages > starts + unseenStartsMax);
   return {
     servers: groups.map(({ server }) => server),
     quote: first.quote,

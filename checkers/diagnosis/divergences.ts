@@ -1,0 +1,196 @@
+import { epochOf } from "../../model/index.ts";
+import { names } from "../names-of.ts";
+import { initialZxid } from "../zxids.ts";
+import { type Branch, replacedBranches } from "./branches.ts";
+import { type DiskReplica, Replicas } from "./replicas.ts";
+
+/*
+ * Finds writes that one disk has and that other servers have lost. A server that is merely behind is normal,
+ * and so is one that has dropped an uncommitted write. Each rule here therefore needs more than a difference.
+ *
+ * A *branch* is one history on a disk: the current one, or an older one that a leader's snapshot has
+ * replaced. In all functions, `own` is the branch that has the writes, and `other` is suspected of lacking
+ * them. `replicas.lineage(own, other)` compares the two:
+ *
+ *     own:    1:1 create /a    1:2 create /b
+ *     other:  1:1 create /a                     2:1 create /c
+ *
+ * Their `common` history ends at 1:1. /b is `unmatched`, because `other` is not known to have its last
+ * change. It is `skipped` if there is proof that `other` continued without that change.
+ * That is a loss if 1:2 was committed. `hasConflict` means that one zxid names two different transactions.
+ */
+
+/** The gravest comes first. The disks only suggest the last two, so their findings are undecided. */
+const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks", "writes-dropped"] as const;
+
+/** Znodes that one disk has, and that other servers have lost, or may have. */
+export interface DiskDivergence {
+  readonly kind: (typeof kinds)[number];
+  /** The server whose disk has the znodes. */
+  readonly holder: string;
+  /** True if the holder has lost them too, and only its older files have them. */
+  readonly isReplaced: boolean;
+  /** The holder's files that contain them. */
+  readonly files: readonly string[];
+  readonly znodes: readonly string[];
+  /** The first of `znodes` that the holder's tree has. A path that it lacks stands for a lost deletion. */
+  readonly example: string | undefined;
+  /** The servers that lack them. */
+  readonly lacking: readonly string[];
+}
+
+/** Compares every history on every disk with the current one of each server. The gravest comes first. */
+export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
+  const divergences: DiskDivergence[] = [];
+  for (const { branch, disk } of replicas.all) {
+    divergences.push(...checkCurrentBranch(branch, replicas));
+    for (const { before, after } of replacedBranches(disk, branch)) {
+      const isKept = replicas.all.some((other) => replicas.contains(other.branch, before));
+      if (!isKept) divergences.push(...checkReplacedBranch(before, after, replicas));
+    }
+  }
+  return divergences.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
+}
+
+/** For each kind of divergence, the servers that lack a part of a branch in that way. */
+type LackingServers = { readonly [Kind in DiskDivergence["kind"]]?: readonly DiskReplica[] };
+
+function checkCurrentBranch(own: Branch, replicas: Replicas): readonly DiskDivergence[] {
+  const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
+  const stale = others.filter((other) => isStale(other, own, replicas));
+  const divergence = gravestDivergence(own, replicas, {
+    "began-again": others.filter((other) => beganAgain(other, own, replicas)),
+    "stale-quorum": replicas.isQuorum(stale) ? stale : [],
+    "znodes-lost": others.filter((other) => hasLost(other, own, replicas)),
+    "unrelated-disks": others.filter(({ branch }) => isUnrelated(branch, own, replicas)),
+  });
+  return divergence === undefined ? [] : [{ ...divergence, isReplaced: false }];
+}
+
+/** `successor` is the snapshot that has replaced the branch `own`. */
+function checkReplacedBranch(own: Branch, successor: Branch, replicas: Replicas): readonly DiskDivergence[] {
+  // A later write can hide a loss in the server's current tree. The snapshot still shows it.
+  const isLostBySnapshot = hasLost({ branch: successor, epoch: epochOf(successor.zxid) }, own, replicas);
+  const hasLoadedLoss = ({ name }: DiskReplica): boolean => isLostBySnapshot && name === own.server;
+
+  const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
+  const divergence = gravestDivergence(own, replicas, {
+    "began-again": others.filter((other) => beganAgain(other, own, replicas)),
+    "znodes-lost": others.filter((other) => hasLost(other, own, replicas) || hasLoadedLoss(other)),
+    "writes-dropped": hasDroppedSnapshot(successor, own, replicas) ? others : [],
+  });
+  return divergence === undefined ? [] : [{ ...divergence, isReplaced: true }];
+}
+
+function gravestDivergence(
+  own: Branch,
+  replicas: Replicas,
+  lackingByKind: LackingServers,
+): Omit<DiskDivergence, "isReplaced"> | undefined {
+  for (const kind of kinds) {
+    const lacking = lackingByKind[kind] ?? [];
+    const [firstLacking] = lacking;
+    if (firstLacking === undefined) continue;
+
+    const znodes = replicas.lineage(own, firstLacking.branch).unmatched;
+    const example = znodes.find((path) => own.tree?.node(path) !== undefined);
+    return {
+      kind,
+      holder: own.server,
+      files: own.files,
+      znodes,
+      example,
+      lacking: names(lacking).toSorted(),
+    };
+  }
+  return undefined;
+}
+
+/** True if `other` has a history of its own, which began after that of `own`. */
+function beganAgain({ branch: other }: DiskReplica, own: Branch, replicas: Replicas): boolean {
+  const { common, hasConflict, skipped } = replicas.lineage(own, other);
+  const sharesPast = common > initialZxid;
+  if (sharesPast || isEmpty(other)) return false;
+  if (firstTimeMs(other) < firstTimeMs(own)) return false;
+
+  // A purge can also remove all links between two branches, so they must contradict each other.
+  const hasEitherSkipped = skipped.length > 0 || replicas.lineage(other, own).skipped.length > 0;
+  return hasConflict || hasEitherSkipped;
+}
+
+function isEmpty({ newest }: Branch): boolean {
+  return newest === initialZxid;
+}
+
+function firstTimeMs({ times }: Branch): number {
+  return [...times.values()].reduce((first, timeMs) => Math.min(first, timeMs), Infinity);
+}
+
+/** Disks are copied one after the other, so one may lack what was written in this much time. */
+const copyingMsMax = 3_600_000;
+
+/**
+ * True if `other` cannot have been in the quorum with which `own` wrote. Any two quorums overlap, so a whole
+ * quorum of such servers must have lost data.
+ */
+function isStale({ branch: other, epoch }: DiskReplica, own: Branch, replicas: Replicas): boolean {
+  const mayLackZnodes = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
+  if (!mayLackZnodes) return false;
+
+  const hasMissedEpoch = epoch < epochOf(own.newest);
+  return isEmpty(other) || hasMissedEpoch || lagMs(other, own) > copyingMsMax;
+}
+
+/** The time from the first to the last transaction of `own` that is newer than all of `other`. */
+function lagMs(other: Branch, own: Branch): number {
+  const timesMs = [...own.times]
+    .filter(([zxid]) => zxid > other.newest)
+    .map(([, timeMs]) => timeMs)
+    .toSorted((a, b) => a - b);
+  return (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
+}
+
+/** True if `other` has continued without a write that was committed. */
+function hasLost(
+  { branch: other, epoch }: Pick<DiskReplica, "branch" | "epoch">,
+  own: Branch,
+  replicas: Replicas,
+): boolean {
+  const { common, unmatched, skipped, hasConflict } = replicas.lineage(own, other);
+  const hasForked = hasConflict || jumpsOverCommit(other, own, common);
+  if (hasForked && unmatched.length > 0) return true;
+
+  const skippedPaths = new Set(skipped);
+  return unmatched.some((path) => {
+    // A deleted znode has no mzxid, so nothing shows here that its deletion was committed.
+    const mzxid = own.tree?.node(path)?.mzxid;
+    if (mzxid === undefined || mzxid > own.committed) return false;
+    // A server enters an epoch only after it has received all that earlier epochs have committed.
+    const isMissingInLaterEpoch = mzxid > other.newest && epochOf(mzxid) < epoch;
+    return skippedPaths.has(path) || isMissingInLaterEpoch;
+  });
+}
+
+/**
+ * True if the log of `other` goes from the common history straight to a new epoch, such as from 1:1 to 2:1,
+ * although `own` has committed 1:2. This also finds a lost deletion, which leaves no mzxid in the tree.
+ */
+function jumpsOverCommit(other: Branch, own: Branch, common: number): boolean {
+  const hasCommittedNext = own.times.has(common + 1) && own.committed > common;
+  return hasCommittedNext && other.jumps.some(({ from, to }) => from === common && to > own.committed);
+}
+
+/**
+ * True if `successor` has skipped writes of which only a snapshot is left. That happens when a quorum loses
+ * its logs. It is no proof of a loss: a new leader sends its snapshot before that is committed, and may fail.
+ */
+function hasDroppedSnapshot(successor: Branch, own: Branch, replicas: Replicas): boolean {
+  return !own.hasRecords && replicas.lineage(own, successor).skipped.length > 0;
+}
+
+/** True if nothing links the two histories, and `other` is not merely behind. */
+function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
+  const { common, unmatched } = replicas.lineage(own, other);
+  if (common > initialZxid) return false;
+  return unmatched.length > 0 && other.newest >= own.newest;
+}
