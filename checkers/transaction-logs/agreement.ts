@@ -1,11 +1,14 @@
-import { type Severity, type Zxid, epochOf } from "../../model/index.ts";
-import { firstAtLeast } from "../ascending.ts";
+import { type Zxid, epochOf } from "../../model/index.ts";
+import { getOrCreate } from "../collections.ts";
+import { groupBy } from "../group-by.ts";
 import type { RangeExample, DetailsOf } from "../sentences/index.ts";
-import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
-import { TransactionRanges } from "./ranges.ts";
-import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
-import { counterGaps } from "./single-server.ts";
+import { initialZxid } from "../zxids.ts";
+import { findSkippedByAll } from "./counter-gaps.ts";
+import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere, isRetained } from "./ensemble.ts";
+import type { DiskFinding, LoggedRecord } from "./findings.ts";
+import { TransactionRanges, type TransactionProblem } from "./ranges.ts";
+import { checkSameTransaction } from "./same-transaction.ts";
+import { classifyAbsence, reachedZxid, type ServerLog, newestSnapshotZxid } from "./server-log.ts";
 import { names } from "../names-of.ts";
 
 /*
@@ -13,7 +16,7 @@ import { names } from "../names-of.ts";
  * for each zxid, the servers are sorted into groups:
  *
  *     holders     have it in their log
- *     retaining   holders whose state still builds on it (`isRetained`)
+ *     retaining   holders that logged it in order, and whose log no snapshot has replaced since
  *     lost        have logged later transactions without it, and no snapshot can have brought it
  *     undecided   like lost, but it may be in a file that we could not read
  *
@@ -30,76 +33,42 @@ import { names } from "../names-of.ts";
 /** Compares the servers' logs, transaction by transaction. */
 export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
-  const differing: DiskFinding[] = [];
-  const pairs = sharedUpTo(ensemble);
+  const conflicts: DiskFinding[] = [];
+  const newestShared = newestSharedZxids(ensemble);
   for (const logged of loggedAnywhere(ensemble.servers)) {
     ranges.next();
-    differing.push(...checkSameTransaction(logged, ensemble));
-    if (logged.holders.length === ensemble.servers.length) continue;
-    const absences = ensemble.servers.map((server) => classifyAbsence(server, logged.zxid));
-    const lost = ensemble.servers.filter((_, index) => absences[index] === "lost");
-    const undecided = ensemble.servers.filter((_, index) => absences[index] === "unknown");
-    if (lost.length + undecided.length === 0) continue;
-    checkMissingOrKept(logged, { lost, undecided }, ensemble, ranges);
-    checkPrefixes(logged, lost, ensemble, pairs, ranges);
+    conflicts.push(...checkSameTransaction(logged, ensemble));
+    if (logged.copies.length === ensemble.servers.length) continue;
+
+    const groups = groupServers(logged, ensemble);
+    for (const problem of checkMissingOrKept(groups, ensemble)) ranges.add(problem);
+    for (const problem of checkPrefixes(groups, newestShared)) ranges.add(problem);
   }
-  return [...differing, ...ranges.findings(), ...findSkippedByAll(ensemble)];
+  return [...conflicts, ...ranges.findings(), ...findSkippedByAll(ensemble)];
 }
 
-/**
- * True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log
- * later.
- */
-function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
-  return zxid > (ensemble.replaced.get(server) ?? 0) && !server.late.has(zxid);
+/** The groups of the file's header, for one transaction. */
+interface ServerGroups {
+  readonly zxid: Zxid;
+  /** Its record on the first holder. */
+  readonly example: LoggedRecord;
+  readonly holders: readonly ServerLog[];
+  readonly retaining: readonly ServerLog[];
+  readonly lost: readonly ServerLog[];
+  readonly undecided: readonly ServerLog[];
 }
 
-/** Equal zxids name equal transactions. */
-function checkSameTransaction(
-  { zxid, holders, entries }: ZxidHolders,
-  ensemble: LoggedEnsemble,
-): DiskFinding[] {
-  const [first] = entries;
-  if (first === undefined || entries.every(({ record }) => record.content === first.record.content))
-    return [];
-  const logged = entries.map((entry, index) => ({ entry, server: holders[index] as ServerLog }));
-  const retaining = logged.filter(({ server }) => isRetained(server, zxid, ensemble));
-  // A conflict is legal if it needs a record that its server has not kept.
-  const retainedConflict = findConflict(retaining);
-  const isReplaced = retainedConflict === undefined;
-  const [one, other] = retainedConflict ?? findConflict(logged)!;
-  return [
-    {
-      kind: "conflicting-transactions",
-      severity: isReplaced ? "warning" : "violation",
-      ...recordLocation(other.server.name, other.entry),
-      otherServer: one.server.name,
-      details: {
-        servers: [one.server.name, other.server.name],
-        one: referToRecord(one.entry),
-        other: referToRecord(other.entry),
-        isReplaced,
-      },
-    },
-  ];
-}
-
-interface ServerRecord {
-  readonly server: ServerLog;
-  readonly entry: LoggedRecord;
-}
-
-/** The first record, and the first one with another content. */
-function findConflict([first, ...others]: readonly ServerRecord[]): [ServerRecord, ServerRecord] | undefined {
-  if (first === undefined) return undefined;
-  const other = others.find(({ entry }) => entry.record.content !== first.entry.record.content);
-  return other && [first, other];
-}
-
-type MissingReason = DetailsOf<"hole-in-log">["why"];
-
-function isQuorum(servers: readonly ServerLog[], { voters, quorum }: LoggedEnsemble): boolean {
-  return servers.filter((server) => voters.has(server)).length >= quorum;
+function groupServers({ zxid, copies }: ZxidHolders, ensemble: LoggedEnsemble): ServerGroups {
+  const holders = copies.map(({ server }) => server);
+  const byAbsence = groupBy(ensemble.servers, (server) => classifyAbsence(server, zxid));
+  return {
+    zxid,
+    example: copies[0]!.entry,
+    holders,
+    retaining: holders.filter((server) => isRetained(server, zxid, ensemble)),
+    lost: byAbsence.get("lost") ?? [],
+    undecided: byAbsence.get("unknown") ?? [],
+  };
 }
 
 /**
@@ -111,127 +80,117 @@ function isQuorum(servers: readonly ServerLog[], { voters, quorum }: LoggedEnsem
  * later transactions without it has lost it for good. A server whose log ends earlier is only behind: its
  * next leader sends it the transaction, or truncates its log.
  */
-function checkMissingOrKept(
-  { zxid, holders, entries }: ZxidHolders,
-  { lost, undecided }: { readonly lost: readonly ServerLog[]; readonly undecided: readonly ServerLog[] },
-  ensemble: LoggedEnsemble,
-  ranges: TransactionRanges,
-): void {
-  const retaining = holders.filter((server) => isRetained(server, zxid, ensemble));
+function checkMissingOrKept(groups: ServerGroups, ensemble: LoggedEnsemble): TransactionProblem[] {
+  const { zxid, retaining, lost, undecided } = groups;
   const isOnQuorum = isQuorum(retaining, ensemble);
-  const hasLaterInEpoch = (server: ServerLog): boolean => (server.lastOfEpoch.get(epochOf(zxid)) ?? 0) > zxid;
-  const loggers = names(holders);
-  const [example] = entries;
-  if (example === undefined) return;
-  const reportMissing = (server: ServerLog, why: MissingReason, severity: Severity = "violation"): void =>
-    ranges.add({
-      report: {
-        kind: hasLaterInEpoch(server) ? "hole-in-log" : "epoch-end-missing",
-        details: { server: server.name, loggers, why },
-      },
-      severity,
-      server: server.name,
-      witnesses: loggers,
-      zxid,
-      example,
-      behindEnd: findBehindEnd(server, zxid),
-    });
+  const mustHaveIt = (server: ServerLog): boolean => isOnQuorum || hasLaterInEpoch(server, zxid);
 
-  for (const server of undecided) {
-    if (!isOnQuorum && !hasLaterInEpoch(server)) continue;
-    reportMissing(server, server.hasDataFolder ? "unread-log" : "no-snapshots", "undecided");
-  }
-  const obliged = isOnQuorum ? lost : lost.filter(hasLaterInEpoch);
-  for (const server of obliged) reportMissing(server, isOnQuorum ? "quorum" : "skipped");
-  if (obliged.length > 0) return;
+  const doubts = undecided.filter(mustHaveIt).map((server): TransactionProblem => {
+    const why = server.hasDataFolder ? "unread-log" : "no-snapshots";
+    return { ...missingOn(server, groups, why), severity: "undecided" };
+  });
+  const losses = lost
+    .filter(mustHaveIt)
+    .map((server) => missingOn(server, groups, isOnQuorum ? "quorum" : "skipped"));
+  if (losses.length > 0) return [...doubts, ...losses];
+  return [...doubts, ...checkEpochChange(groups, ensemble)];
+}
 
-  // Some servers entered a later epoch with it, and some without. Who is wrong depends on the quorum.
+/**
+ * No quorum of logs retains the transaction. If some servers entered a later epoch with it and some without,
+ * one side is wrong: those without it if it may have been committed, and otherwise those with it.
+ */
+function checkEpochChange(groups: ServerGroups, ensemble: LoggedEnsemble): TransactionProblem[] {
+  const { zxid, example, holders, retaining, lost } = groups;
   const keepers = retaining.filter((server) => epochOf(server.last) > epochOf(zxid));
-  if (keepers.length === 0 || lost.length === 0) return;
-  // Servers that have the transaction only in a snapshot may complete a quorum.
-  const hidden = ensemble.servers.filter(
-    (server) => !retaining.includes(server) && !lost.includes(server) && zxid <= reachedZxid(server),
-  );
-  const mayBeCommitted = isQuorum([...retaining, ...hidden], ensemble) && lost.length < ensemble.quorum;
+  if (keepers.length === 0 || lost.length === 0) return [];
+
+  // The other servers that have passed the zxid may have it in a snapshot, and so complete a quorum.
+  const others = ensemble.servers.filter((server) => !retaining.includes(server) && !lost.includes(server));
+  const snapshotHolders = others.filter((server) => zxid <= reachedZxid(server));
+  const mayBeCommitted =
+    isQuorum([...retaining, ...snapshotHolders], ensemble) && lost.length < ensemble.quorum;
   if (mayBeCommitted) {
-    const unseen = hidden.filter((server) => !holders.includes(server));
-    for (const server of lost) reportMissing(server, { hidden: names(unseen) });
-    return;
+    const withoutRecord = snapshotHolders.filter((server) => !holders.includes(server));
+    return lost.map((server) => missingOn(server, groups, { hidden: names(withoutRecord) }));
   }
 
-  for (const server of keepers) {
-    ranges.add({
-      report: { kind: "uncommitted-kept", details: { server: server.name, others: names(lost) } },
-      severity: "violation",
-      server: server.name,
-      zxid,
-      example: server.byZxid.get(zxid) ?? example,
-      witnesses: names(lost),
-    });
-  }
+  return keepers.map((server) => ({
+    report: { kind: "uncommitted-kept", details: { server: server.name, others: names(lost) } },
+    severity: "violation",
+    server: server.name,
+    zxid,
+    example: server.byZxid.get(zxid) ?? example,
+    witnesses: names(lost),
+  }));
+}
+
+function isQuorum(servers: readonly ServerLog[], { voters, quorum }: LoggedEnsemble): boolean {
+  return servers.filter((server) => voters.has(server)).length >= quorum;
+}
+
+function hasLaterInEpoch(server: ServerLog, zxid: Zxid): boolean {
+  return (server.lastOfEpoch.get(epochOf(zxid)) ?? initialZxid) > zxid;
+}
+
+type MissingReason = DetailsOf<"hole-in-log">["why"];
+
+function missingOn(
+  server: ServerLog,
+  { zxid, holders, example }: ServerGroups,
+  why: MissingReason,
+): TransactionProblem {
+  const loggers = names(holders);
+  const kind = hasLaterInEpoch(server, zxid) ? "hole-in-log" : "epoch-end-missing";
+  return {
+    report: { kind, details: { server: server.name, loggers, why } },
+    severity: "violation",
+    server: server.name,
+    witnesses: loggers,
+    zxid,
+    example,
+    behindEnd: findBehindEnd(server, zxid),
+  };
 }
 
 /** Finds the transaction behind the point at which the server stops reading a log, such as a torn record. */
 function findBehindEnd(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
   for (const file of server.disk.logs) {
-    const behind = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);
-    if (behind !== undefined) return { file: file.path, offset: behind.offset };
+    const record = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);
+    if (record !== undefined) return { file: file.path, offset: record.offset };
   }
   return undefined;
 }
 
-/** Transactions of a leader that nobody logged, though a server logged later ones of the same leader. */
-function findSkippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
-  const findings: DiskFinding[] = [];
-  for (const server of servers) {
-    for (const { from, next } of counterGaps(server)) {
-      for (let zxid = from; zxid < next; zxid += 1) {
-        const nextLogged = logged[firstAtLeast(logged, zxid)] ?? next;
-        // Transactions that other servers logged are already reported as missing on this one.
-        if (nextLogged === zxid || classifyAbsence(server, zxid) !== "lost") continue;
-        const to = Math.min(next, nextLogged) - 1;
-        const details = { case: "skipped-by-all", server: server.name, range: [zxid, to], next } as const;
-        const found = { kind: "hole-in-log", severity: "violation", server: server.name } as const;
-        findings.push({ ...found, zxid, to, count: to - zxid + 1, details });
-        zxid = to;
-      }
-    }
-  }
-  return findings;
-}
+/** The newest transaction that two servers have both logged. */
+type NewestSharedZxid = (one: ServerLog, other: ServerLog) => Zxid;
 
-/** The newest transaction that each pair of servers shares. */
-type SharedUpTo = ReadonlyMap<ServerLog, ReadonlyMap<ServerLog, Zxid>>;
-
-function sharedUpTo({ servers }: LoggedEnsemble): SharedUpTo {
-  const newest = (one: ServerLog, other: ServerLog): Zxid =>
-    one.zxids.findLast((zxid) => other.byZxid.has(zxid)) ?? 0;
-  return new Map(servers.map((one) => [one, new Map(servers.map((other) => [other, newest(one, other)]))]));
+/** Searches the logs of each pair only once. */
+function newestSharedZxids({ servers }: LoggedEnsemble): NewestSharedZxid {
+  const cache = new Map(servers.map((server) => [server, new Map<ServerLog, Zxid>()]));
+  return (one, other) => {
+    const search = (): Zxid => one.zxids.findLast((zxid) => other.byZxid.has(zxid)) ?? initialZxid;
+    return getOrCreate(cache.get(one)!, other, search);
+  };
 }
 
 /** Two servers' logs are equal from their newest snapshots up to the newest transaction that both have. */
-function checkPrefixes(
-  { zxid, holders }: ZxidHolders,
-  lost: readonly ServerLog[],
-  ensemble: LoggedEnsemble,
-  shared: SharedUpTo,
-  ranges: TransactionRanges,
-): void {
+function* checkPrefixes(
+  { zxid, retaining, lost }: ServerGroups,
+  newestShared: NewestSharedZxid,
+): Generator<TransactionProblem> {
   for (const without of lost) {
-    for (const having of holders) {
-      const from = Math.max(...[having, without].map(({ snapshots }) => snapshots.at(-1)?.zxid ?? 0));
-      const last = shared.get(having)?.get(without) ?? 0;
-      if (zxid <= from || zxid > last || !isRetained(having, zxid, ensemble)) continue;
-      ranges.add({
-        report: {
-          kind: "prefixes-differ",
-          details: { having: having.name, without: without.name, shared: last },
-        },
+    for (const having of retaining) {
+      const snapshotZxid = Math.max(newestSnapshotZxid(having), newestSnapshotZxid(without));
+      const shared = newestShared(having, without);
+      if (zxid <= snapshotZxid || zxid > shared) continue;
+      yield {
+        report: { kind: "prefixes-differ", details: { having: having.name, without: without.name, shared } },
         severity: "violation",
         server: without.name,
         otherServer: having.name,
         zxid,
-      });
+      };
     }
   }
 }

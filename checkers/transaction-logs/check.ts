@@ -1,14 +1,17 @@
 import { epochOf, type Event, type ServerDisk } from "../../model/index.ts";
+import { sumBy } from "../collections.ts";
 import type { Verdict } from "../verdict.ts";
+import { initialZxid } from "../zxids.ts";
 import { checkAgreement } from "./agreement.ts";
 import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
 import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./findings.ts";
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
-import { checkEpochFiles, checkZxidOrder, checkReadability } from "./single-server.ts";
+import { checkEpochFiles, checkReadability } from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { compareTrees } from "./trees.ts";
+import { checkZxidOrder } from "./zxid-order.ts";
 
 export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
@@ -37,29 +40,37 @@ export function checkTransactionLogs(
   options: TransactionLogOptions = {},
 ): Verdict[] {
   const ensemble = indexEnsemble(disks.map(indexServerLog), options.voters);
-  const { trees, findings } = compareTrees(ensemble);
-  const history = options.history && [...options.history];
-  const all: DiskFinding[] = [
-    ...ensemble.servers.flatMap((server) => [
-      ...checkReadability(server).map((finding) => excuseIfDamaged(finding, options.damaged ?? [])),
-      ...checkEpochFiles(server),
-      ...checkZxidOrder(server, ensemble.replaced.get(server) ?? 0),
-    ]),
+  const { trees, findings: treeFindings } = compareTrees(ensemble);
+  const findings: DiskFinding[] = [
+    ...ensemble.servers.flatMap((server) => checkServer(server, ensemble, options)),
     ...checkAgreement(ensemble),
     ...checkSkimmedLogs(disks),
-    ...findings,
+    ...treeFindings,
   ];
-  const ofHistory = history === undefined ? [] : analyzeHistory(history, ensemble, trees);
-  const totals = countTotals(ensemble);
+
   // Each verdict picks its own findings from the list, by `checkOfKind`.
+  const totals = countTotals(ensemble);
+  const verdicts = [
+    readabilityVerdict(totals, findings),
+    ...orderVerdicts(totals, findings),
+    ...agreementVerdicts(totals, findings),
+    nothingMissingVerdict(totals, findings, options),
+    nothingKeptVerdict(totals, findings),
+    digestsVerdict(totals, findings, trees),
+  ];
+  if (options.history !== undefined) verdicts.push(...analyzeHistory(options.history, ensemble, trees));
+  return verdicts;
+}
+
+function checkServer(
+  server: ServerLog,
+  ensemble: LoggedEnsemble,
+  { damaged = [] }: TransactionLogOptions,
+): DiskFinding[] {
   return [
-    readabilityVerdict(totals, all),
-    ...orderVerdicts(totals, all),
-    ...agreementVerdicts(totals, all),
-    nothingMissingVerdict(totals, all, options),
-    nothingKeptVerdict(totals, all),
-    digestsVerdict(totals, all, trees),
-    ...ofHistory,
+    ...checkReadability(server).map((finding) => excuseIfDamaged(finding, damaged)),
+    ...checkEpochFiles(server),
+    ...checkZxidOrder(server, ensemble.replaced.get(server) ?? initialZxid),
   ];
 }
 
@@ -81,9 +92,9 @@ interface Totals extends LoggedEnsemble {
   readonly records: number;
   readonly withLogs: readonly ServerLog[];
   /** True if there are no two logs to compare. */
-  readonly isAlone: boolean;
+  readonly hasNothingToCompare: boolean;
   /** For example "3 servers". */
-  readonly serverCount: string;
+  readonly serversText: string;
 }
 
 function countTotals(ensemble: LoggedEnsemble): Totals {
@@ -91,33 +102,34 @@ function countTotals(ensemble: LoggedEnsemble): Totals {
   const withLogs = servers.filter((server) => server.entries.length > 0);
   return {
     ...ensemble,
+    // `logged` lacks the older records of a large disk, which were counted but not decoded.
     transactions: Math.max(logged.length, ...servers.map(({ disk }) => countOfRecords(disk))),
-    records: servers.reduce((sum, server) => sum + server.entries.length, 0),
+    records: sumBy(servers, ({ entries }) => entries.length),
     withLogs,
-    isAlone: withLogs.length < 2,
-    serverCount: servers.length === 1 ? "1 server" : `${servers.length} servers`,
+    hasNothingToCompare: withLogs.length < 2,
+    serversText: servers.length === 1 ? "1 server" : `${servers.length} servers`,
   };
 }
 
 function readabilityVerdict(
-  { servers, records, serverCount }: Totals,
+  { servers, records, serversText }: Totals,
   findings: readonly DiskFinding[],
 ): Verdict {
-  const files = servers.reduce((sum, { disk }) => sum + disk.logs.length + disk.snapshots.length, 0);
+  const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
   const unread = findings.filter(({ kind }) => kind === "unread-log").length;
   const readable = buildVerdict("logs-readable", findings, {
-    detailIfHolds: `${records} records of ${serverCount} were read to the ends of their logs`,
+    detailIfHolds: `${records} records of ${serversText} were read to the ends of their logs`,
     coverage: { examined: files - unread, skipped: unread },
     counts: { records, files },
   });
   if (records > 0 || readable.verdict !== "holds") return readable;
 
-  const detail = `no transaction was found in the logs of ${serverCount}: are they elsewhere (dataLogDir)?`;
+  const detail = `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`;
   return { ...readable, verdict: "unknown", detail };
 }
 
 function orderVerdicts(
-  { servers, records, serverCount }: Totals,
+  { servers, records, serversText }: Totals,
   findings: readonly DiskFinding[],
 ): Verdict[] {
   const withEpochs = servers.filter(
@@ -131,7 +143,7 @@ function orderVerdicts(
       isVacuous: withEpochs.length === 0,
     }),
     buildVerdict("zxid-order", findings, {
-      detailIfHolds: `zxids increase within every log of ${serverCount}`,
+      detailIfHolds: `zxids increase within every log of ${serversText}`,
       coverage: { examined: records, skipped: 0 },
       counts: { records },
       isVacuous: records < 2,
@@ -140,7 +152,7 @@ function orderVerdicts(
 }
 
 function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Verdict[] {
-  const { servers, transactions, shared, isAlone, serverCount } = totals;
+  const { servers, transactions, shared, hasNothingToCompare, serversText } = totals;
   const coverage = { examined: shared, skipped: transactions - shared };
   const isSkimmed = servers.some(({ disk }) => disk.skimmed !== undefined);
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
@@ -149,13 +161,13 @@ function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Ve
       detailIfHolds: `${shared} zxids that several servers logged name equal transactions${caveat}`,
       coverage,
       counts: { transactions, shared },
-      isVacuous: isAlone,
+      isVacuous: hasNothingToCompare,
     }),
     buildVerdict("prefixes-agree", findings, {
-      detailIfHolds: `the logs of ${serverCount} agree up to what they share`,
+      detailIfHolds: `the logs of ${serversText} agree up to what they share`,
       coverage,
       counts: { transactions, shared },
-      isVacuous: isAlone,
+      isVacuous: hasNothingToCompare,
     }),
   ];
 }
@@ -165,13 +177,13 @@ function nothingMissingVerdict(
   findings: readonly DiskFinding[],
   options: TransactionLogOptions,
 ): Verdict {
-  const { servers, voters, quorum, logged, transactions, withLogs, isAlone } = totals;
+  const { servers, voters, quorum, logged, transactions, withLogs, hasNothingToCompare } = totals;
   const missing = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     counts: { transactions, missing: countViolations(findings, "nothing-missing") },
   });
-  if (!isAlone || missing.verdict !== "holds") return missing;
+  if (!hasNothingToCompare || missing.verdict !== "holds") return missing;
 
   // One log cannot show that nothing is missing. The exception is a standalone server (epoch 0) with a
   // history: it has no peers to agree with, but it has answered clients.
@@ -181,12 +193,17 @@ function nothingMissingVerdict(
   return { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
 }
 
-function nothingKeptVerdict({ transactions, isAlone }: Totals, findings: readonly DiskFinding[]): Verdict {
+function nothingKeptVerdict(
+  { transactions, hasNothingToCompare }: Totals,
+  findings: readonly DiskFinding[],
+): Verdict {
   return buildVerdict("nothing-kept", findings, {
     detailIfHolds: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
-    coverage: isAlone ? { examined: 0, skipped: transactions } : { examined: transactions, skipped: 0 },
+    coverage: hasNothingToCompare
+      ? { examined: 0, skipped: transactions }
+      : { examined: transactions, skipped: 0 },
     counts: { transactions },
-    isVacuous: isAlone,
+    isVacuous: hasNothingToCompare,
   });
 }
 
@@ -195,7 +212,7 @@ function digestsVerdict(
   findings: readonly DiskFinding[],
   trees: readonly RebuiltTree[],
 ): Verdict {
-  const replayed = trees.reduce((sum, { compared }) => sum + compared, 0);
+  const replayed = sumBy(trees, ({ compared }) => compared);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
   return buildVerdict("digests", findings, {
     detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
@@ -206,7 +223,8 @@ function digestsVerdict(
 }
 
 function whyUntested(count: number, withLogs: readonly { readonly name: string }[]): string {
-  const has = withLogs[0] === undefined ? "no server has" : `only ${withLogs[0].name} has`;
   if (count === 1) return "only one server was given, so there is nothing to compare";
-  return `${has} transactions in its log, of ${count} servers: there is no other to compare it with`;
+  const [serverWithLog] = withLogs;
+  const whoHas = serverWithLog === undefined ? "no server has" : `only ${serverWithLog.name} has`;
+  return `${whoHas} transactions in its log, of ${count} servers: there is no other to compare it with`;
 }

@@ -1,4 +1,6 @@
 import type { ServerDisk, Zxid } from "../../model/index.ts";
+import { afterAllZxids, initialZxid } from "../zxids.ts";
+import { configuredVoters } from "./configuration.ts";
 import type { LoggedRecord } from "./findings.ts";
 import { replacedTo, type ServerLog } from "./server-log.ts";
 
@@ -25,40 +27,53 @@ export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readon
   const { voters, quorum } = findVoters(servers, voterNames);
   const logged: Zxid[] = [];
   let shared = 0;
-  for (const { zxid, holders } of loggedAnywhere(servers)) {
+  for (const { zxid, copies } of loggedAnywhere(servers)) {
     logged.push(zxid);
-    if (holders.length > 1) shared += 1;
+    if (copies.length > 1) shared += 1;
   }
   const replaced = new Map(servers.map((server) => [server, replacedTo(server)]));
   return { servers, voters, quorum, logged, shared, replaced };
 }
 
-/** The servers that logged a zxid, in the servers' order, and the first entry of each. */
+/**
+ * True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log
+ * later.
+ */
+export function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
+  const lastReplaced = ensemble.replaced.get(server) ?? initialZxid;
+  return zxid > lastReplaced && !server.late.has(zxid);
+}
+
+/** One server's first record with a zxid. */
+export interface RecordCopy {
+  readonly server: ServerLog;
+  readonly entry: LoggedRecord;
+}
+
+/** The servers that logged a zxid. */
 export interface ZxidHolders {
   readonly zxid: Zxid;
-  readonly holders: readonly ServerLog[];
-  readonly entries: readonly LoggedRecord[];
+  /** At least one, in the servers' order. */
+  readonly copies: readonly RecordCopy[];
 }
 
 /** Every zxid that any server logged, ascending: a merge of the servers' sorted logs. */
 export function* loggedAnywhere(servers: readonly ServerLog[]): Generator<ZxidHolders> {
-  const positions = servers.map(() => 0);
+  const cursors = servers.map((server) => ({ server, position: 0 }));
   for (;;) {
-    let zxid = Infinity;
-    for (const [index, server] of servers.entries()) {
-      zxid = Math.min(zxid, server.zxids[positions[index]!] ?? Infinity);
+    let zxid = afterAllZxids;
+    for (const { server, position } of cursors)
+      zxid = Math.min(zxid, server.zxids[position] ?? afterAllZxids);
+    if (zxid === afterAllZxids) return;
+
+    const copies: RecordCopy[] = [];
+    for (const cursor of cursors) {
+      const entry = cursor.server.inOrder[cursor.position];
+      if (entry?.zxid !== zxid) continue;
+      copies.push({ server: cursor.server, entry });
+      cursor.position += 1;
     }
-    if (zxid === Infinity) return;
-    const holders: ServerLog[] = [];
-    const entries: LoggedRecord[] = [];
-    for (const [index, server] of servers.entries()) {
-      const position = positions[index]!;
-      if (server.zxids[position] !== zxid) continue;
-      positions[index] = position + 1;
-      holders.push(server);
-      entries.push(server.inOrder[position] as LoggedRecord);
-    }
-    yield { zxid, holders, entries };
+    yield { zxid, copies };
   }
 }
 
@@ -91,48 +106,4 @@ function hasTakenPart(disk: ServerDisk): boolean {
     disk.logs.some(({ records }) => records.length > 0) ||
     disk.snapshots.some(({ zxid }) => zxid > 0)
   );
-}
-
-/** The numbers of the voting servers in the newest configuration on the disks; undefined if there is none. */
-export function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<number> | undefined {
-  const texts = disks.flatMap((disk) => [...(disk.configurations ?? []), ...configurationInTree(disk)]);
-  const found = texts.map(parseConfiguration).filter(({ voters }) => voters.size > 0);
-  const newest = Math.max(...found.map(({ version }) => version));
-  const ofNewest = found.filter(({ version }) => version === newest);
-  // A spare server's first configuration names itself, and has the same version as that of the others.
-  // So the most frequent one wins.
-  const copiesOf = ({ key }: MemberConfiguration): number =>
-    ofNewest.filter((other) => other.key === key).length;
-  return ofNewest.toSorted((a, b) => copiesOf(b) - copiesOf(a))[0]?.voters;
-}
-
-/** The content of /zookeeper/config in the server's snapshots and reconfig transactions (3.5 and later). */
-function configurationInTree(disk: ServerDisk): string[] {
-  const inSnapshot = disk.snapshots.findLast(({ configuration }) => configuration !== undefined);
-  const changes = disk.logs.flatMap(({ records }) =>
-    records.flatMap(({ transaction: { body } }) => (body.type === "reconfig" ? [body.data ?? ""] : [])),
-  );
-  return [inSnapshot?.configuration ?? "", ...changes];
-}
-
-export interface MemberConfiguration {
-  readonly voters: ReadonlySet<number>;
-  /** Equal for configurations with the same voters. */
-  readonly key: string;
-  /** The zxid of the transaction that introduced it; 0 for the initial configuration. */
-  readonly version: Zxid;
-}
-
-/**
- * The lines `server.1=host:2888:3888:participant;2181`, `weight.1=1` and `version=100000007` of a
- * configuration. Observers and servers with the weight 0 have no vote.
- */
-export function parseConfiguration(text: string): MemberConfiguration {
-  const voters = new Set<number>();
-  for (const [, id, address] of text.matchAll(/^\s*server\.(\d+)\s*[=:]\s*([^;\n]*)/gm)) {
-    if (!/:observer\b/i.test(address ?? "")) voters.add(Number(id));
-  }
-  for (const [, id] of text.matchAll(/^\s*weight\.(\d+)\s*=\s*0\s*$/gm)) voters.delete(Number(id));
-  const [, version = "0"] = /^\s*version=([0-9a-f]+)\s*$/m.exec(text) ?? [];
-  return { voters, key: [...voters].sort().join(), version: Number.parseInt(version, 16) };
 }

@@ -2,7 +2,7 @@ export { checkTransactionLogs, type TransactionLogOptions } from "./check.ts";
 
 export { committedLog, unbrokenLog, type CommittedLog } from "./committed.ts";
 
-export { configuredVoters, type MemberConfiguration, parseConfiguration } from "./ensemble.ts";
+export { configuredVoters, type MemberConfiguration, parseConfiguration } from "./configuration.ts";
 export { fileName } from "../sentences/index.ts";
 export { runsOf, type LogRuns } from "./skimmed.ts";
 export { treeDifferences } from "./tree-difference.ts";

@@ -1,11 +1,5 @@
-import {
-  digestVersion,
-  type SnapshotFile,
-  ZnodeTree,
-  type Zxid,
-  counterOf,
-  epochOf,
-} from "../../model/index.ts";
+import { digestVersion, type SnapshotFile, ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
+import { afterAllZxids, initialZxid, isFirstInEpoch } from "../zxids.ts";
 import type { DiskFinding, LoggedRecord } from "./findings.ts";
 import { fuzzyEnds, lastShown } from "./fuzzy-range.ts";
 import { reachedZxid, type ServerLog } from "./server-log.ts";
@@ -31,6 +25,49 @@ export interface RebuiltTree {
 /** A tree's digest is the sum of its nodes' digests. With more nodes, that sum may not be exact. */
 const nodesMax = 2 ** 20;
 
+/** Rebuilds a server's tree, and notes its digest after each transaction in `digestZxids`. */
+export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): RebuiltTree {
+  const rebuilder = new Rebuilder(server);
+  const digests = new Map<Zxid, number>();
+  const recordDigest = (zxid: Zxid): void => {
+    const digest = digestZxids.has(zxid) ? rebuilder.digest(zxid) : undefined;
+    if (digest !== undefined) digests.set(zxid, digest);
+  };
+
+  // The snapshots and the records are merged by zxid.
+  const pendingSnapshots = new Set(server.snapshots.filter(({ unread }) => unread === undefined));
+  let previous = initialZxid;
+  const addSnapshotsBefore = (next: Zxid): void => {
+    for (const snapshot of pendingSnapshots) {
+      if (snapshot.zxid >= next) break;
+      pendingSnapshots.delete(snapshot);
+      if (snapshot.zxid >= previous) rebuilder.addSnapshot(snapshot, previous);
+    }
+  };
+
+  for (const entry of server.entries) {
+    addSnapshotsBefore(entry.zxid);
+    rebuilder.apply(entry);
+    const isOutOfOrder = entry.zxid < previous;
+    if (isOutOfOrder) continue;
+    rebuilder.checkDigest(entry);
+    recordDigest(entry.zxid);
+    previous = entry.zxid;
+  }
+  addSnapshotsBefore(afterAllZxids);
+  recordDigest(reachedZxid(server));
+  return rebuilder.result(server, digests);
+}
+
+/** What the comparison of the tree with the logged digests has shown so far. */
+type DigestState =
+  /** The next digest must agree. */
+  | { readonly kind: "trusted" }
+  /** A fuzzy snapshot has taken over. The first mismatch since then is forgiven if a later digest agrees. */
+  | { readonly kind: "unverified"; readonly mismatch?: LoggedRecord }
+  /** A trusted tree had a wrong digest. No more digests are compared. */
+  | { readonly kind: "wrong"; readonly mismatch: LoggedRecord };
+
 /**
  * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree
  * takes over, as it did on the server.
@@ -50,32 +87,22 @@ const nodesMax = 2 ** 20;
 class Rebuilder {
   /** The tree that the log has built so far; undefined without a starting point, or if it is too large. */
   #tree: ZnodeTree | undefined;
-  /** False after a snapshot took over, until a digest agrees. */
-  #isVerified = true;
-  /** The first wrong digest since a snapshot took over. It is reported unless a later digest agrees. */
-  #unverifiedMismatch: LoggedRecord | undefined;
+  #digestState: DigestState = { kind: "trusted" };
   /** The newest transaction that shows in the snapshot that took over. */
-  #fuzzyTo: Zxid = 0;
+  #fuzzyTo = initialZxid;
   /** The trees of the snapshots whose fuzzy ranges are being applied. */
-  readonly #fuzzy = new Map<SnapshotFile, ZnodeTree>();
+  readonly #fuzzyTrees = new Map<SnapshotFile, ZnodeTree>();
   /** Where the fuzzy range of each snapshot ends. */
-  readonly #ends: ReadonlyMap<SnapshotFile, Zxid>;
+  readonly #fuzzyEnds: ReadonlyMap<SnapshotFile, Zxid>;
   readonly #wrongSnapshots: DiskFinding[] = [];
-  readonly #name: string;
+  readonly #serverName: string;
   #compared = 0;
   readonly #confirmedZxids: Zxid[] = [];
-  #mismatch: LoggedRecord | undefined;
 
   constructor(server: ServerLog) {
-    this.#name = server.name;
-    this.#ends = fuzzyEnds(server);
-    const first = server.zxids[0] ?? 0;
-    const isEnsemblesFirst = epochOf(first) <= 1 && counterOf(first) === 1;
-    // Servers up to 3.4 begin without a snapshot.
-    const beginsWithLog = (server.snapshots[0]?.zxid ?? first) >= first;
-    if (isEnsemblesFirst && beginsWithLog && server.purgedTo <= first) {
-      this.#tree = new ZnodeTree({ digests: true });
-    }
+    this.#serverName = server.name;
+    this.#fuzzyEnds = fuzzyEnds(server);
+    if (beginsWithEmptyTree(server)) this.#tree = new ZnodeTree({ digests: true });
   }
 
   /** The digest of the tree after `zxid`; undefined if the tree may hold effects of later transactions. */
@@ -97,33 +124,36 @@ class Rebuilder {
   /** Keeps the snapshot's tree until the end of its fuzzy range, unless it equals the log's tree already. */
   #replayBesideLog(snapshot: SnapshotFile): void {
     const tree = snapshot.readTree?.();
-    if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
-    if (this.#hasSameDigest(snapshot) && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
+    if (tree !== undefined) this.#fuzzyTrees.set(snapshot, tree);
+    if (this.#hasSameDigest(snapshot) && this.#compareWithLog(snapshot).length === 0)
+      this.#fuzzyTrees.delete(snapshot);
   }
 
   /** The snapshot takes over. Earlier ones cannot be replayed across the gap, so they are dropped. */
   #continueFrom(snapshot: SnapshotFile): void {
     const tree = snapshot.readTree?.();
-    this.#fuzzy.clear();
+    this.#fuzzyTrees.clear();
     if (this.#hasSameDigest(snapshot)) {
       // The znodes are the same, and stay as trusted as they were. But the digest does not cover sessions.
       this.#tree = tree ?? this.#tree;
       return;
     }
+
     this.#tree = tree;
-    // A snapshot that shows no transaction cannot be fuzzy.
-    this.#isVerified = snapshot.newestZxid === 0;
     this.#fuzzyTo = snapshot.newestZxid;
-    this.#unverifiedMismatch = undefined;
+    if (this.#digestState.kind === "wrong") return;
+    // A snapshot that shows no transaction cannot be fuzzy, so it is trusted at once.
+    this.#digestState = { kind: snapshot.newestZxid === initialZxid ? "trusted" : "unverified" };
   }
 
-  #compare(snapshot: SnapshotFile): readonly DiskFinding[] {
-    const tree = this.#fuzzy.get(snapshot);
+  #compareWithLog(snapshot: SnapshotFile): readonly DiskFinding[] {
+    const tree = this.#fuzzyTrees.get(snapshot);
     if (tree === undefined || this.#tree === undefined) return [];
-    const server = this.#name;
+    const server = this.#serverName;
     const { path: file, zxid, digest } = snapshot;
     const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: this.#tree });
     // Before 3.6, which brought digests, a server enters a session into its table before that is committed.
+    // So the sessions of a snapshot without a digest may differ from the log's.
     return differences
       .filter(({ field }) => field !== "session" || digest !== undefined)
       .map((difference) => ({
@@ -140,11 +170,11 @@ class Rebuilder {
   apply(entry: LoggedRecord): void {
     const { transaction } = entry.record;
     this.#tree?.applyWithoutResponse(transaction.header, transaction.body);
-    for (const [snapshot, tree] of this.#fuzzy) {
+    for (const [snapshot, tree] of this.#fuzzyTrees) {
       tree.applyWithoutResponse(transaction.header, transaction.body);
-      if (entry.zxid < this.#ends.get(snapshot)!) continue;
-      this.#wrongSnapshots.push(...this.#compare(snapshot));
-      this.#fuzzy.delete(snapshot);
+      if (entry.zxid < this.#fuzzyEnds.get(snapshot)!) continue;
+      this.#wrongSnapshots.push(...this.#compareWithLog(snapshot));
+      this.#fuzzyTrees.delete(snapshot);
     }
   }
 
@@ -152,7 +182,8 @@ class Rebuilder {
   checkDigest(entry: LoggedRecord): void {
     const { digest } = entry.record;
     if (this.#tree === undefined || digest?.version !== digestVersion) return;
-    if (this.#mismatch !== undefined) return;
+    const state = this.#digestState;
+    if (state.kind === "wrong") return;
     if (this.#tree.size > nodesMax) {
       this.#tree = undefined;
       return;
@@ -160,57 +191,37 @@ class Rebuilder {
     this.#compared += 1;
     if (Number(digest.value) === this.#tree.digest) {
       this.#confirmedZxids.push(entry.zxid);
-      this.#isVerified = true;
-      this.#unverifiedMismatch = undefined;
-    } else if (this.#isVerified) this.#mismatch = entry;
-    else this.#unverifiedMismatch ??= entry;
+      this.#digestState = { kind: "trusted" };
+    } else if (state.kind === "trusted") {
+      this.#digestState = { kind: "wrong", mismatch: entry };
+    } else {
+      this.#digestState = { kind: "unverified", mismatch: state.mismatch ?? entry };
+    }
   }
 
   result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
     // The log has ended within these fuzzy ranges. A follower can apply a transaction before it logs it, so a
     // snapshot that is ahead of the log is not wrong, and is left out.
-    const comparable = [...this.#fuzzy.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
+    const comparable = [...this.#fuzzyTrees.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
     return {
       server,
       tree: this.#tree,
       digests,
       compared: this.#compared,
       confirmedZxids: this.#confirmedZxids,
-      mismatch: this.#mismatch ?? this.#unverifiedMismatch,
-      wrongSnapshots: [...this.#wrongSnapshots, ...comparable.flatMap((snapshot) => this.#compare(snapshot))],
+      mismatch: this.#digestState.kind === "trusted" ? undefined : this.#digestState.mismatch,
+      wrongSnapshots: [
+        ...this.#wrongSnapshots,
+        ...comparable.flatMap((snapshot) => this.#compareWithLog(snapshot)),
+      ],
     };
   }
 }
 
-/** Rebuilds a server's tree, and notes its digest after each transaction in `digestZxids`. */
-export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): RebuiltTree {
-  const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
-  const rebuilder = new Rebuilder(server);
-  const digests = new Map<Zxid, number>();
-  const recordDigest = (zxid: Zxid): void => {
-    const digest = digestZxids.has(zxid) ? rebuilder.digest(zxid) : undefined;
-    if (digest !== undefined) digests.set(zxid, digest);
-  };
-
-  let previous = 0;
-  let nextSnapshot = 0;
-  const addSnapshotsBefore = (next: Zxid): void => {
-    for (; (snapshots[nextSnapshot]?.zxid ?? Infinity) < next; nextSnapshot += 1) {
-      const snapshot = snapshots[nextSnapshot] as SnapshotFile;
-      if (snapshot.zxid >= previous) rebuilder.addSnapshot(snapshot, previous);
-    }
-  };
-
-  for (const entry of server.entries) {
-    addSnapshotsBefore(entry.zxid);
-    rebuilder.apply(entry);
-    const isOutOfOrder = entry.zxid < previous;
-    if (isOutOfOrder) continue;
-    rebuilder.checkDigest(entry);
-    recordDigest(entry.zxid);
-    previous = entry.zxid;
-  }
-  addSnapshotsBefore(Infinity);
-  recordDigest(reachedZxid(server));
-  return rebuilder.result(server, digests);
+/** True if the log has the ensemble's first transaction, and no snapshot precedes it, as up to 3.4. */
+function beginsWithEmptyTree({ zxids, snapshots, purgedTo }: ServerLog): boolean {
+  const [firstLogged] = zxids;
+  if (firstLogged === undefined || purgedTo > firstLogged) return false;
+  const isEnsemblesFirst = epochOf(firstLogged) <= 1 && isFirstInEpoch(firstLogged);
+  return isEnsemblesFirst && snapshots.every(({ zxid }) => zxid >= firstLogged);
 }

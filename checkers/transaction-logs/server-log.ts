@@ -1,13 +1,10 @@
 import { type ServerDisk, type SnapshotFile, type Zxid, epochOf } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
+import { afterAllZxids, initialZxid, newestOf } from "../zxids.ts";
 import type { LoggedRecord } from "./findings.ts";
 
-/** One server's disk, indexed. */
-export interface ServerLog {
-  readonly name: string;
-  readonly disk: ServerDisk;
-  /** Every readable record, in the order in which the server reads them. */
-  readonly entries: readonly LoggedRecord[];
+/** The records of a server's log, by zxid. */
+interface RecordIndex {
   /** The first entry of each zxid. */
   readonly byZxid: ReadonlyMap<Zxid, LoggedRecord>;
   /** Zxids whose first entry comes after that of a higher one. */
@@ -15,14 +12,22 @@ export interface ServerLog {
   /** The values of `byZxid` by ascending zxid, and their zxids. */
   readonly inOrder: readonly LoggedRecord[];
   readonly zxids: readonly Zxid[];
+  /** The newest readable record; `initialZxid` if there is none. */
+  readonly last: Zxid;
+  /** The newest record of each epoch. */
+  readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
+}
+
+/** One server's disk, indexed. */
+export interface ServerLog extends RecordIndex {
+  readonly name: string;
+  readonly disk: ServerDisk;
+  /** Every readable record, in the order in which the server reads them. */
+  readonly entries: readonly LoggedRecord[];
   /**
    * The snapshots that a server would load, and those that nobody could read, in the order of their zxids.
    */
   readonly snapshots: readonly SnapshotFile[];
-  /** The newest readable record; 0 if there is none. */
-  readonly last: Zxid;
-  /** The newest record of each epoch. */
-  readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
   /**
    * A gap that ends at or before this zxid proves nothing, because a snapshot that covered it may have been
    * deleted. 0 if everything that the server ever wrote may still be there.
@@ -36,45 +41,43 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
   const entries = disk.logs.flatMap((file) =>
     file.records.map((record) => ({ zxid: record.transaction.header.zxid, record, file })),
   );
+
+  // On a large disk, only the newer logs are decoded, and the older ones count as purged here.
+  // `checkSkimmedLogs` checks those. A snapshot is of use only if the decoded logs continue it.
+  const firstDecoded = firstDecodedZxid(disk);
+  const snapshots = disk.snapshots.filter(
+    ({ invalid, zxid }) => invalid === undefined && zxid + 1 >= firstDecoded,
+  );
+  const purgedTo = Math.max(firstDecoded, purgedUpTo(disk, snapshots));
+
+  // Snapshots and epoch files are in one folder, so either shows that it was given.
+  const hasEpochFile = disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
+  const hasDataFolder = disk.snapshots.length > 0 || hasEpochFile;
+  return { name: disk.name, disk, entries, ...indexRecords(entries), snapshots, purgedTo, hasDataFolder };
+}
+
+function firstDecodedZxid({ skimmed, logs }: ServerDisk): Zxid {
+  if (skimmed === undefined) return initialZxid;
+  return logs[0]?.firstZxid ?? afterAllZxids;
+}
+
+function indexRecords(entries: readonly LoggedRecord[]): RecordIndex {
   const byZxid = new Map<Zxid, LoggedRecord>();
-  const lastOfEpoch = new Map<number, Zxid>();
   const late = new Set<Zxid>();
-  let last = 0;
+  let last = initialZxid;
   for (const entry of entries) {
     const { zxid } = entry;
-    if (!byZxid.has(zxid)) {
-      byZxid.set(zxid, entry);
-      if (zxid < last) late.add(zxid);
-    }
-    const epoch = epochOf(zxid);
-    if (zxid > (lastOfEpoch.get(epoch) ?? -1)) lastOfEpoch.set(epoch, zxid);
-    if (zxid > last) last = zxid;
+    if (byZxid.has(zxid)) continue;
+    byZxid.set(zxid, entry);
+    if (zxid < last) late.add(zxid);
+    else last = zxid;
   }
 
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
-  // On a large disk, only the newer logs are decoded. `checkSkimmedLogs` checks what came before them.
-  const begin = disk.skimmed === undefined ? 0 : (disk.logs[0]?.firstZxid ?? Infinity);
-  const snapshots = disk.snapshots.filter(({ invalid, zxid }) => invalid === undefined && zxid >= begin - 1);
-  // Snapshots and epochs are in one folder.
-  const hasDataFolder =
-    disk.snapshots.length > 0 || disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
-  const purgedTo = Math.max(begin, purgedUpTo(disk, snapshots));
-
-  return {
-    name: disk.name,
-    disk,
-    entries,
-    byZxid,
-    late,
-    inOrder,
-    zxids,
-    snapshots,
-    last,
-    lastOfEpoch,
-    purgedTo,
-    hasDataFolder,
-  };
+  const lastOfEpoch = new Map<number, Zxid>();
+  for (const zxid of zxids) lastOfEpoch.set(epochOf(zxid), zxid);
+  return { byZxid, late, inOrder, zxids, last, lastOfEpoch };
 }
 
 /** ZooKeeper's own purge never leaves fewer snapshots than this (DatadirCleanupManager, PurgeTxnLog). */
@@ -83,23 +86,28 @@ const keptSnapshotsMin = 3;
 /** See `ServerLog.purgedTo`. Only a snapshot from before the first log shows that no older log is gone. */
 function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
   const [oldest] = snapshots;
-  const firstLogged = disk.logs[0]?.firstZxid ?? 0;
+  const firstLogged = disk.logs[0]?.firstZxid ?? initialZxid;
   // A purge deletes the snapshots before the oldest remaining one.
   const mayBePurged = oldest !== undefined && snapshots.length >= keptSnapshotsMin;
   if (mayBePurged) return oldest.zxid;
-  // Servers up to 3.4 write no snapshot before their first transaction.
+
   const beginsWithSnapshot = oldest !== undefined && oldest.zxid < firstLogged;
-  return beginsWithSnapshot ? 0 : firstLogged;
+  return beginsWithSnapshot ? initialZxid : firstLogged;
 }
 
-/** The newest snapshot; undefined if there is none. */
-function newestSnapshot(server: ServerLog): SnapshotFile | undefined {
-  return server.snapshots.at(-1);
+/** The record with this zxid on the first server that has one. */
+export function findRecord(servers: readonly ServerLog[], zxid: Zxid): LoggedRecord | undefined {
+  return servers.find(({ byZxid }) => byZxid.has(zxid))?.byZxid.get(zxid);
+}
+
+/** The zxid of the newest snapshot; `initialZxid` if there is none. */
+export function newestSnapshotZxid(server: ServerLog): Zxid {
+  return server.snapshots.at(-1)?.zxid ?? initialZxid;
 }
 
 /** The server has reached this zxid: everything up to it is in the log or in a snapshot. */
 export function reachedZxid(server: ServerLog): Zxid {
-  return Math.max(server.last, newestSnapshot(server)?.zxid ?? 0);
+  return Math.max(server.last, newestSnapshotZxid(server));
 }
 
 /** Why a transaction is not in a server's log. */
@@ -135,9 +143,9 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   return isTooShortForSnapshot ? "lost" : "unknown";
 }
 
-/** 0 if the server has logged nothing before that zxid. */
-function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
-  return zxids[firstAtLeast(zxids, zxid) - 1] ?? 0;
+/** The server's newest record before that zxid; `initialZxid` if there is none. */
+export function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
+  return zxids[firstAtLeast(zxids, zxid) - 1] ?? initialZxid;
 }
 
 /**
@@ -149,7 +157,7 @@ const sentByDiffMax = 500;
 /** True if `zxid` may be in a log file that could not be read. */
 function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
   return server.disk.logs.some(({ end, firstZxid }, index, logs) => {
-    const next = logs[index + 1]?.firstZxid ?? Infinity;
+    const next = logs[index + 1]?.firstZxid ?? afterAllZxids;
     return end.kind === "unread" && firstZxid <= zxid && zxid < next;
   });
 }
@@ -160,13 +168,10 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
  * it had logged.
  */
 export function replacedTo(server: ServerLog): Zxid {
+  const receivedSnapshots = server.snapshots.filter(({ zxid }) => !server.byZxid.has(zxid));
+  // A purge may have deleted a received snapshot, which can have been anywhere before the oldest one.
   const [oldest] = server.snapshots;
-  // Older snapshots, which may have done so, may have been deleted.
   const mayBePurged = oldest !== undefined && server.snapshots.length >= keptSnapshotsMin;
-  let replaced = mayBePurged ? lastLoggedBefore(server, oldest.zxid) : 0;
-  for (const { zxid } of server.snapshots) {
-    const isReceived = !server.byZxid.has(zxid);
-    if (isReceived) replaced = Math.max(replaced, lastLoggedBefore(server, zxid));
-  }
-  return replaced;
+  const boundaries = mayBePurged ? [oldest, ...receivedSnapshots] : receivedSnapshots;
+  return newestOf(boundaries.map(({ zxid }) => lastLoggedBefore(server, zxid)));
 }

@@ -7,6 +7,9 @@ import {
   epochOf,
   runLengthMax,
 } from "../../model/index.ts";
+import type { LoggedTransaction } from "../../model/server-disk.ts";
+import { getOrCreate, sumBy } from "../collections.ts";
+import { afterAllZxids, firstInEpochOf, initialZxid } from "../zxids.ts";
 import type { DiskFinding } from "./findings.ts";
 
 /*
@@ -19,23 +22,26 @@ export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<
 
 /** All logs of a disk in their order, whether they were skimmed or not. */
 export function runsOf({ skimmed = [], logs }: ServerDisk): readonly LogRuns[] {
-  const whole = logs.map(({ records, ...log }) => {
-    const runs: { from: Zxid; to: Zxid }[] = [];
-    for (const { zxid } of records.map(({ transaction }) => transaction.header)) {
-      const last = runs.at(-1);
-      if (last?.to === zxid - 1) last.to = zxid;
-      else runs.push({ from: zxid, to: zxid });
-    }
-    return { ...log, runs };
-  });
-  return [...skimmed, ...whole];
+  const decodedLogs = logs.map(({ records, ...log }) => ({ ...log, runs: runsIn(records) }));
+  return [...skimmed, ...decodedLogs];
+}
+
+function runsIn(records: readonly LoggedTransaction[]): LogRuns["runs"] {
+  const runs: { from: Zxid; to: Zxid }[] = [];
+  for (const { transaction } of records) {
+    const { zxid } = transaction.header;
+    const last = runs.at(-1);
+    if (last?.to === zxid - 1) last.to = zxid;
+    else runs.push({ from: zxid, to: zxid });
+  }
+  return runs;
 }
 
 /** The number of records on a skimmed disk; 0 for a disk that was read completely. */
 export function countOfRecords(disk: ServerDisk): number {
   if (disk.skimmed === undefined) return 0;
   const runs = runsOf(disk).flatMap((log) => log.runs);
-  return runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  return sumBy(runs, ({ from, to }) => to - from + 1);
 }
 
 /**
@@ -73,14 +79,15 @@ function findHoles(disk: ServerDisk): readonly DiskFinding[] {
   const { name, logs } = disk;
   const runs = runsOf(disk).flatMap((log) => log.runs);
   const findings: DiskFinding[] = [];
-  let highest = 0;
+  const firstDecoded = logs[0]?.firstZxid ?? afterAllZxids;
+  let highest = initialZxid;
   for (const { from, to } of runs) {
     // The decoded logs begin here, and the other checks cover them.
-    if (from > (logs[0]?.firstZxid ?? Infinity)) break;
-    const firstOfEpoch = from - counterOf(from) + 1;
-    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : firstOfEpoch;
-    const isFirstRun = highest === 0;
-    if (!isFirstRun && from > expected && !maySnapshotFillGap(disk, expected, from)) {
+    if (from > firstDecoded) break;
+
+    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : firstInEpochOf(from);
+    const followsGap = highest !== initialZxid && from > expected;
+    if (followsGap && !maySnapshotFillGap(disk, expected, from)) {
       findings.push({
         kind: "hole-in-log",
         severity: "violation",
@@ -101,7 +108,7 @@ function findHoles(disk: ServerDisk): readonly DiskFinding[] {
  * If the gap is older than all snapshots, a purge may have deleted that one.
  */
 function maySnapshotFillGap({ snapshots }: ServerDisk, firstMissing: Zxid, nextLogged: Zxid): boolean {
-  const mayBePurged = nextLogged <= (snapshots[0]?.zxid ?? Infinity);
+  const mayBePurged = snapshots.every(({ zxid }) => nextLogged <= zxid);
   return mayBePurged || snapshots.some(({ zxid }) => firstMissing <= zxid && zxid < nextLogged);
 }
 
@@ -111,8 +118,7 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const findings: DiskFinding[] = [];
   for (const { name, skimmed = [] } of disks) {
     for (const { start, sum } of completeBlocks(skimmed)) {
-      const other = firstByStart.get(start) ?? { name, sum };
-      firstByStart.set(start, other);
+      const other = getOrCreate(firstByStart, start, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({
         kind: "conflicting-transactions",
@@ -150,16 +156,23 @@ function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
   const blocks = new Map<Zxid, Block>();
   for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {
     const start = from - (from % runLengthMax);
-    const block = blocks.get(start) ?? { start, count: 0, sum: 0, next: from, isContiguous: true };
-    blocks.set(start, block);
-    block.isContiguous &&= block.next === from;
+    const block = getOrCreate(blocks, start, () => ({
+      start,
+      count: 0,
+      sum: 0,
+      next: from,
+      isContiguous: true,
+    }));
+    if (from !== block.next) block.isContiguous = false;
     block.count += to - from + 1;
     block.sum += sum;
     block.next = to + 1;
   }
-  // No transaction has the counter 0.
-  const fullCount = (start: Zxid): number => (counterOf(start) === 0 ? runLengthMax - 1 : runLengthMax);
-  return [...blocks.values()].filter(
-    ({ start, count, isContiguous }) => isContiguous && count === fullCount(start),
-  );
+  return [...blocks.values()].filter(isComplete);
+}
+
+function isComplete({ start, count, isContiguous }: Block): boolean {
+  // No transaction has the counter 0, so the first block of an epoch is shorter by one.
+  const fullCount = counterOf(start) === 0 ? runLengthMax - 1 : runLengthMax;
+  return isContiguous && count === fullCount;
 }

@@ -23,32 +23,38 @@ const differencesMax = 100;
  * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each needs its own
  * cause, so that a known defect in one znode does not hide a new one in another.
  */
-export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
-  const ofZnodes = [...treeDifferences(found, expected)].filter(
-    ({ path = "/" }) => isReachable(found.tree, path) || isReachable(expected.tree, path),
+export function stateDifferences(actual: NamedTree, expected: NamedTree): readonly TreeDifference[] {
+  const ofZnodes = [...treeDifferences(actual, expected)].filter(
+    ({ path = "/" }) => isReachable(actual.tree, path) || isReachable(expected.tree, path),
   );
-  return [...ofZnodes, ...aclDifferences(found, expected), ...sessionDifferences(found, expected)]
-    .toSorted((a, b) => Number(isClientVisible(b)) - Number(isClientVisible(a)))
-    .slice(0, differencesMax);
+  const differences = [
+    ...ofZnodes,
+    ...aclDifferences(actual, expected),
+    ...sessionDifferences(actual, expected),
+  ];
+  const visible = differences.filter(isClientVisible);
+  const others = differences.filter((difference) => !isClientVisible(difference));
+  return [...visible, ...others].slice(0, differencesMax);
 }
 
 /** Compares only the znodes for which the expected tree has an ACL. */
-function* aclDifferences(found: NamedTree, expected: NamedTree): Generator<TreeDifference> {
-  for (const [path, node] of found.tree.entries()) {
+function* aclDifferences(actual: NamedTree, expected: NamedTree): Generator<TreeDifference> {
+  for (const [path, node] of actual.tree.entries()) {
     const expectedNode = expected.tree.node(path);
     if (expectedNode === undefined || expectedNode.acl.length === 0 || isInternal(path)) continue;
     const values = [aclText(node), aclText(expectedNode)] as const;
-    if (values[0] !== values[1]) yield { path, field: "ACL", on: [found.name, expected.name], values };
+    if (values[0] !== values[1]) yield { path, field: "ACL", on: [actual.name, expected.name], values };
   }
 }
 
 /** A value is null if that tree lacks the session. */
-function* sessionDifferences(found: NamedTree, expected: NamedTree): Generator<TreeDifference> {
-  const foundSessions = found.tree.sessions;
+function* sessionDifferences(actual: NamedTree, expected: NamedTree): Generator<TreeDifference> {
+  const actualSessions = actual.tree.sessions;
   const expectedSessions = expected.tree.sessions;
-  for (const session of new Set([...foundSessions.keys(), ...expectedSessions.keys()])) {
-    const values = [foundSessions.get(session) ?? null, expectedSessions.get(session) ?? null] as const;
-    if (values[0] !== values[1]) yield { field: "session", session, on: [found.name, expected.name], values };
+  for (const session of new Set([...actualSessions.keys(), ...expectedSessions.keys()])) {
+    const values = [actualSessions.get(session) ?? null, expectedSessions.get(session) ?? null] as const;
+    if (values[0] !== values[1])
+      yield { field: "session", session, on: [actual.name, expected.name], values };
   }
 }
 
@@ -72,24 +78,27 @@ function aclText({ acl }: Pick<Znode, "acl">): string {
 
 /** Yields each znode that differs between two trees, ordered by path, except those below /zookeeper. */
 export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<TreeDifference> {
-  const on = [one.name, other.name] as const;
   const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
   for (const path of [...paths].sort()) {
     if (isInternal(path)) continue;
-    const a = one.tree.node(path);
-    const b = other.tree.node(path);
-    if (a === undefined || b === undefined) {
-      const [having, without] = b === undefined ? [one, other] : [other, one];
-      const node = (a ?? b) as Znode;
-      yield { path, field: "missing", on: [having.name, without.name], created: node.czxid };
-    } else if (a.data !== b.data) {
-      yield { path, field: "data", on, values: [a.data, b.data], written: [a.mzxid, b.mzxid] };
-    } else {
-      const left = statOf(a);
-      const right = statOf(b);
-      const field = (Object.keys(left) as (keyof Stat)[]).find((key) => left[key] !== right[key]);
-      if (field === undefined) continue;
-      yield { path, field, on, values: [left[field], right[field]] };
-    }
+    const difference = znodeDifference(one, other, path);
+    if (difference !== undefined) yield difference;
   }
+}
+
+/** Compares the znode's existence, then its data, then the fields of its Stat. */
+function znodeDifference(one: NamedTree, other: NamedTree, path: string): TreeDifference | undefined {
+  const a = one.tree.node(path);
+  const b = other.tree.node(path);
+  // For a missing znode, `on` begins with the tree that has it.
+  if (a === undefined) return b && { path, field: "missing", on: [other.name, one.name], created: b.czxid };
+  const on = [one.name, other.name] as const;
+  if (b === undefined) return { path, field: "missing", on, created: a.czxid };
+  if (a.data !== b.data)
+    return { path, field: "data", on, values: [a.data, b.data], written: [a.mzxid, b.mzxid] };
+
+  const left = statOf(a);
+  const right = statOf(b);
+  const field = (Object.keys(left) as (keyof Stat)[]).find((key) => left[key] !== right[key]);
+  return field && { path, field, on, values: [left[field], right[field]] };
 }

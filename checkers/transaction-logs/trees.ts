@@ -1,4 +1,5 @@
 import { type SnapshotFile, type TreeDigest, ZnodeTree, type Zxid } from "../../model/index.ts";
+import { maxBy } from "../collections.ts";
 import type { TreeDifference } from "../sentences/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
@@ -61,7 +62,7 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
   const reaching = trees.filter(({ digests }) => digests.has(zxid));
   const countEqual = (one: RebuiltTree): number =>
     reaching.filter((other) => other.digests.get(zxid) === one.digests.get(zxid)).length;
-  const majority = reaching.toSorted((a, b) => countEqual(b) - countEqual(a))[0];
+  const majority = maxBy(reaching, countEqual);
   if (majority === undefined) return [];
   return reaching.flatMap((other): DiskFinding[] => {
     if (other.digests.get(zxid) === majority.digests.get(zxid)) return [];
@@ -94,11 +95,8 @@ function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
   for (const [index, { name: server, byZxid, snapshots }] of servers.entries()) {
     // Each pair of logs is compared only once.
     const earlierServers = servers.slice(0, index);
-    for (const {
-      zxid,
-      record: { digest },
-      file,
-    } of byZxid.values()) {
+    for (const { zxid, record, file } of byZxid.values()) {
+      const { digest } = record;
       if (digest !== undefined)
         findings.push(...compareDigest({ server, file: file.path, zxid, digest }, earlierServers));
     }
