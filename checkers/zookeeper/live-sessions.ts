@@ -7,7 +7,7 @@ import {
   type Event,
   type Operation,
 } from "../../model/index.ts";
-import { firstThat } from "../ascending.ts";
+import { searchIndex } from "../ascending.ts";
 import { unknownBlame } from "../blame.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
@@ -52,8 +52,8 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     if (isNearFault) continue;
 
     guarantee.checked();
-    const from = firstThat(answered.length, (at) => answered[at]!.invocation.time > event.time - timeoutNs);
-    const to = firstThat(answered.length, (at) => answered[at]!.invocation.index >= event.index);
+    const from = searchIndex(answered, ({ invocation }) => invocation.time > event.time - timeoutNs);
+    const to = searchIndex(answered, ({ invocation }) => invocation.index >= event.index);
     const proof = findProofOfActivity(session, answered.slice(from, to), timeoutNs);
     if (proof === undefined) continue;
     const { invocation, completion } = proof.first;
@@ -81,8 +81,10 @@ interface Expiry {
 
 /** The expiries of sessions whose timeout is known, and that nobody can have closed. */
 function* expiriesIn(events: readonly Event[]): Generator<Expiry> {
-  const closed = closedSessions(events);
-  const mayBeClosed = (session: string): boolean => closed.has(session) || closed.has(undefined);
+  const { closedSessions, isUnnamedClosed } = findClosedSessions(events);
+  // If the history does not say which session was closed, it can have been any.
+  if (isUnnamedClosed) return;
+
   const timeouts = new Map<string, number>();
   for (const event of events) {
     const sessionEvent = parseSessionEvent(event);
@@ -92,18 +94,24 @@ function* expiriesIn(events: readonly Event[]): Generator<Expiry> {
     const timeoutNs = timeouts.get(session);
     // A repeated report of the same expiry is skipped.
     timeouts.delete(session);
-    if (timeoutNs !== undefined && !mayBeClosed(session)) yield { event, session, timeoutNs };
+    if (timeoutNs !== undefined && !closedSessions.has(session)) yield { event, session, timeoutNs };
   }
 }
 
-/** The sessions that a client or a fault has closed. Undefined stands for an unknown session. */
-function closedSessions(events: readonly Event[]): ReadonlySet<string | undefined> {
-  const closed = new Set(
-    events.flatMap(({ f, type, session }) => (f === "closeSession" && type !== "invoke" ? [session] : [])),
-  );
-  for (const { f, value } of events)
-    if (f === "session-ended" && typeof value === "string") closed.add(value);
-  return closed;
+/** The sessions that a client or a fault has closed. */
+function findClosedSessions(events: readonly Event[]): {
+  readonly closedSessions: ReadonlySet<string>;
+  readonly isUnnamedClosed: boolean;
+} {
+  const closedSessions = new Set<string>();
+  let isUnnamedClosed = false;
+  for (const { f, type, session, value } of events) {
+    if (f === "session-ended" && typeof value === "string") closedSessions.add(value);
+    if (f !== "closeSession" || type === "invoke") continue;
+    if (session === undefined) isUnnamedClosed = true;
+    else closedSessions.add(session);
+  }
+  return { closedSessions, isUnnamedClosed };
 }
 
 /** The operations that meet the conditions 1, 2 and 3 of `checkLiveSessions`. */
@@ -123,19 +131,22 @@ function findProofOfActivity(
   const first = ofSession[0];
   const last = ofSession.at(-1);
   if (first === undefined || last === undefined) return undefined;
-  const { server, zxid = 0, time } = first.completion;
-  const hasSameServerAndEpoch = ({ completion }: Answered): boolean =>
-    completion.server === server && epochOf(completion.zxid ?? -1) === epochOf(zxid);
-  if (server === undefined || !ofSession.every(hasSameServerAndEpoch)) return undefined;
 
-  // Conditions 2 and 3.
-  const write = recent
+  const { server, zxid, time } = first.completion;
+  if (server === undefined || zxid === undefined) return undefined;
+  const hasSameServerAndEpoch = ({ completion }: Answered): boolean => {
+    if (completion.server !== server || completion.zxid === undefined) return false;
+    return epochOf(completion.zxid) === epochOf(zxid);
+  };
+  if (!ofSession.every(hasSameServerAndEpoch)) return undefined;
+
+  // Condition 2.
+  const committedWrites = recent
     .filter(({ completion }) => writes.has(completion.f) && completion.type === "ok")
     .filter(hasSameServerAndEpoch)
-    .find(
-      ({ invocation, completion }) =>
-        invocation.time >= time + timeoutNs / 4 && completion.index < last.invocation.index,
-    );
+    .filter(({ invocation }) => invocation.time >= time + timeoutNs / 4);
+  // Condition 3.
+  const write = committedWrites.find(({ completion }) => completion.index < last.invocation.index);
   return write === undefined ? undefined : { first, write, last };
 }
 

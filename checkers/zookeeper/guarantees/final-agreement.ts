@@ -1,8 +1,9 @@
 import type { Stat } from "../../../model/index.ts";
 import { blameFor } from "../../blame.ts";
+import { getOrCreate } from "../../collections.ts";
 import type { Divergence } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { Step } from "../history/steps.ts";
+import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
@@ -43,13 +44,11 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
 function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, Step>> {
   const byRequest = new Map<string, Map<string, Step>>();
   const lastWrite = steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
-  for (const step of steps.slice(Math.max(0, lastWrite))) {
-    const isServerKnown = step.server !== "";
-    if (!step.isFinal || !step.isAnswered || !isServerKnown) continue;
-    const request = `${step.op} ${step.path}`;
-    const readByServer = byRequest.get(request) ?? new Map<string, Step>();
+  const stepsAfterWrites = steps.slice(Math.max(0, lastWrite));
+  for (const step of stepsAfterWrites.filter(({ isFinal }) => isFinal)) {
+    if (!step.isAnswered || step.server === unknownServer) continue;
+    const readByServer = getOrCreate(byRequest, `${step.op} ${step.path}`, () => new Map());
     readByServer.set(step.server, step);
-    byRequest.set(request, readByServer);
   }
   return byRequest.values();
 }
@@ -58,13 +57,15 @@ function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, S
  * The fields of a Stat that have to agree. The counts of children are left out, because sessions may still
  * end.
  */
-const fields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
+const comparedStatFields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
 
 /** How the second response differs from the first; undefined if they agree. */
 function compareReads(first: Step, other: Step): Divergence | undefined {
   if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
+
   const children = listDifference(first.children ?? [], other.children ?? []);
   if (children !== undefined) return children;
+
   const firstData = first.dataRead ?? null;
   const otherData = other.dataRead ?? null;
   if (firstData !== otherData) return { data: [firstData, otherData] };
@@ -72,16 +73,16 @@ function compareReads(first: Step, other: Step): Divergence | undefined {
 }
 
 function listDifference(first: readonly string[], other: readonly string[]): Divergence | undefined {
-  const expected = new Set(first);
-  const found = new Set(other);
-  const lacks = first.filter((name) => !found.has(name)).toSorted();
-  const besides = other.filter((name) => !expected.has(name)).toSorted();
+  const firstNames = new Set(first);
+  const otherNames = new Set(other);
+  const lacks = first.filter((name) => !otherNames.has(name)).toSorted();
+  const besides = other.filter((name) => !firstNames.has(name)).toSorted();
   return lacks.length + besides.length === 0 ? undefined : { lacks, besides };
 }
 
 function statDifference(first: Stat | undefined, other: Stat | undefined): Divergence | undefined {
   if (first === undefined || other === undefined) return first === other ? undefined : { lacksStat: true };
-  const differing = fields.filter((field) => first[field] !== other[field]);
+  const differing = comparedStatFields.filter((field) => first[field] !== other[field]);
   if (differing.length === 0) return undefined;
   return { stats: differing.map((field) => ({ field, values: [first[field], other[field]] })) };
 }

@@ -1,10 +1,12 @@
 import type { Stat } from "../../../model/history/index.ts";
 import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { getOrCreate } from "../../collections.ts";
+import { hasZxid } from "../../zxids.ts";
+import { forEachStat } from "../history/for-each-stat.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { beforeInferred } from "../replay/fractional-zxids.ts";
-import { forEachStat } from "../replay/implied-transactions.ts";
 import type { KnownWrite, KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
 import type { CandidateKind } from "../replay/unanswered-writes.ts";
@@ -45,13 +47,29 @@ export function findLostWrites(
   return new LostWritesSearch(history, replay, writes).run();
 }
 
+/** What a Stat says about an earlier write of its path. "missing" and "replaced" mean that it is lost. */
+function effectIn(stat: Stat, write: KnownWrite): "visible" | "overwritten" | "missing" | "replaced" {
+  if (isReplacedIn(stat, write)) return "replaced";
+  // After a deletion, the znode must be a newer one. After another write, its data must be as new.
+  const shownZxid = write.kind === "delete" ? stat.czxid : stat.mzxid;
+  if (shownZxid < write.zxid) return "missing";
+  return write.zxid === stat.mzxid ? "visible" : "overwritten";
+}
+
+function makesNextVersion(write: KnownWrite, previous: KnownWrite | undefined): boolean {
+  if (previous?.kind !== "setData" || write.version === undefined) return false;
+  return previous.czxid === write.czxid && previous.version === write.version - 1;
+}
+
 /**
  * True if the Stat comes from a later write of the same znode, but its version is not above the one that this
  * write made. Every setData raises the version, so the leader did not have this one.
  */
 function isReplacedIn({ czxid, mzxid, version }: Stat, write: KnownWrite): boolean {
   if (write.kind !== "setData" || write.version === undefined) return false;
-  return write.czxid === czxid && write.zxid < mzxid && countFrom(version, write.version) >= 0;
+  const isLaterWrite = write.czxid === czxid && write.zxid < mzxid;
+  const hasHigherVersion = countFrom(version, write.version) < 0;
+  return isLaterWrite && !hasHigherVersion;
 }
 
 /** A `LostWrite` while the search still adds to it. */
@@ -74,9 +92,9 @@ class LostWritesSearch {
   /** The unanswered writes that the replay has placed. They cannot explain anything else. */
   readonly #placedSteps: ReadonlySet<Step>;
   /** Nodes with an unexplained response, and nodes whose lists of children may show them. */
-  readonly #paths = new Set<string>();
-  readonly #parents = new Set<string>();
-  readonly #found = new Map<KnownWrite, LossEvidence>();
+  readonly #suspectPaths = new Set<string>();
+  readonly #suspectParents = new Set<string>();
+  readonly #evidenceByWrite = new Map<KnownWrite, LossEvidence>();
   readonly #runStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
@@ -86,57 +104,73 @@ class LostWritesSearch {
     this.#writes = writes;
     this.#placedSteps = new Set(replay.happened.map(({ candidate }) => candidate.step));
     for (const { step, path } of replay.contradictions) {
-      this.#paths.add(path);
-      if (path !== step.path && step.op === "getChildren") this.#parents.add(step.path);
+      this.#suspectPaths.add(path);
+      if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
     }
   }
 
   run(): readonly LostWrite[] {
-    for (const parent of this.#parents)
-      for (const name of this.#writes.namesBelow(parent)) this.#paths.add(childPath(parent, name));
+    for (const parent of this.#suspectParents) {
+      for (const name of this.#writes.namesBelow(parent)) this.#suspectPaths.add(childPath(parent, name));
+    }
     this.#history.answered.forEach((step) => this.#visitStep(step));
-    const lost = [...this.#found].map(([write, found]) => ({ write, ...found, showing: [...found.showing] }));
-    return lost.sort((a, b) => a.write.zxid - b.write.zxid);
+
+    const lostWrites = [...this.#evidenceByWrite].map(([write, evidence]) => ({
+      write,
+      ...evidence,
+      showing: [...evidence.showing],
+    }));
+    return lostWrites.sort((a, b) => a.write.zxid - b.write.zxid);
   }
 
   #visitStep(step: Step): void {
-    const { op, path, zxid, error, children } = step;
-    if (zxid <= 0) return;
+    if (!hasZxid(step)) return;
     forEachStat(step, this.#visitStat);
-    if (error === "NoNode" && op !== "create" && op !== "multi" && this.#paths.has(path))
-      this.#visitAbsent(path, step);
-    if (error === "NodeExists" && this.#paths.has(path)) this.#visitPresent(path, step);
-    if (children === undefined || !this.#parents.has(path) || this.#lookups > lookupsMax) return;
+    if (this.#suspectPaths.has(step.path)) this.#visitError(step);
+    if (this.#suspectParents.has(step.path)) this.#visitChildren(step);
+  }
+
+  #visitError(step: Step): void {
+    const { op, path, error } = step;
+    // The NoNode of a create is about the parent, and that of a multi about one of its parts.
+    const isAboutPath = op !== "create" && op !== "multi";
+    if (error === "NoNode" && isAboutPath) this.#visitAbsent(path, step);
+    if (error === "NodeExists") this.#visitPresent(path, step);
+  }
+
+  #visitChildren(step: Step): void {
+    const { path, children } = step;
+    if (children === undefined || this.#lookups > lookupsMax) return;
     const listed = new Set(children);
     const names = this.#writes.namesBelow(path);
     this.#lookups += names.length;
-    for (const name of names)
+    for (const name of names) {
       if (listed.has(name)) this.#visitPresent(childPath(path, name), step);
       else this.#visitAbsent(childPath(path, name), step);
+    }
   }
 
   readonly #visitStat = (path: string, stat: Stat, step: Step): void => {
-    if (!this.#paths.has(path)) return;
+    if (!this.#suspectPaths.has(path)) return;
     const { czxid, mzxid } = stat;
     // The znode did not exist before its creation.
     this.#visitAbsent(path, step, beforeInferred(czxid));
-    const writes = this.#writes.forPath(path);
+
     // Walk back from the response's zxid to the creation of this znode.
-    for (let at = this.#writes.countUpTo(path, step.zxid) - 1; at >= 0; at--) {
-      const write = writes[at]!;
+    const writes = this.#writes.forPath(path);
+    let position = this.#writes.countUpTo(path, step.zxid) - 1;
+    while (position >= 0) {
+      const write = writes[position]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
-      if (!write.exact) continue;
-      const isReplaced = isReplacedIn(stat, write);
-      // After a deletion, the znode must be a newer one. After another write, its data must be as new.
-      const shownZxid = write.kind === "delete" ? czxid : mzxid;
-      if (shownZxid < write.zxid || isReplaced) {
-        this.#markMissing(write, step, isReplaced);
-      } else if (write.zxid === mzxid) {
-        this.#markVisible(write, step);
-      } else if (write.kind === "setData") {
-        // If this version was not replaced, then neither were the lower ones before it. Skip them.
-        at = this.#versionRunStarts(path)[at]!;
-      }
+      const effect = write.exact ? effectIn(stat, write) : "unknown";
+      if (effect === "visible") this.#markVisible(write, step);
+      if (effect === "missing") this.#markMissing(write, step);
+      if (effect === "replaced") this.#markMissing(write, step).isReplaced = true;
+
+      // If the Stat's version is above that of this write, it is also above the lower ones before it. So
+      // their whole series is skipped, which keeps the search fast.
+      const skipsSeries = effect === "overwritten" && write.kind === "setData";
+      position = (skipsSeries ? this.#versionRunStarts(path)[position]! : position) - 1;
     }
   };
 
@@ -145,17 +179,14 @@ class LostWritesSearch {
    * 1 2 3 2 3 give the positions 0 0 0 3 3.
    */
   #versionRunStarts(path: string): readonly number[] {
-    const known = this.#runStartsByPath.get(path);
-    if (known !== undefined) return known;
-    const writes = this.#writes.forPath(path);
-    const since: number[] = [];
-    for (const [at, { czxid, version = Number.NaN }] of writes.entries()) {
-      const before = writes[at - 1];
-      const rises = before?.kind === "setData" && before.czxid === czxid && before.version === version - 1;
-      since.push(rises ? since[at - 1]! : at);
-    }
-    this.#runStartsByPath.set(path, since);
-    return since;
+    return getOrCreate(this.#runStartsByPath, path, () => {
+      const writes = this.#writes.forPath(path);
+      let runStart = 0;
+      return writes.map((write, position) => {
+        if (!makesNextVersion(write, writes[position - 1])) runStart = position;
+        return runStart;
+      });
+    });
   }
 
   /** The node exists. Nothing more is known. */
@@ -172,43 +203,49 @@ class LostWritesSearch {
    */
   #visitAbsent(path: string, step: Step, upTo: Zxid = step.zxid): void {
     const writes = this.#writes.forPath(path);
-    const last = this.#writes.countUpTo(path, upTo) - 1;
-    if (last === -1) return;
-    if (writes[last]?.kind === "delete") return this.#markVisible(writes[last], step);
-    const created = writes.findLastIndex(({ kind }, i) => i <= last && kind === "create");
-    const since = writes.slice(Math.max(0, created), last + 1);
-    const [first] = since as [KnownWrite];
-    // A node that is older than the history may disappear by itself.
-    const mayVanish = first.kind !== "create" || first.canExpire;
-    if (mayVanish || this.#mayHaveUnseenWrite("delete", path, step, first.zxid)) return;
-    for (const write of since) this.#markMissing(write, step);
+    const count = this.#writes.countUpTo(path, upTo);
+    const lastWrite = writes[count - 1];
+    if (lastWrite === undefined) return;
+    if (lastWrite.kind === "delete") return this.#markVisible(lastWrite, step);
+
+    // A node whose creation is not in the history may be ephemeral, and so may disappear by itself.
+    const creationIndex = writes.findLastIndex(({ kind }, index) => index < count && kind === "create");
+    const creation = writes[creationIndex];
+    if (creation === undefined || creation.canExpire) return;
+    if (this.#mayHaveUnseenWrite("delete", path, step, creation.zxid)) return;
+
+    for (const write of writes.slice(creationIndex, count)) this.#markMissing(write, step);
   }
 
   /**
    * True if an unanswered write may have made this kind of change since a zxid, and was not found to have
    * taken effect elsewhere.
    */
-  #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
+  #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, afterZxid: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
-    return candidates.some((candidate) => !this.#placedSteps.has(candidate.step) && candidate.below > since);
+    return candidates.some(
+      (candidate) => !this.#placedSteps.has(candidate.step) && candidate.below > afterZxid,
+    );
   }
 
-  #markMissing(write: KnownWrite, step: Step, isReplaced = false): void {
-    let found = this.#found.get(write);
-    if (found === undefined) {
-      found = { first: step, missing: new Map(), lacking: new Set(), showing: new Set(), isReplaced };
-      this.#found.set(write, found);
-    }
-    found.isReplaced ||= isReplaced;
-    if (!found.missing.has(step.server)) found.missing.set(step.server, step);
-    if (!step.isWrite) found.lacking.add(step.server);
-    found.showing.delete(step.server);
+  #markMissing(write: KnownWrite, step: Step): LossEvidence {
+    const evidence = getOrCreate(this.#evidenceByWrite, write, () => ({
+      first: step,
+      missing: new Map(),
+      lacking: new Set<string>(),
+      showing: new Set<string>(),
+      isReplaced: false,
+    }));
+    if (!evidence.missing.has(step.server)) evidence.missing.set(step.server, step);
+    if (!step.isWrite) evidence.lacking.add(step.server);
+    evidence.showing.delete(step.server);
+    return evidence;
   }
 
   #markVisible(write: KnownWrite, step: Step): void {
-    const found = this.#found.get(write);
-    if (found === undefined) return;
-    found.missing.delete(step.server);
-    found.showing.add(step.server);
+    const evidence = this.#evidenceByWrite.get(write);
+    if (evidence === undefined) return;
+    evidence.missing.delete(step.server);
+    evidence.showing.add(step.server);
   }
 }

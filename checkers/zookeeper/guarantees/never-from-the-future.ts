@@ -1,9 +1,9 @@
 import { unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
+import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { forEachStat, type StatVisitor } from "../replay/implied-transactions.ts";
 import { referTo } from "./describe.ts";
 
 /**

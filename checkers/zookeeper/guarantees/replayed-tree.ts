@@ -1,13 +1,16 @@
 import type { Blame } from "../../../model/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { blameOneOf, unknownBlame } from "../../blame.ts";
+import { getOrCreate } from "../../collections.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { asKind } from "../../sentences/index.ts";
+import { hasZxid } from "../../zxids.ts";
+import { forEachStat } from "../history/for-each-stat.ts";
+import { isServerManaged } from "../history/server-managed.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { type Contradiction, isPredictable, isServerManaged } from "../replay/step-replayer.ts";
-import { forEachStat } from "../replay/implied-transactions.ts";
+import { type Contradiction, isPredictable } from "../replay/step-replayer.ts";
 import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
 import { noWitness } from "../replay/state.ts";
@@ -30,25 +33,31 @@ import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwr
 export function reportReplay(
   history: ZookeeperHistory,
   replay: ReplayResult,
-  known: KnownWrites,
+  knownWrites: KnownWrites,
   guarantees: TreeGuarantees,
 ): void {
   const { contradictions, unrequested, attempts } = replay;
   if (contradictions.length === 0 && unrequested.length === 0) return;
-  const shown = observedMultiParts(history.steps, replay.acknowledged);
+  const shownMultiParts = observedMultiParts(history.steps, replay.acknowledged);
   const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
   const unwritten = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const suspects = new SuspectServers();
-  for (const found of contradictions) {
-    const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
+  for (const original of contradictions) {
+    const contradiction = {
+      ...original,
+      because: original.because ?? lastWriteOf(original, knownWrites, history),
+    };
     const report = reportContradiction(contradiction);
-    const doubt = found.isDoubtful ? { attempts } : undefined;
-    const observation: BrokenGuarantee = unwritten.has(keyOf(found))
+    const doubt = contradiction.isDoubtful ? { attempts } : undefined;
+    // Such a read is reported here, so it leaves the map, whose rest is reported below.
+    const showsUnwrittenData = unwritten.delete(keyOf(contradiction));
+    const violation: BrokenGuarantee = showsUnwrittenData
       ? asKind("unwritten-data", report)
-      : { ...report, blame: blameContradiction(found, history, suspects), doubt };
-    unwritten.delete(keyOf(found));
-    for (const guarantee of selectChecks(contradiction, guarantees, shown)) guarantee.broken(observation);
-    suspects.add(found);
+      : { ...report, blame: blameContradiction(contradiction, history, suspects), doubt };
+
+    for (const guarantee of selectChecks(contradiction, guarantees, shownMultiParts))
+      guarantee.broken(violation);
+    suspects.add(original);
   }
 
   // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
@@ -93,30 +102,35 @@ export function countCases(
   floor: Zxid,
   { reads, writes, multi, ephemerals }: TreeGuarantees,
 ): void {
-  if (step.readsTree && step.isAnswered) {
-    if (isServerManaged(step.path))
-      reads.count("compared with their own Stat only, as servers write them without a transaction");
-    if (step.zxid >= floor) reads.checked();
-    else if (step.zxid > 0) reads.count("older than the first write");
-    else reads.notChecked("their replies have no zxid");
-  }
+  if (step.readsTree && step.isAnswered) countRead(step, floor, reads);
   if (step.op === "multi" && step.hasPosition) multi.checked();
   if (step.hasPosition && !isPredictable(step)) writes.notChecked("a quota or a setting has refused them");
-  if (step.outcome !== "ok") return;
+  if (step.outcome === "ok") countEphemerals(step, ephemerals);
+}
+
+function countRead(step: Step, floor: Zxid, reads: GuaranteeCheck): void {
+  if (isServerManaged(step.path))
+    reads.count("compared with their own Stat only, as servers write them without a transaction");
+
+  if (step.zxid >= floor) reads.checked();
+  else if (hasZxid(step)) reads.count("older than the first write");
+  else reads.notChecked("their replies have no zxid");
+}
+
+function countEphemerals(step: Step, ephemerals: GuaranteeCheck): void {
   if (step.createsEphemeral) ephemerals.checked();
-  else if (step.op === "multi")
-    ephemerals.checked(
-      step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
-    );
+  if (step.op !== "multi") return;
+  const creates = step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral"));
+  ephemerals.checked(creates.length);
 }
 
 /** The write that a response contradicts if its node is gone: the deletion, or the end of the session. */
 function lastWriteOf(
   { step, path, ephemeralOwner }: Contradiction,
-  known: KnownWrites,
+  knownWrites: KnownWrites,
   { closings }: ZookeeperHistory,
 ): Step | undefined {
-  const last = known.lastUpTo(path, step.zxid)?.step;
+  const last = knownWrites.lastUpTo(path, step.zxid)?.step;
   const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
   return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
 }
@@ -134,17 +148,15 @@ function observedMultiParts(
   steps: readonly Step[],
   acknowledged: WritesByZxid,
 ): ReadonlyMap<Zxid, ReadonlySet<string>> {
-  const shown = new Map<Zxid, Set<string>>();
+  const shownMultiParts = new Map<Zxid, Set<string>>();
   for (const step of steps) {
     if (step.isWrite || step.outcome !== "ok") continue;
     forEachStat(step, (path, stat) => {
       if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
-      const paths = shown.get(stat.mzxid);
-      if (paths === undefined) shown.set(stat.mzxid, new Set([path]));
-      else paths.add(path);
+      getOrCreate(shownMultiParts, stat.mzxid, () => new Set()).add(path);
     });
   }
-  return shown;
+  return shownMultiParts;
 }
 
 /**
@@ -154,11 +166,11 @@ function observedMultiParts(
 function selectChecks(
   { step, path, because, ephemeralOwner }: Contradiction,
   all: TreeGuarantees,
-  shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
+  shownMultiParts: ReadonlyMap<Zxid, ReadonlySet<string>>,
 ): GuaranteeCheck[] {
   const broken = [step.isWrite ? all.writes : all.reads];
   // A multi is not atomic if this part of it is missing, and a read has shown another part.
-  const shownParts = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
+  const shownParts = because?.op === "multi" ? [...(shownMultiParts.get(because.zxid) ?? [])] : [];
   if (step.op === "multi" || shownParts.some((other) => other !== path)) broken.push(all.multi);
   if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
   return broken;

@@ -8,6 +8,7 @@ import {
 import { unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
+import { hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
@@ -96,7 +97,7 @@ function isLess(number: number, other: number): boolean {
 
 /** The numbers grow in the order of the zxids. The creates of one multi are not compared. */
 function checkGrowingByZxid(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
-  const byZxid = siblings.filter(({ step }) => step.zxid > 0).sort((a, b) => a.step.zxid - b.step.zxid);
+  const byZxid = siblings.filter(({ step }) => hasZxid(step)).sort((a, b) => a.step.zxid - b.step.zxid);
   byZxid.forEach(({ step, path, number }, i) => {
     const before = byZxid[i - 1];
     if (before === undefined || before.step.zxid === step.zxid || !isLess(number, before.number)) return;
@@ -127,7 +128,7 @@ function checkGrowingInTime(siblings: readonly Numbered[], guarantee: GuaranteeC
     }
     if (greatest === undefined || !isLess(number, greatest.number)) continue;
     // `checkGrowingByZxid` reports the pairs whose zxids show the same order.
-    if (greatest.step.zxid > 0 && greatest.step.zxid < step.zxid) continue;
+    if (hasZxid(greatest.step) && greatest.step.zxid < step.zxid) continue;
     guarantee.broken({
       kind: "falling-sequence-number",
       details: {

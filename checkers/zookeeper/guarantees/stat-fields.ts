@@ -2,9 +2,9 @@ import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
 import type { Stat } from "../../../model/history/index.ts";
 import { blameOneOf } from "../../blame.ts";
 import type { StatMisfit, DetailsOf } from "../../sentences/index.ts";
+import { forEachStat } from "../history/for-each-stat.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
-import { forEachStat } from "../replay/implied-transactions.ts";
 import { referTo } from "./describe.ts";
 import type { GuaranteeCheck } from "../../guarantee-check.ts";
 

@@ -4,6 +4,7 @@ import { blameFor } from "../../blame.ts";
 import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck, toFinding } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
+import { hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
@@ -23,7 +24,7 @@ export function checkSyncedReads({
     "A read after a sync shows all that was written before, unless its leader was deposed.",
   );
   const checked = reads.filter(
-    (step) => step.isAnswered && !step.isWrite && step.zxid > 0 && step.op !== "sync",
+    (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
   guarantee.checked(checked.length);
   const stale = checked.flatMap((step): StaleRead[] => {

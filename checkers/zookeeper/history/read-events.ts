@@ -6,18 +6,18 @@ import {
   isResponse,
 } from "../../../model/history/index.ts";
 import {
-  authenticate,
-  type AuthId,
   checkedOperation,
   parseSessionEvent,
   parseWatchEvent,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
+import { initialZxid } from "../../zxids.ts";
+import { assignIdentities, markSyncedReads } from "./connection-state.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
 import { StepListsBuilder } from "./step-lists.ts";
-import { superUser, isUnknownSession, Step } from "./steps.ts";
+import { Step, unknownServer } from "./steps.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /**
@@ -42,11 +42,11 @@ export class StepReader {
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
   /** The operations that do not become steps: how often each name occurs. */
-  readonly #others = new Map<string, number>();
+  readonly #otherOperationCounts = new Map<string, number>();
   /** Responses to reads whose results are not checked, but which show a zxid. */
   readonly #otherResponses: OtherResponse[] = [];
   /** The first request that is neither a step nor a known read. */
-  #unknown: ZookeeperHistory["unknown"];
+  #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ZnodeRequest["op"]>();
   /** The number of invocations, including operations that are not ZooKeeper's. */
@@ -67,14 +67,21 @@ export class StepReader {
       this.#lists.addCompleted(step);
       return;
     }
-    const { index, f, session = "", server = "", zxid = 0 } = event;
+    this.#takeOtherEvent(event);
+  }
+
+  /** Keeps watch events, changes of connections, and the zxids of reads that do not become steps. */
+  #takeOtherEvent(event: Event): void {
+    const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
     const watch = parseWatchEvent(event);
-    const sessionEvent = parseSessionEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
+
+    const sessionEvent = parseSessionEvent(event);
     const isOnlyAttempt = sessionEvent?.f === "connect-failed" || sessionEvent?.f === "wrong-password";
     if (sessionEvent !== undefined && !isOnlyAttempt) this.#sessions.push({ index, event: sessionEvent });
-    if (zxid > 0 && isResponse(event) && isUncheckedRead(f))
-      this.#otherResponses.push({ index, f, session, server, zxid });
+
+    const showsZxid = zxid > initialZxid && isResponse(event);
+    if (showsZxid && isUncheckedRead(f)) this.#otherResponses.push({ index, f, session, server, zxid });
   }
 
   end(): ZookeeperHistory {
@@ -89,9 +96,9 @@ export class StepReader {
       steps,
       watches: this.#watches,
       sessions,
-      others: this.#others,
+      others: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,
-      unknown: this.#unknown,
+      unknown: this.#firstUnknownRequest,
     });
   }
 
@@ -109,56 +116,9 @@ export class StepReader {
 
   #noteOther(event: Event): void {
     const { f, process, index } = event;
-    if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
+    if (f !== "ping") this.#otherOperationCounts.set(f, (this.#otherOperationCounts.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
     if (typeof process !== "number" || isUncheckedRead(f)) return;
-    this.#unknown ??= { f, index, place: this.#locate(event) };
+    this.#firstUnknownRequest ??= { f, index, place: this.#locate(event) };
   }
-}
-
-const noIdentities: readonly AuthId[] = [];
-
-/** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
-function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
-  // An addAuth cannot be matched with the requests of an unknown session, so everything is permitted.
-  if (steps.some((step) => isUnknownSession(step.session))) {
-    for (const step of steps) step.identities = superUser;
-    return;
-  }
-  const identities = new Map<string, readonly AuthId[]>();
-  let nextSessionEvent = 0;
-  for (const step of steps) {
-    for (; nextSessionEvent < sessions.length; nextSessionEvent++) {
-      const { index, event } = sessions[nextSessionEvent] as SessionStep;
-      if (index > step.invokedAt) break;
-      if (event.f === "connect") identities.delete(event.session);
-    }
-    const known = identities.get(step.session) ?? noIdentities;
-    step.identities = known;
-    if (step.op !== "addAuth" || step.outcome !== "ok") continue;
-    const identity = authenticate(String(step.request["scheme"]), String(step.request["auth"]));
-    if (identity === undefined) continue;
-    identities.set(step.session, [...known, { ...identity, id: String(step.request["id"] ?? identity.id) }]);
-  }
-}
-
-/** Marks reads that directly follow a sync on the same connection. */
-function markSyncedReads(steps: readonly Step[]): void {
-  const lastSync = new Map<string, Step>();
-  for (const step of steps) {
-    step.syncedSince ??= syncBefore(lastSync.get(step.session), step);
-    lastSync.delete(step.session);
-    if (step.op === "sync" && step.outcome === "ok") lastSync.set(step.session, step);
-  }
-}
-
-/** The index of the sync's invocation, if the step follows that sync on the same connection. */
-function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step): number | undefined {
-  if (sync === undefined) return undefined;
-  // A connection answers in order, so a pipelined read need not wait for the response to its sync.
-  const isPipelined = sync.completedAt > invokedAt;
-  if (isPipelined) return server !== "" && sync.server === server ? sync.invokedAt : undefined;
-  // Otherwise the same process must have sent both. A server that is unknown ("") may be the same one.
-  const sameServer = server === "" || sync.server === "" || sync.server === server;
-  return sameServer && sync.process === process ? sync.invokedAt : undefined;
 }

@@ -14,6 +14,7 @@ import {
   type ZnodeResult,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { hasZxid } from "../../zxids.ts";
 import type { OperationKind } from "./operation-kinds.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import { type StepOutcome, leaderErrors, outcomeIn } from "./outcomes.ts";
@@ -22,6 +23,13 @@ import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 /** Above every index of an event, and small enough for V8 to store without an object. */
 const neverCompleted: number = 2 ** 31 - 1;
 const unknownZxid: Zxid = -1;
+/** The server of a step whose events do not name one. */
+export const unknownServer = "";
+/** A write that expects this version succeeds on every version. */
+export const anyVersion = -1;
+
+/** The bits of a step's booleans. */
+const flags = { setsWatches: 1, isFinal: 2, hasPosition: 4 } as const;
 
 /**
  * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history
@@ -35,7 +43,7 @@ export class Step {
   readonly process: number | string;
   /** The data that a create or setData writes or that a getData has read; undefined if unknown. */
   data: string | null | undefined;
-  /** The version that the request expects; -1 for any. */
+  /** The version that the request expects, or `anyVersion`. */
   readonly version: number;
   /** The mode of a create. */
   readonly mode: CreateMode | undefined;
@@ -47,11 +55,11 @@ export class Step {
   readonly invokedAt: number;
   completedAt: number = neverCompleted;
   outcome: StepOutcome = "unknown";
-  /** The zxid of the reply; -1 if unknown. */
+  /** The zxid of the reply, if `hasZxid` is true for the step. */
   zxid: Zxid = unknownZxid;
   /** A made-up session for each operation if the history does not name it (`isUnknownSession`). */
   session: string;
-  /** "" if unknown. */
+  /** The server that got the request, or `unknownServer`. */
   server: string;
   /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
   stat: Stat | undefined = undefined;
@@ -69,24 +77,29 @@ export class Step {
 
   /** The form of the invocation must have been checked. */
   constructor(invocation: Event, kind: OperationKind, paths: SeenPaths, events: RecordedEvents) {
-    const { index, process, session, server = "" } = invocation;
+    const { index, process, session, server = unknownServer } = invocation;
+    this.kind = kind;
+    this.process = process;
+    this.invokedAt = index;
+    this.session = session || `${unknownSessionPrefix}${index}`;
+    this.server = server;
+    this.#events = events;
+
     const request = fieldsOf(invocation.value);
     const { path, data, version, mode, watch, acl, ttlMs } = request;
     const { op } = kind;
-    const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
-    this.kind = kind;
-    this.process = process;
     this.#seenPath = paths.intern(typeof path === "string" ? path : "");
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
-    this.version = typeof version === "number" ? version : -1;
+    this.version = typeof version === "number" ? version : anyVersion;
     this.mode = op === "create" ? (mode as CreateMode) : undefined;
+    const hasRareFields = acl !== undefined || ttlMs !== undefined;
+    this.#request = kind.isPlain && !hasRareFields ? undefined : request;
+
+    // A composite operation is a sync and a read in one, so it is its own sync.
     this.syncedSince = kind.isComposite ? index : undefined;
-    this.#flags = (asksForWatch ? flags.setsWatches : 0) | (isFinalRead(invocation) ? flags.isFinal : 0);
-    this.invokedAt = index;
-    this.session = session || `${unknownSession}${index}`;
-    this.server = server;
-    this.#request = kind.isPlain && acl === undefined && ttlMs === undefined ? undefined : request;
-    this.#events = events;
+    const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
+    if (asksForWatch) this.#setFlag(flags.setsWatches);
+    if (isFinalRead(invocation)) this.#setFlag(flags.isFinal);
   }
 
   /** Takes the outcome. Throws InputError if a response does not have the form of its operation. */
@@ -109,18 +122,18 @@ export class Step {
 
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
     const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
-    if (isTransaction && this.zxid > 0) this.#flags |= flags.hasPosition;
+    if (isTransaction && hasZxid(this)) this.#setFlag(flags.hasPosition);
   }
 
   #recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenPaths): void {
     const { op } = this;
     // A sequential create returns another path than it asked for.
-    const seen = op === "create" ? paths.intern(path!) : this.#seenPath;
-    if (op === "create") this.#errorOrCreatedPath = seen.path;
+    const seenPath = op === "create" ? paths.intern(path!) : this.#seenPath;
+    if (op === "create") this.#errorOrCreatedPath = seenPath.path;
     else if (op === "getData") this.data = data;
     else if (op === "getChildren") this.#childrenOrResults = children;
 
-    if (stat !== undefined) this.#recordStat(seen, stat);
+    if (stat !== undefined) this.#recordStat(seenPath, stat);
     else if (this.zxid === unknownZxid) this.zxid = zxidInResults(this.results);
   }
 
@@ -128,13 +141,23 @@ export class Step {
    * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node,
    * if nothing else does.
    */
-  #recordStat(seen: SeenPath, stat: Stat): void {
-    this.stat = seen.internStat(stat);
-    const { op } = this;
-    if (this.zxid === unknownZxid && op === "create") this.zxid = stat.czxid;
-    else if (this.zxid === unknownZxid && op === "setData") this.zxid = stat.mzxid;
-    if (this.createsEphemeral && isUnknownSession(this.session) && stat.ephemeralOwner !== noOwner)
-      this.session = stat.ephemeralOwner;
+  #recordStat(seenPath: SeenPath, stat: Stat): void {
+    this.stat = seenPath.internStat(stat);
+    if (this.zxid === unknownZxid) {
+      if (this.op === "create") this.zxid = stat.czxid;
+      if (this.op === "setData") this.zxid = stat.mzxid;
+    }
+
+    const showsOwnSession = this.createsEphemeral && stat.ephemeralOwner !== noOwner;
+    if (showsOwnSession && isUnknownSession(this.session)) this.session = stat.ephemeralOwner;
+  }
+
+  #setFlag(flag: number): void {
+    this.#flags |= flag;
+  }
+
+  #hasFlag(flag: number): boolean {
+    return (this.#flags & flag) !== 0;
   }
 
   get op(): ZnodeRequest["op"] {
@@ -157,17 +180,17 @@ export class Step {
 
   /** True if it sets a watch. */
   get setsWatches(): boolean {
-    return (this.#flags & flags.setsWatches) !== 0;
+    return this.#hasFlag(flags.setsWatches);
   }
 
   /** True for final reads, which happen when all faults are undone and nobody writes. */
   get isFinal(): boolean {
-    return (this.#flags & flags.isFinal) !== 0;
+    return this.#hasFlag(flags.isFinal);
   }
 
   /** True if the reply carries the zxid of this write's own transaction. */
   get hasPosition(): boolean {
-    return (this.#flags & flags.hasPosition) !== 0;
+    return this.#hasFlag(flags.hasPosition);
   }
 
   /** True if the reply shows the tree as it was at its zxid. */
@@ -182,6 +205,11 @@ export class Step {
   /** The path that a successful create returned; "" for other steps. */
   get created(): string {
     return this.outcome === "ok" ? this.#errorOrCreatedPath : "";
+  }
+
+  /** The znode that the response is about. For a sequential create, that is not the requested path. */
+  get resultPath(): string {
+    return this.op === "create" ? this.created : this.path;
   }
 
   /** The names that a getChildren returned. */
@@ -261,11 +289,11 @@ export class Step {
   }
 }
 
-const unknownSession = "?";
+const unknownSessionPrefix = "?";
 
 /** The owner of a node that is older than the history and may be ephemeral. */
 export function unknownOwner(path: string): string {
-  return `${unknownSession}${path}`;
+  return `${unknownSessionPrefix}${path}`;
 }
 
 /**
@@ -273,10 +301,10 @@ export function unknownOwner(path: string): string {
  * belong to different sessions.
  */
 export function isUnknownSession(session: string): boolean {
-  return session.startsWith(unknownSession);
+  return session.startsWith(unknownSessionPrefix);
 }
 
-/** The zxid of a multi according to its results; -1 if they do not contain it. */
+/** The zxid of a multi according to its results; `unknownZxid` if they do not contain it. */
 function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
   for (const result of results ?? []) {
     if (result.op === "setData") return result.stat.mzxid;
@@ -285,10 +313,9 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
   return unknownZxid;
 }
 
-const flags = { setsWatches: 1, isFinal: 2, hasPosition: 4 } as const;
-
 const noFields: JsonObject = {};
-const noIdentities: readonly AuthId[] = [];
+/** The identities of a connection that has not authenticated. */
+export const noIdentities: readonly AuthId[] = [];
 /**
  * The identities of a connection about whose authentication the history says nothing. With them, nothing is
  * forbidden.

@@ -1,4 +1,5 @@
 import { type Acl, isPermitted, permission, requestedNames } from "../../../model/sequential/znodes/index.ts";
+import { noIdentities } from "./steps.ts";
 
 /**
  * The paths at which a client has asked for an ACL that does not let everybody read. A server may hide their
@@ -10,7 +11,7 @@ export class UnreadablePaths {
   readonly #prefixes = new Set<string>();
 
   note(path: string, acl: readonly Acl[] | undefined, isSequential: boolean): void {
-    if (acl === undefined || isPermitted(acl, permission.read, [])) return;
+    if (acl === undefined || isPermitted(acl, permission.read, noIdentities)) return;
     (isSequential ? this.#prefixes : this.#paths).add(path);
   }
 

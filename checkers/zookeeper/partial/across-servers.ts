@@ -3,6 +3,7 @@ import { unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
+import { hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
@@ -25,7 +26,7 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
       if (event.f === "connect" && event.lastZxidSeen > 0)
         seen.set(`${event.session} ${event.server}`, { zxid: event.lastZxidSeen, index });
     }
-    const before = step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
+    const before = hasZxid(step) ? seen.get(`${step.session} ${step.server}`) : undefined;
     if (before === undefined) continue;
     seen.delete(`${step.session} ${step.server}`);
     guarantee.checked();

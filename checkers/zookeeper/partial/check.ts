@@ -1,7 +1,5 @@
-import { plural } from "../../../model/plural.ts";
 import type { Event, Partiality } from "../../../model/history/index.ts";
-import { type Transaction, missingPackets } from "../../../model/sequential/znodes/index.ts";
-import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
+import type { Transaction } from "../../../model/sequential/znodes/index.ts";
 import { combinedFindings } from "../../combined-findings.ts";
 import { groupBy } from "../../group-by.ts";
 import { type Verdict, worst } from "../../verdict.ts";
@@ -10,6 +8,7 @@ import { unknownOperation } from "../history/operation-kinds.ts";
 import { readEvents } from "../history/read-events.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { checkFacts } from "./contradictions.ts";
+import { coverageVerdict } from "./coverage.ts";
 import { checkEpochs } from "./epochs.ts";
 import { HistoryFacts } from "./facts.ts";
 import { checkKnownWatches } from "./known-watches.ts";
@@ -45,7 +44,11 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   const facts = new HistoryFacts(history, logged);
   const orderVerdicts = checkOrderOfReplies(hasOneClock ? [history] : splitByServer(history));
   const verdicts = [
-    coverageVerdict(history, facts, options),
+    coverageVerdict(history, {
+      knownTransactions: facts.known,
+      loggedTransactions: logged.length,
+      canCompareClocks: hasOneClock || clockErrorMs !== undefined,
+    }),
     checkFacts(facts, history.positioned).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
     ...orderVerdicts,
@@ -87,59 +90,7 @@ function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
 function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
-  const [first = verdicts[0]!] = tested;
-  return tested.length > 1 && outcome === "holds"
-    ? { ...first, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` }
-    : first;
-}
-
-/** The number of transactions from the lowest to the highest of these zxids, summed over the epochs. */
-function countSpanned(responses: readonly { readonly zxid: Zxid }[]): number {
-  const ranges = new Map<number, { from: Zxid; to: Zxid }>();
-  for (const { zxid } of responses) {
-    const { from, to } = ranges.get(epochOf(zxid)) ?? { from: zxid, to: zxid };
-    ranges.set(epochOf(zxid), { from: Math.min(from, zxid), to: Math.max(to, zxid) });
-  }
-  return [...ranges.values()].reduce((sum, { from, to }) => sum + to - from + 1, 0);
-}
-
-function coverageVerdict(
-  { steps, answered, sessions, others }: ZookeeperHistory,
-  facts: HistoryFacts,
-  options: PartialOptions,
-): Verdict {
-  const logged = options.logged?.length ?? 0;
-  const hasOneClock = options.hasOneClock || options.clockErrorMs !== undefined;
-  // A zxid with the counter 0 marks the start of an epoch, and is no transaction.
-  const inTransactions = answered.filter(({ zxid }) => zxid > 0 && counterOf(zxid) > 0);
-  const written = new Set(inTransactions.filter(({ hasPosition }) => hasPosition).map(({ zxid }) => zxid));
-
-  const counts = {
-    servers: new Set(steps.map(({ server }) => server)).size,
-    answered: answered.length,
-    unanswered: steps.length - answered.length,
-    "not checked": [...others.values()].reduce((sum, count) => sum + count, 0),
-    gaps: sessions.filter(({ event }) => event.f === "disconnect" && event.reason === missingPackets).length,
-    transactions: countSpanned(inTransactions),
-    written: written.size,
-    known: facts.known,
-  };
-
-  const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
-  const sentences = [
-    `The history is partial: ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}, with ${plural(counts.gaps, "gap")}.`,
-    `The zxids span ${plural(counts.transactions, "transaction")}; the history has the requests of ${share} % of them${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
-  ];
-  if (counts["not checked"] > 0) sentences.push(`${counts["not checked"]} operations are not checked.`);
-  if (!hasOneClock)
-    sentences.push("The servers' clocks may differ, so real-time order between servers is not checked.");
-  return {
-    name: "coverage",
-    meaning: "The history shows enough to check something.",
-    verdict: answered.length === 0 ? "unknown" : "holds",
-    detail: sentences.join(" "),
-    findings: [],
-    coverage: { examined: answered.length, skipped: counts["not checked"] },
-    counts,
-  };
+  const first = tested[0] ?? verdicts[0]!;
+  if (outcome !== "holds" || tested.length <= 1) return first;
+  return { ...first, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
 }

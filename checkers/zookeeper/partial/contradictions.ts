@@ -1,16 +1,21 @@
-import type { Blame } from "../../../model/index.ts";
-import { countFrom, nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../ascending.ts";
+import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../blame.ts";
+import { withPrevious } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { RuleReport, ChangeReference } from "../../sentences/index.ts";
-import { responseIn } from "../history/operation-kinds.ts";
-import { Step } from "../history/steps.ts";
+import { Step, anyVersion } from "../history/steps.ts";
 import { referTo } from "../guarantees/describe.ts";
+import { blameShown } from "./blame-shown.ts";
 import type { HistoryFacts } from "./facts.ts";
-import { type KnownChange, type PathFacts, type Presence, type SeenStat, changeAfter } from "./path-facts.ts";
+import {
+  type KnownChange,
+  type PathFacts,
+  type SeenStat,
+  changeAfter,
+  haveSameChildren,
+} from "./path-facts.ts";
+import { checkPresences } from "./presences.ts";
 
 /*
  * A partial history lacks the writes of other clients, so the tree cannot be replayed. But responses can
@@ -55,33 +60,32 @@ export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): Guaran
 function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
   // By path: the version that the parts so far require the znode to have.
   const versions = new Map<string, number>();
-  for (const [at, part] of step.operations.entries()) {
+  for (const [index, part] of step.operations.entries()) {
     const { path } = part;
-    if (part.op !== "check" && part.op !== "setData") versions.delete(path);
-    else if (part.version >= 0 && !versions.has(path)) versions.set(path, part.version);
-    const result = step.results?.[at];
-    const replaced = versions.get(path);
+    if (part.op === "check" || part.op === "setData") {
+      const namesVersion = part.version >= 0;
+      if (namesVersion && !versions.has(path)) versions.set(path, part.version);
+    } else {
+      // After a create or a delete, the version belongs to a znode that no longer exists.
+      versions.delete(path);
+    }
+
+    const result = step.results?.[index];
     if (result?.op !== "setData") continue;
+    const replaced = versions.get(path);
     versions.delete(path);
     const { version } = result.stat;
-    if (replaced !== undefined && countFrom(replaced, version) !== 1)
-      guarantee.broken({
-        kind: "wrong-write-result",
-        details: { case: "version-skipped", seen: { operation: referTo(step), path }, version, replaced },
-        at: step.reply,
-        with: [step.invocation],
-        blame: blameShown(step.reply),
-        path,
-      });
-  }
-}
+    if (replaced === undefined || countFrom(replaced, version) === 1) continue;
 
-/** The blame for events that contradict each other. A fact from the log has no event, and is trusted. */
-function blameShown(...shownBy: readonly (EventReference | undefined)[]): Blame {
-  const [wrong, ...others] = shownBy
-    .filter((event) => event !== undefined)
-    .map((event) => responseIn(event.read()));
-  return blameFor(wrong!, ...others);
+    guarantee.broken({
+      kind: "wrong-write-result",
+      details: { case: "version-skipped", seen: { operation: referTo(step), path }, version, replaced },
+      at: step.reply,
+      with: [step.invocation],
+      blame: blameShown(step.reply),
+      path,
+    });
+  }
 }
 
 /** A change that a response shows must be part of its transaction, if all of that transaction is known. */
@@ -92,15 +96,15 @@ function checkChanges(
   guarantee: GuaranteeCheck,
 ): void {
   for (const change of [...changes, ...childChanges]) {
-    if (change.shownBy !== undefined && facts.rulesOut(change))
-      guarantee.broken({
-        kind: "change-not-made",
-        details: { path, change: referToChange(change) },
-        at: change.shownBy,
-        blame: blameShown(change.shownBy),
-        path,
-        zxid: change.zxid,
-      });
+    if (change.shownBy === undefined || !facts.rulesOut(change)) continue;
+    guarantee.broken({
+      kind: "change-not-made",
+      details: { path, change: referToChange(change) },
+      at: change.shownBy,
+      blame: blameShown(change.shownBy),
+      path,
+      zxid: change.zxid,
+    });
   }
 }
 
@@ -133,6 +137,7 @@ function checkSightings(
       );
       continue;
     }
+    // A multi can show several versions with one mzxid, so `checkMulti` checks those.
     if (step.op === "multi") continue;
 
     const skipped = findSkippedVersion(path, sighting);
@@ -165,8 +170,9 @@ function findMissedChange(
 
 /** A conditional setData must create the version after the one that it expects. */
 function findSkippedVersion(path: string, { stat, step }: SeenStat): RuleReport | undefined {
-  // -1 matches any version. The successor of -2 depends on the release, because 3.10 skips -1.
-  if (step.op !== "setData" || step.version === -1 || step.version === -2) return undefined;
+  if (step.op !== "setData" || step.version === anyVersion) return undefined;
+  // Versions wrap around. The successor of -2 depends on the release, because 3.10 skips -1.
+  if (step.version === -2) return undefined;
   if (countFrom(step.version, stat.version) === 1) return undefined;
   const seen = { operation: referTo(step), path };
   return {
@@ -183,130 +189,39 @@ function compareSightings(path: string, earlier: SeenStat, later: SeenStat): Rul
   });
   const isSameWrite = earlier.stat.mzxid === later.stat.mzxid;
   const increase = countFrom(earlier.stat.version, later.stat.version);
-  if (isSameWrite ? increase !== 0 : increase <= 0)
+  const isVersionRight = isSameWrite ? increase === 0 : increase > 0;
+  if (!isVersionRight) {
     return {
       kind: "wrong-version",
       details: { ...references(), versions: [earlier.stat.version, later.stat.version] },
     };
+  }
+  if (!isSameWrite) return undefined;
 
   const oldData = dataOf(earlier.step);
   const newData = dataOf(later.step);
-  const dataDiffer = oldData !== undefined && newData !== undefined && oldData !== newData;
-  return isSameWrite && dataDiffer ? { kind: "data-differ", details: references() } : undefined;
+  if (oldData === undefined || newData === undefined) return undefined;
+  return oldData === newData ? undefined : { kind: "data-differ", details: references() };
 }
 
 function dataOf({ op, data }: Step): string | null | undefined {
   return op === "getData" || op === "setData" || op === "create" ? data : undefined;
 }
 
-/**
- * A znode exists from its czxid to each response that shows it. It appears and disappears only where a
- * transaction can have done that.
- */
-function checkPresences(
-  path: string,
-  { presences, sightings, changes }: PathFacts,
-  facts: HistoryFacts,
-  guarantee: GuaranteeCheck,
-): void {
-  const parent = facts.byPath.get(parentPath(path));
-  const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
-  const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
-  const pathHistory = { changes, parentSightings: parent?.sightings ?? [] };
+/** Two consecutive lists have the same names if no change of the children can lie between them. */
+function checkLists(path: string, { lists }: PathFacts, guarantee: GuaranteeCheck): void {
+  for (const { previous: before, current: step } of withPrevious(lists)) {
+    const isUnchangedByStat = step.stat !== undefined && step.stat.pzxid <= before.zxid;
+    const mustBeEqual = before.zxid === step.zxid || isUnchangedByStat;
+    if (!mustBeEqual || haveSameChildren(before, step)) continue;
 
-  for (const [index, now] of all.entries()) {
-    const later = firstSightingFrom(sightings, now.zxid + 1);
-    const mustExist = later !== undefined && later.stat.czxid <= now.zxid;
-    if (mustExist && !now.exists) {
-      guarantee.broken({
-        kind: "missing-znode",
-        details: { path, now: referToPresence(now), later: referTo(later.step), created: later.stat.czxid },
-        at: now.shownBy ?? later.step.reply,
-        with: [later.step.reply],
-        blame: blameShown(now.shownBy, later.step.reply),
-        path,
-      });
-      continue;
-    }
-
-    const before = all[index - 1];
-    if (before === undefined || before.exists === now.exists) continue;
-    if (mayBeCreatedOrDeleted(pathHistory, before.zxid, now.zxid, facts)) continue;
-    const event = now.shownBy ?? before.shownBy;
-    // If both facts come from the log, no response is wrong.
-    if (event === undefined) continue;
     guarantee.broken({
-      kind: "unexplained-presence",
-      details: { path, before: referToPresence(before), now: referToPresence(now) },
-      at: event,
-      with: [before.shownBy],
-      blame: blameShown(event, before.shownBy),
+      kind: "children-differ",
+      details: { path, later: referTo(step), earlier: referTo(before) },
+      at: step.reply,
+      with: [before.reply],
+      blame: blameFor(step, before),
       path,
     });
-  }
-}
-
-function referToPresence({ exists, zxid, shownBy }: Presence) {
-  return { exists, zxid, shownBy: shownBy?.place };
-}
-
-/** True if a transaction in this range of zxids can have created or deleted the znode. */
-function mayBeCreatedOrDeleted(
-  { changes, parentSightings }: { changes: readonly KnownChange[]; parentSightings: readonly SeenStat[] },
-  after: Zxid,
-  upTo: Zxid,
-  facts: HistoryFacts,
-): boolean {
-  const first = firstThat(changes.length, (index) => changes[index]!.zxid > after);
-  for (let at = first; at < changes.length && changes[at]!.zxid <= upTo; at++) {
-    if (changes[at]!.type !== "data") return true;
-  }
-
-  // No known transaction did it, so the range must have room for an unknown one.
-  if (after === upTo || facts.knowsAll(after, upTo)) return false;
-  // That one would have raised the parent's pzxid, which a later Stat of the same parent would show.
-  const parent = firstSightingFrom(parentSightings, upTo + 1)?.stat;
-  const isParentUnchanged = parent !== undefined && parent.czxid <= after && parent.pzxid <= after;
-  return !isParentUnchanged;
-}
-
-function firstSightingFrom(sightings: readonly SeenStat[], zxid: Zxid): SeenStat | undefined {
-  return sightings[firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid)];
-}
-
-/** What the first list after each change says about a child. Later lists are compared with that one. */
-function listedAfterChanges(
-  name: string,
-  changes: readonly KnownChange[],
-  lists: readonly Step[],
-): readonly Presence[] {
-  const next = changes.flatMap(({ zxid, type }) =>
-    type === "data" ? [] : (lists[firstThat(lists.length, (at) => lists[at]!.zxid >= zxid)] ?? []),
-  );
-  return [...new Set(next)].map(({ zxid, children = [], reply }) => ({
-    zxid,
-    exists: children.includes(name),
-    shownBy: reply,
-  }));
-}
-
-/** Lists with the same pzxid have the same names. */
-function checkLists(path: string, { lists }: PathFacts, guarantee: GuaranteeCheck): void {
-  for (const [at, step] of lists.entries()) {
-    const before = lists[at - 1];
-    if (before === undefined) continue;
-    const mayHaveChanged =
-      before.zxid !== step.zxid && (step.stat === undefined || step.stat.pzxid > before.zxid);
-    if (mayHaveChanged) continue;
-    const names = new Set(before.children);
-    if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
-      guarantee.broken({
-        kind: "children-differ",
-        details: { path, later: referTo(step), earlier: referTo(before) },
-        at: step.reply,
-        with: [before.reply],
-        blame: blameFor(step, before),
-        path,
-      });
   }
 }

@@ -3,6 +3,7 @@ import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
+import { hasZxid } from "../../zxids.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../time-units.ts";
 
@@ -23,7 +24,7 @@ function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly O
       zxid,
     }))
     .concat(otherResponses)
-    .filter(({ zxid }) => zxid > 0)
+    .filter(hasZxid)
     .sort((a, b) => a.index - b.index);
 }
 

@@ -1,33 +1,22 @@
 import type { Stat } from "../../../model/history/index.ts";
 import {
   type Transaction,
-  type TransactionBody,
   parentPath,
-  refusalIn,
-  type Acl,
-  type WriteRequest,
   isPermitted,
   permission,
 } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
+import { getOrCreate } from "../../collections.ts";
 import { EventReference } from "../../recorded-events.ts";
-import { Step } from "../history/steps.ts";
+import { hasZxid, initialZxid } from "../../zxids.ts";
+import { forEachStat } from "../history/for-each-stat.ts";
+import { isServerManaged } from "../history/server-managed.ts";
+import { Step, noIdentities } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { isServerManaged } from "../replay/step-replayer.ts";
-import { type ChangeType, forEachStat } from "../replay/implied-transactions.ts";
 import { changeByEvent } from "../watches/watch-kinds.ts";
 import { type KnownChange, PathFacts } from "./path-facts.ts";
-
-type SingleWrite = Exclude<WriteRequest, { op: "multi" | "reconfig" | "closeSession" }>;
-
-const changeByOp = { create: "created", delete: "deleted", setData: "data" } as const;
-const changeByBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = {
-  ...changeByOp,
-  createContainer: "created",
-  createTTL: "created",
-  deleteContainer: "deleted",
-};
+import { type ZnodeEffect, effectsOfTransaction, effectsOfWrite } from "./write-effects.ts";
 
 /**
  * Collects the facts of a history by path: each Stat, write and watch event says something about one znode at
@@ -51,21 +40,22 @@ export class HistoryFacts {
   readonly #openlyCreated = new Set<string>();
   /** The paths for which `hasNewAcl` is true. */
   readonly #withNewAcl = new Set<string>();
-  /** The zxids between which the log shows every change. It is empty at first. */
-  #loggedRange = { from: Infinity, to: -Infinity };
+  /** The zxids between which the log shows every change; undefined without a log. */
+  #loggedRange: { readonly from: Zxid; readonly to: Zxid } | undefined;
 
   /** `logged` are committed transactions from a server's log. */
   constructor({ answered, open, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
     for (const transaction of logged) this.#addLogged(transaction);
-    for (const step of answered) if (step.zxid > 0 && !isServerManaged(step.path)) this.#addStep(step);
-    for (const step of open) {
-      const request = step.op === "setACL" ? step.writeRequest : undefined;
-      if (request?.op === "setACL") this.#noteAcl(step.zxid, step.path, "setACL", request.acl);
+    for (const step of answered) {
+      if (hasZxid(step) && !isServerManaged(step.path)) this.#addStep(step);
     }
-    for (const { type, path, zxid, index } of watches) {
+    // A setACL without a response may have taken effect.
+    for (const step of open.filter(({ op }) => op === "setACL"))
+      this.#noteAcls(step.zxid, effectsOfWrite(step));
+    for (const { type, path, zxid, index } of watches.filter(hasZxid)) {
       const change = changeByEvent[type];
-      if (change !== undefined && zxid > 0)
-        this.#addChange(path, { zxid, type: change, shownBy: new EventReference(events, index) });
+      if (change === undefined) continue;
+      this.#addChange(path, { zxid, type: change, shownBy: new EventReference(events, index) });
     }
 
     for (const facts of this.byPath.values()) facts.sort();
@@ -82,6 +72,7 @@ export class HistoryFacts {
     return stat === undefined ? undefined : this.#sessionEnds.get(stat.ephemeralOwner);
   }
 
+  /** True if the znode was created at this zxid with an ACL that lets everybody read. */
   isOpenlyCreated(path: string, zxid: Zxid): boolean {
     return this.#openlyCreated.has(`${zxid} ${path}`);
   }
@@ -89,12 +80,6 @@ export class HistoryFacts {
   /** True if a known transaction or an unanswered request restricts who may read the znode. */
   hasNewAcl(path: string): boolean {
     return this.#withNewAcl.has(path);
-  }
-
-  #noteAcl(zxid: Zxid, path: string, op: "create" | "setACL", acl: readonly Acl[] | undefined): void {
-    const isWorldReadable = acl === undefined || isPermitted(acl, permission.read, []);
-    if (op === "create" && isWorldReadable) this.#openlyCreated.add(`${zxid} ${path}`);
-    if (op === "setACL" && !isWorldReadable) this.#withNewAcl.add(path);
   }
 
   /** True if that transaction is known, and did not make this change. */
@@ -113,13 +98,77 @@ export class HistoryFacts {
   }
 
   #isLogged(zxid: Zxid): boolean {
+    if (this.#loggedRange === undefined) return false;
     return this.#loggedRange.from <= zxid && zxid <= this.#loggedRange.to;
   }
 
-  #factsFor(path: string): PathFacts {
-    let facts = this.byPath.get(path);
-    if (facts === undefined) this.byPath.set(path, (facts = new PathFacts()));
-    return facts;
+  #addLogged({ header: { zxid }, body }: Transaction): void {
+    const { from, to } = this.#loggedRange ?? { from: zxid, to: zxid };
+    // Before 3.6, the end of a session does not list the znodes that it deletes. Such a transaction is not
+    // fully known, so the range in which the log shows every change begins again there.
+    const isUnlisted = body.type === "closeSession" && body.paths === null;
+    this.#loggedRange = { from: isUnlisted ? zxid : Math.min(from, zxid), to: Math.max(to, zxid) };
+    if (!isUnlisted) this.#addTransaction(zxid, effectsOfTransaction(body));
+  }
+
+  #addStep(step: Step): void {
+    const { op, path, zxid, error, reply } = step;
+    const isTreeWrite = ["create", "delete", "setData", "setACL", "multi"].includes(op);
+    if (step.outcome === "ok" && isTreeWrite) {
+      this.#addTransaction(zxid, effectsOfWrite(step), reply);
+    } else if (step.hasPosition && error !== undefined) {
+      // A write that the leader has rejected is a transaction that changes nothing.
+      this.#fullyKnown.add(zxid);
+    } else if (step.hasPosition && op === "closeSession") {
+      this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
+    }
+
+    const exists = existenceShownBy(step);
+    if (exists !== undefined) this.#factsFor(path).presences.push({ zxid, exists, shownBy: reply });
+    if (step.children !== undefined) this.#factsFor(path).lists.push(step);
+    this.#addStats(step, reply);
+  }
+
+  /** A Stat dates up to three changes. Its mzxid and pzxid equal its czxid until data or children change. */
+  #addStats(step: Step, shownBy: EventReference): void {
+    forEachStat(step, (path, stat) => {
+      if (isServerManaged(path)) return;
+      this.#factsFor(path).sightings.push({ stat, step });
+
+      const { czxid, mzxid, pzxid } = stat;
+      if (czxid > initialZxid) this.#addChange(path, { zxid: czxid, type: "created", shownBy });
+      if (mzxid > czxid) this.#addChange(path, { zxid: mzxid, type: "data", shownBy });
+      if (pzxid > czxid) this.#addChange(path, { zxid: pzxid, type: "children", shownBy });
+    });
+  }
+
+  /** Notes all effects of one transaction. `shownBy` is its response, unless it comes from the log. */
+  #addTransaction(zxid: Zxid, effects: readonly ZnodeEffect[], shownBy?: EventReference): void {
+    // If the log has this transaction already, the response only makes a claim about it. So its changes get
+    // no `times`, and `rulesOut` refutes those that the log lacks.
+    const times = this.#fullyKnown.has(zxid) ? undefined : 1;
+    this.#fullyKnown.add(zxid);
+    this.#noteAcls(zxid, effects);
+
+    for (const { type, path } of effects) {
+      if (type === "acl") continue;
+      this.#addChange(path, { zxid, type, shownBy, times });
+
+      // If a multi changes a znode twice, only its last change says whether the znode exists afterwards.
+      const { presences } = this.#factsFor(path);
+      const last = presences.at(-1);
+      const isOfSameMulti = last?.zxid === zxid && last.shownBy === shownBy;
+      if (isOfSameMulti) presences.pop();
+      presences.push({ zxid, exists: type !== "deleted", shownBy });
+    }
+  }
+
+  #noteAcls(zxid: Zxid, effects: readonly ZnodeEffect[]): void {
+    for (const { type, path, acl } of effects) {
+      const isWorldReadable = acl === undefined || isPermitted(acl, permission.read, noIdentities);
+      if (type === "created" && isWorldReadable) this.#openlyCreated.add(`${zxid} ${path}`);
+      if (type === "acl" && !isWorldReadable) this.#withNewAcl.add(path);
+    }
   }
 
   /** Adds a change, or merges it with an equal last one. A creation or deletion also changes the parent. */
@@ -139,90 +188,8 @@ export class HistoryFacts {
       this.#addChange(parentPath(path), { ...change, type: "children" });
   }
 
-  /** Notes all changes of one transaction, in their order. */
-  #addTransaction(
-    zxid: Zxid,
-    changes: readonly (readonly [ChangeType, string])[],
-    shownBy: EventReference | undefined,
-  ): void {
-    // If the log has this transaction already, a response adds no `times`, so that `rulesOut` can refute it.
-    const times = this.#fullyKnown.has(zxid) ? undefined : 1;
-    this.#fullyKnown.add(zxid);
-    for (const [type, path] of changes) {
-      this.#addChange(path, { zxid, type, shownBy, times });
-      const { presences } = this.#factsFor(path);
-      // Only the last change of a znode in a multi counts. The entries of one transaction share their
-      // reference.
-      const last = presences.at(-1);
-      if (last?.zxid === zxid && last.shownBy === shownBy) presences.pop();
-      presences.push({ zxid, exists: type !== "deleted", shownBy });
-    }
-  }
-
-  #addLogged({ header: { zxid }, body }: Transaction): void {
-    const { from, to } = this.#loggedRange;
-    // Before 3.6, the end of a session does not list its znodes. So the fully known range begins again.
-    const isUnlisted = body.type === "closeSession" && body.paths === null;
-    this.#loggedRange = { from: isUnlisted ? zxid : Math.min(from, zxid), to: Math.max(to, zxid) };
-    if (body.type === "closeSession") {
-      if (body.paths !== null)
-        this.#addTransaction(
-          zxid,
-          body.paths.map((path) => ["deleted", path]),
-          undefined,
-        );
-      return;
-    }
-    if (refusalIn(body) !== undefined) return this.#addTransaction(zxid, [], undefined);
-
-    const parts = body.type === "multi" ? body.transactions : [body];
-    const changes = parts.flatMap((part) => {
-      const type = changeByBody[part.type];
-      if ("acl" in part)
-        this.#noteAcl(zxid, part.path, part.type === "setACL" ? "setACL" : "create", part.acl);
-      return type === undefined || !("path" in part) ? [] : [[type, part.path] as const];
-    });
-    this.#addTransaction(zxid, changes, undefined);
-  }
-
-  #addStep(step: Step): void {
-    const { op, path, zxid, error, reply } = step;
-    const isTreeWrite = op === "multi" || op in changeByOp || op === "setACL";
-    const isRejectedByLeader = step.hasPosition && error !== undefined;
-    if (step.outcome === "ok" && isTreeWrite) this.#addWrite(step, reply);
-    else if (isRejectedByLeader) this.#addTransaction(zxid, [], reply);
-    if (op === "closeSession" && step.hasPosition && error === undefined)
-      this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
-
-    const exists = existenceShownBy(step);
-    if (exists !== undefined) this.#factsFor(path).presences.push({ zxid, exists, shownBy: reply });
-    if (step.children !== undefined) this.#factsFor(path).lists.push(step);
-    this.#addStats(step, reply);
-  }
-
-  /** A Stat dates up to three changes. Its mzxid and pzxid equal its czxid until data or children change. */
-  #addStats(step: Step, reply: EventReference): void {
-    forEachStat(step, (seen, stat) => {
-      if (isServerManaged(seen)) return;
-      this.#factsFor(seen).sightings.push({ stat, step });
-      if (stat.czxid > 0) this.#addChange(seen, { zxid: stat.czxid, type: "created", shownBy: reply });
-      if (stat.mzxid > stat.czxid) this.#addChange(seen, { zxid: stat.mzxid, type: "data", shownBy: reply });
-      if (stat.pzxid > stat.czxid)
-        this.#addChange(seen, { zxid: stat.pzxid, type: "children", shownBy: reply });
-    });
-  }
-
-  #addWrite(step: Step, reply: EventReference): void {
-    const parts = step.op === "multi" ? step.operations : [step.writeRequest as SingleWrite];
-    const changes: [ChangeType, string][] = [];
-    for (const [index, part] of parts.entries()) {
-      const result = step.results?.[index];
-      const createdPath = result?.op === "create" ? result.path : step.created;
-      const path = part.op === "create" ? createdPath : part.path;
-      if (part.op === "create" || part.op === "setACL") this.#noteAcl(step.zxid, path, part.op, part.acl);
-      if (part.op in changeByOp) changes.push([changeByOp[part.op as keyof typeof changeByOp], path]);
-    }
-    this.#addTransaction(step.zxid, changes, reply);
+  #factsFor(path: string): PathFacts {
+    return getOrCreate(this.byPath, path, () => new PathFacts());
   }
 }
 

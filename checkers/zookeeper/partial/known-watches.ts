@@ -1,22 +1,16 @@
-import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../ascending.ts";
-import { groupBy } from "../../group-by.ts";
+import { getOrCreate } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
+import { hasZxid } from "../../zxids.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
 import { eventByChange, confirmsWatches, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
-import {
-  ConnectionWatches,
-  type ExpectedEvent,
-  type PersistentWatch,
-  kindsEndedBy,
-} from "./connection-watches.ts";
+import { ConnectionWatches, type ExpectedEvent, kindsEndedBy } from "./connection-watches.ts";
+import { EventPredictor } from "./event-predictor.ts";
 import type { HistoryFacts } from "./facts.ts";
-import { type KnownChange, type Lifetime, PathFacts, changeAfter } from "./path-facts.ts";
 import { placeOfEvent } from "../../event-names.ts";
 
 /**
@@ -37,8 +31,7 @@ export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts
  * history lacks can only make that event come sooner.
  *
  * A one-shot watch has a key such as "data /a". It is *requested* until its response, and then *armed*. It is
- * also *expected* if a change is known that must fire it. An *undated* change is only known to lie between
- * two zxids.
+ * also *expected* if a change is known that must fire it.
  */
 class KnownWatches {
   readonly #guarantee = new GuaranteeCheck(
@@ -47,6 +40,7 @@ class KnownWatches {
   );
   readonly #history: ZookeeperHistory;
   readonly #facts: HistoryFacts;
+  readonly #predictor: EventPredictor;
   /** By session and server. */
   readonly #connections = new Map<string, ConnectionWatches>();
   /** Before 3.9, a watch replaces one of another mode on its path. Only from 3.9 on do events have zxids. */
@@ -55,7 +49,8 @@ class KnownWatches {
   constructor(history: ZookeeperHistory, facts: HistoryFacts) {
     this.#history = history;
     this.#facts = facts;
-    this.#modesCoexist = history.watches.some(({ zxid }) => zxid > 0);
+    this.#predictor = new EventPredictor(history, facts, this.#guarantee);
+    this.#modesCoexist = history.watches.some(hasZxid);
   }
 
   check(): GuaranteeCheck {
@@ -64,12 +59,11 @@ class KnownWatches {
     for (const moment of inOrderOfEvents(this.#history, watching)) {
       if ("sessionEvent" in moment) {
         const { sessionEvent } = moment;
-        if ("server" in sessionEvent)
-          this.#restart(sessionEvent.session, sessionEvent.server, sessionEvent.f === "connect");
+        if ("server" in sessionEvent) this.#restart(sessionEvent);
       } else if ("watch" in moment) {
         this.#onEvent(this.#connectionFor(moment.watch.session, moment.watch.server), moment.watch);
       } else if ("invoked" in moment) {
-        this.#countRequest(moment.invoked, 1);
+        this.#countRequest(moment.invoked, "sent");
       } else if ("answered" in moment) {
         this.#onReply(moment.answered);
       } else {
@@ -82,54 +76,57 @@ class KnownWatches {
     return this.#guarantee;
   }
 
-  #restart(session: string, server: string, isConnect: boolean): void {
+  /** A connection has begun or ended, so the server holds no watches for it. */
+  #restart({ session, server, f }: { session: string; server: string; f: string }): void {
+    const isConnect = f === "connect";
     const before = this.#connectionFor(session, server);
     const connection = new ConnectionWatches({ hasHandshake: isConnect });
     this.#connections.set(`${session} ${server}`, connection);
     if (!isConnect || before.hasHandshake) return;
-    // A client may send requests before its handshake is answered.
+    // A client may send requests before its handshake is answered. Those belong to the new connection.
     for (const [key, count] of before.requested) connection.requested.set(key, count);
     for (const path of before.persistentPaths) connection.persistentPaths.add(path);
   }
 
   #connectionFor(session: string, server: string): ConnectionWatches {
     const key = `${session} ${server}`;
-    let connection = this.#connections.get(key);
-    if (connection === undefined) {
-      connection = new ConnectionWatches({ hasHandshake: false });
-      this.#connections.set(key, connection);
-    }
-    return connection;
+    return getOrCreate(this.#connections, key, () => new ConnectionWatches({ hasHandshake: false }));
   }
 
-  /** An event may overtake the response to the request that set its watch. */
-  #countRequest(step: Step, by: 1 | -1): void {
-    const connection = this.#connectionFor(step.session, step.server);
+  /** Counts the open requests for each watch. They explain events, which may overtake their responses. */
+  #countRequest(step: Step, stage: "sent" | "answered"): void {
+    const { requested, persistentPaths } = this.#connectionFor(step.session, step.server);
     for (const { kinds, path } of watchesOf(step)) {
       const [kind] = kinds;
+      if (kind !== "data" && kind !== "children") {
+        persistentPaths.add(path);
+        continue;
+      }
       const key = `${kind} ${path}`;
-      if (kind === "data" || kind === "children")
-        connection.requested.set(key, (connection.requested.get(key) ?? 0) + by);
-      else connection.persistentPaths.add(path);
-      if (connection.requested.get(key) === 0) connection.requested.delete(key);
+      const count = (requested.get(key) ?? 0) + (stage === "sent" ? 1 : -1);
+      if (count === 0) requested.delete(key);
+      else requested.set(key, count);
     }
   }
 
   #onEvent(connection: ConnectionWatches, event: WatchStep): void {
     const { type, path, index } = event;
     const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
+    const hasOneShotWatch = keys.some((key) => connection.armed.has(key) || connection.requested.has(key));
     const isExplained =
-      keys.some((key) => connection.armed.has(key) || connection.requested.has(key)) ||
-      pathsUpwards(path).some((above) => connection.persistentPaths.has(above));
-    const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
+      hasOneShotWatch || pathsUpwards(path).some((ancestor) => connection.persistentPaths.has(ancestor));
     // Without the handshake, the watch may have been set before the history began.
-    if (connection.hasHandshake && keys.length > 0 && !isExplained)
+    const needsKnownWatch = connection.hasHandshake && keys.length > 0;
+    if (needsKnownWatch && !isExplained) {
+      const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
       this.#guarantee.broken({
         kind: repeatsDeletion ? "wrong-child-watch" : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
+    }
+
     if (connection.hasHandshake || keys.some((key) => connection.expected.has(key)))
       this.#guarantee.checked();
     connection.receive(event, keys);
@@ -138,13 +135,14 @@ class KnownWatches {
   #onReply(step: Step): void {
     const connection = this.#connectionFor(step.session, step.server);
     const { op, path, zxid } = step;
-    // A server removes the watches of a session before it deletes its znodes.
-    if (zxid > 0 && op !== "closeSession")
+    // A server removes the watches of a session before it deletes its znodes, so closing it causes no events.
+    if (hasZxid(step) && op !== "closeSession")
       this.#reportMissedEvents(connection, { index: step.completedAt, f: op, zxid });
+
     if (op === "removeWatches") connection.forget(path);
     if (confirmsWatches(step)) this.#setWatches(connection, step);
-    this.#countRequest(step, -1);
-    if (zxid > 0) connection.received.clear();
+    this.#countRequest(step, "answered");
+    if (hasZxid(step)) connection.received.clear();
   }
 
   #setWatches(connection: ConnectionWatches, step: Step): void {
@@ -157,14 +155,17 @@ class KnownWatches {
         if (isOneShot) connection.persistentWatches.delete(watched);
         else connection.forget(watched);
       }
-      if (step.zxid <= 0) continue;
+      if (!hasZxid(step)) continue;
 
-      // An old server reports the changes that setWatches finds with the mode that the path had last.
+      // An old server reports the changes that setWatches finds with the mode that the path had last. So
+      // nothing is expected of a persistent watch that was restored there.
       const isRestoredOnOldServer = !this.#modesCoexist && list !== undefined;
       if (isOneShot) this.#expectOneShotEvent(connection, step, kind, watched);
       else if (!isRestoredOnOldServer) {
-        const watch = this.#createPersistentWatch(step, watched, kind === "recursive");
-        connection.persistentWatches.set(watched, watch);
+        const expected = this.#predictor.eventsOfPersistentWatch(step, watched, {
+          isRecursive: kind === "recursive",
+        });
+        connection.persistentWatches.set(watched, { expected, next: 0 });
       }
     }
   }
@@ -208,89 +209,14 @@ class KnownWatches {
       step.op === "setWatches" && [...connection.received.keys()].some((event) => event.endsWith(` ${path}`));
     if (hasFiredAtOnce) return;
 
-    const change = this.#firstChangeAfter(step, kind, facts);
+    const change = this.#predictor.firstChangeAfter(step, kind, facts);
     if (change === undefined || change.zxid <= step.zxid) return;
-    // The event may have overtaken this response.
-    if (connection.received.get(`${eventByChange[change.type]} ${path}`)?.includes(change.zxid) === true)
-      return;
+    const receivedZxids = connection.received.get(`${eventByChange[change.type]} ${path}`) ?? [];
+    const hasOvertakenResponse = receivedZxids.includes(change.zxid);
+    if (hasOvertakenResponse) return;
 
-    if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
+    if (this.#predictor.mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#guarantee.notChecked("an ACL may hide them");
     connection.expectOneShot(key, { step, path, change });
   }
-
-  /** The earliest of an undated change, a dated one, and the end of the session that owns the znode. */
-  #firstChangeAfter(step: Step, kind: "data" | "children", facts: PathFacts): KnownChange | undefined {
-    const undated = facts.undated(kind);
-    const changes = [
-      undated[firstThat(undated.length, (at) => undated[at]!.after! >= step.zxid)],
-      changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
-      kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
-    ];
-    return changes.filter((change) => change !== undefined).sort((a, b) => a.zxid - b.zxid)[0];
-  }
-
-  /** A persistent watch must report every later known change that no ACL can hide. */
-  #createPersistentWatch(step: Step, watched: string, isRecursive: boolean): PersistentWatch {
-    const { byPath } = this.#facts;
-    const paths = isRecursive
-      ? [...byPath.keys()].filter(
-          (path) => path === watched || path.startsWith(watched === "/" ? watched : `${watched}/`),
-        )
-      : [watched];
-    const expected = paths.flatMap((path) => this.#expectedOfPath(step, path, isRecursive));
-    return { expected: expected.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
-  }
-
-  #expectedOfPath(step: Step, path: string, isRecursive: boolean): readonly ExpectedEvent[] {
-    const facts = this.#facts.byPath.get(path) ?? new PathFacts();
-    // A recursive watch gets no NodeChildrenChanged.
-    const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")];
-    const later = [...facts.changes, ...facts.undated("data"), ...childChanges].filter(({ after, zxid }) =>
-      after === undefined ? zxid > step.zxid : after >= step.zxid,
-    );
-    const distinct = new Map(later.map((change) => [`${change.zxid} ${change.type}`, change]));
-
-    // Each znode that has held the path has its own ACL.
-    const byZnode = groupBy(distinct.values(), (change) => facts.lifetimeAt(change).from);
-    const visible = [...byZnode.values()].flatMap((changes) => {
-      if (!this.#mayBeHidden(step, path, facts.lifetimeAt(changes[0]!))) return changes;
-      this.#guarantee.notChecked("an ACL may hide them", changes.length);
-      return [];
-    });
-    // A multi that repeats a change causes one event each time.
-    return visible.flatMap((change) =>
-      Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
-    );
-  }
-
-  /**
-   * A server sends an event only to a client that may read the znode. Somebody outside the history may have
-   * set its ACL. Another znode at the same path says nothing about it, and neither does a read with other
-   * credentials or a later ACL.
-   */
-  #mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
-    const { sightings } = this.#facts.byPath.get(path)!;
-    const firstFrom = (zxid: Zxid): number =>
-      firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid);
-    const first = firstFrom(Math.max(from, watch.zxid + 1));
-    const hasAclChanged = (sightings[first]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path);
-    if (hasAclChanged) return true;
-    // Three things show that the client may read: the watch's own read, an open ACL, or a later read.
-    if (watch.readsTree && watch.outcome === "ok") return false;
-    if (this.#facts.isOpenlyCreated(path, from) && !this.#history.unreadable.has(path)) return false;
-    return !sightings
-      .slice(first, firstFrom(to))
-      .some(({ step, stat }) => step.op === "getData" && stat.aversion === 0 && isSameReader(step, watch));
-  }
-}
-
-/** True if the read comes from the session of the watch, with no credentials that the watch lacked. */
-function isSameReader(read: Step, watch: Step): boolean {
-  return (
-    read.session === watch.session &&
-    read.identities.every(({ scheme, id }) =>
-      watch.identities.some((had) => had.scheme === scheme && had.id === id),
-    )
-  );
 }

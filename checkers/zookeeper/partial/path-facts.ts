@@ -1,8 +1,10 @@
 import type { Stat } from "../../../model/history/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstAtLeast, firstThat } from "../../ascending.ts";
+import { firstAtLeast, searchFirst } from "../../ascending.ts";
+import { sumBy, withPrevious } from "../../collections.ts";
 import { groupBy } from "../../group-by.ts";
 import type { EventReference } from "../../recorded-events.ts";
+import { afterAllZxids, initialZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
 
@@ -77,9 +79,13 @@ export class PathFacts {
     this.#lifetimeBounds ??= this.changes
       .filter((change) => change.type !== "data")
       .map((change) => change.zxid);
+    // A deletion is about the znode that existed just before it.
     const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
     const next = firstAtLeast(this.#lifetimeBounds, aliveAt + 1);
-    return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
+    return {
+      from: this.#lifetimeBounds[next - 1] ?? initialZxid,
+      to: this.#lifetimeBounds[next] ?? afterAllZxids,
+    };
   }
 
   /** The undated deletions, which fire a data watch, or the undated changes of the children. */
@@ -103,41 +109,45 @@ function isUndated(dated: readonly KnownChange[], { after = 0, zxid }: KnownChan
 
 /** A znode that is present and then absent was deleted in between. */
 function deletionsBetween(presences: readonly Presence[]): KnownChange[] {
-  return presences.flatMap(({ exists, zxid, shownBy }, index): KnownChange[] => {
-    const previous = presences[index - 1];
-    if (exists || previous?.exists !== true) return [];
-    return [{ type: "deleted", after: previous.zxid, zxid, shownBy }];
-  });
+  const deletions: KnownChange[] = [];
+  for (const { previous, current } of withPrevious(presences)) {
+    if (!previous.exists || current.exists) continue;
+    deletions.push({ type: "deleted", after: previous.zxid, zxid: current.zxid, shownBy: current.shownBy });
+  }
+  return deletions;
 }
 
 /** If two consecutive lists differ, the children changed in between. */
 function changesBetween(lists: readonly Step[]): KnownChange[] {
-  return lists.flatMap(({ children = [], zxid, reply }, index): KnownChange[] => {
-    const previous = lists[index - 1];
-    const before = new Set(previous?.children ?? children);
-    const isUnchanged = before.size === children.length && children.every((name) => before.has(name));
-    return isUnchanged ? [] : [{ type: "children", after: previous!.zxid, zxid, shownBy: reply }];
-  });
+  const changes: KnownChange[] = [];
+  for (const { previous, current } of withPrevious(lists)) {
+    if (haveSameChildren(previous, current)) continue;
+    changes.push({ type: "children", after: previous.zxid, zxid: current.zxid, shownBy: current.reply });
+  }
+  return changes;
+}
+
+/** True if two responses to getChildren have the same names, in any order. */
+export function haveSameChildren(earlier: Step, { children = [] }: Step): boolean {
+  const names = new Set(earlier.children);
+  return names.size === children.length && children.every((name) => names.has(name));
 }
 
 /** The first of the changes that come after a zxid. */
 export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownChange | undefined {
-  return changes[firstThat(changes.length, (at) => changes[at]!.zxid > zxid)];
+  return searchFirst(changes, (change) => change.zxid > zxid);
 }
 
 /**
- * Gives each change the sum of the `times` of all entries with its zxid and type. `changes` are sorted by
- * zxid.
+ * Several responses can show one change, and only that of the write itself has `times`. This gives all
+ * entries of a change the same total, so that it does not matter which one a check finds.
  */
 function addUpTimes(changes: readonly KnownChange[]): void {
-  let to = 0;
-  for (let from = 0; from < changes.length; from = to) {
-    to = from + 1;
-    while (changes[to]?.zxid === changes[from]!.zxid) to++;
-    if (to - from === 1) continue;
-    for (const same of groupBy(changes.slice(from, to), ({ type }) => type).values()) {
-      const sum = same.reduce((before, { times = 0 }) => before + times, 0);
-      for (const change of same) change.times = sum;
+  for (const ofTransaction of groupBy(changes, ({ zxid }) => zxid).values()) {
+    if (ofTransaction.length === 1) continue;
+    for (const entries of groupBy(ofTransaction, ({ type }) => type).values()) {
+      const total = sumBy(entries, ({ times = 0 }) => times);
+      for (const entry of entries) entry.times = total;
     }
   }
 }

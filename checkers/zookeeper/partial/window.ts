@@ -1,6 +1,7 @@
 import { type Event, isResponse } from "../../../model/history/index.ts";
 import { fieldsOf } from "../../../model/json.ts";
 import { sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
+import { getOrCreate, sumBy } from "../../collections.ts";
 
 /** The shares of a full window that stay: its newest events, and chosen older ones. */
 const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
@@ -47,59 +48,97 @@ export class HistoryWindow {
 
   /** Evicts most of the old events. O(n). */
   forget(): void {
-    const { events } = this;
-    let cut = events.length;
-    let capacity = retainedShares.newest * this.#size;
-    while (cut > 0 && capacity > 0) capacity -= weightOf(events[--cut]!);
-    this.events = this.#selectRetained(events.slice(0, cut), events.slice(cut));
-    this.#weight = this.events.reduce((sum, event) => sum + weightOf(event), 0);
-    for (const event of events.slice(cut)) this.add(event);
+    const firstNewest = startOfNewest(this.events, retainedShares.newest * this.#size);
+    const old = this.events.slice(0, firstNewest);
+    const newest = this.events.slice(firstNewest);
+
+    this.events = this.#selectRetained(operationsNewestFirst(old, newest));
+    this.#weight = sumBy(this.events, weightOf);
+    for (const event of newest) this.add(event);
   }
 
   /**
    * Selects from newest to oldest, so that a retained operation keeps the later ones that may explain it.
    */
-  #selectRetained(old: readonly Event[], newest: readonly Event[]): Event[] {
-    // The first of the newest events of each process. It may complete an old invocation.
-    const later = new Map(newest.toReversed().map((event) => [event.process, event]));
-    const waiting = waitingWatches(old);
-    const completions = new Map<Event["process"], Event>();
-    const keys = new Set<string>();
+  #selectRetained(operations: Iterable<OldOperation>): Event[] {
+    const seenKeys = new Set<string>();
     const chosen: Event[] = [];
     let capacity = retainedShares.chosen * this.#size;
 
-    for (const event of old.toReversed()) {
-      if (event.type !== "invoke") {
-        completions.set(event.process, event);
-        continue;
-      }
-      const completion = completions.get(event.process);
-      // A request that came before the reply to its handshake names another session than its watch events do.
-      const keepsWatch =
-        waiting.has(event) && event.session === (completion ?? later.get(event.process))?.session;
-
-      const isOpen = completion === undefined;
-      const newKeys =
-        isOpen || capacity <= 0 ? [] : retentionKeys(completion).filter((key) => !keys.has(key));
-      for (const key of newKeys) keys.add(key);
-      const isLastOfItsKind = newKeys.length > 0;
-      const isWanted = isOpen || isLastOfItsKind || keepsWatch;
-      const mayStay = capacity > 0 && event.f !== "sync" && !longLivedWatchOps.has(event.f);
-      if (isWanted && mayStay) {
-        for (const retained of completion === undefined ? [event] : [event, completion]) {
-          chosen.push(keepsWatch ? retained : withoutWatch(retained));
-          capacity -= weightOf(retained);
-        }
-        if (waiting.has(event) && !keepsWatch) this.forgotten.watches++;
+    for (const operation of operations) {
+      const isRetained = capacity > 0 && isWorthRetaining(operation, seenKeys);
+      if (!isRetained) {
+        this.#evict(operation);
         continue;
       }
 
-      this.forgotten.operations++;
-      if (waiting.has(event) || longLivedWatchOps.has(event.f)) this.forgotten.watches++;
-      if (completion === undefined) this.#orphans.add(event.process);
+      const { invocation, completion, watch } = operation;
+      const events = completion === undefined ? [invocation] : [invocation, completion];
+      for (const event of events) {
+        chosen.push(watch === "waiting" ? event : withoutWatch(event));
+        capacity -= weightOf(event);
+      }
+      if (watch === "untraceable") this.forgotten.watches++;
     }
     return chosen.sort((a, b) => a.index - b.index);
   }
+
+  #evict({ invocation, completion, watch }: OldOperation): void {
+    this.forgotten.operations++;
+    if (watch !== "none" || longLivedWatchOps.has(invocation.f)) this.forgotten.watches++;
+    if (completion === undefined) this.#orphans.add(invocation.process);
+  }
+}
+
+/** The index from which the last events fill this capacity. */
+function startOfNewest(events: readonly Event[], capacity: number): number {
+  let start = events.length;
+  let remaining = capacity;
+  while (start > 0 && remaining > 0) {
+    start -= 1;
+    remaining -= weightOf(events[start]!);
+  }
+  return start;
+}
+
+interface OldOperation {
+  readonly invocation: Event;
+  /** Undefined unless it is among the old events, too. */
+  readonly completion: Event | undefined;
+  /**
+   * Whether its one-shot watch has yet to fire. A request that was sent before the reply to its handshake
+   * names another session than its watch events do. They cannot be matched, so its watch is "untraceable".
+   */
+  readonly watch: "none" | "waiting" | "untraceable";
+}
+
+function* operationsNewestFirst(old: readonly Event[], newest: readonly Event[]): Generator<OldOperation> {
+  // The first of the newest events of each process. It may complete an old invocation.
+  const later = new Map(newest.toReversed().map((event) => [event.process, event]));
+  const waiting = waitingWatches(old);
+  const completions = new Map<Event["process"], Event>();
+  for (const event of old.toReversed()) {
+    if (event.type !== "invoke") {
+      completions.set(event.process, event);
+      continue;
+    }
+
+    const completion = completions.get(event.process);
+    const finalSession = (completion ?? later.get(event.process))?.session;
+    const watchIfWaiting = event.session === finalSession ? "waiting" : "untraceable";
+    yield { invocation: event, completion, watch: waiting.has(event) ? watchIfWaiting : "none" };
+  }
+}
+
+/** `seenKeys` has the `retentionKeys` of all later operations, and receives those of this one. */
+function isWorthRetaining({ invocation, completion, watch }: OldOperation, seenKeys: Set<string>): boolean {
+  const keys = completion === undefined ? [] : retentionKeys(completion);
+  const isLastOfItsKind = keys.some((key) => !seenKeys.has(key));
+  for (const key of keys) seenKeys.add(key);
+
+  if (invocation.f === "sync" || longLivedWatchOps.has(invocation.f)) return false;
+  const isOpen = completion === undefined;
+  return isOpen || isLastOfItsKind || watch === "waiting";
 }
 
 /**
@@ -111,7 +150,7 @@ function retentionKeys(completion: Event): readonly string[] {
   const { operations } = fieldsOf(value);
   const keys = (Array.isArray(operations) ? operations : [value]).map((part) => {
     const { op = f, path, acl } = fieldsOf(part) as { op?: string; path?: string; acl?: unknown };
-    // An ACL that was replaced since may have hidden a watch event.
+    // An ACL that was replaced since may have hidden a watch event, so each different ACL is kept.
     return `${type} ${op} ${path} ${acl === undefined ? "" : JSON.stringify(acl)}`;
   });
   keys.push(f === "ping" ? `ping ${session}` : session);
@@ -134,9 +173,7 @@ function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
       for (const read of ["exists", "getData", "getChildren"])
         bySession.get(session)?.delete(`${read} ${path}`);
     } else if (watch === true && type === "invoke") {
-      const watches = bySession.get(session) ?? new Map<string, Event>();
-      watches.set(`${f} ${path}`, event);
-      bySession.set(session, watches);
+      getOrCreate(bySession, session, () => new Map()).set(`${f} ${path}`, event);
     }
   }
   return new Set([...bySession.values()].flatMap((watches) => [...watches.values()]));

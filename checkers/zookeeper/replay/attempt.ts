@@ -1,9 +1,11 @@
-import { countFrom, type ZnodeTree } from "../../../model/sequential/znodes/index.ts";
+import type { ZnodeTree } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { SortedCursor } from "../../collections.ts";
 import type { Step } from "../history/steps.ts";
 import { Choices } from "./choices.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
-import { placeBefore, type TransactionPlace, type InferenceSources } from "./inference.ts";
+import type { InferenceSources } from "./inference.ts";
+import { insertImplied } from "./insert-implied.ts";
 import {
   type ZnodeChange,
   type InferredExpiry,
@@ -123,43 +125,37 @@ export class Replay {
   readonly #checkpoints: Checkpoint[] = [];
   readonly #contradictions: Contradiction[] = [];
   readonly #unrequested: UnrequestedChange[] = [];
+  /** The implied transactions that are not inserted yet. */
+  readonly #implied: SortedCursor<ImpliedTransaction>;
+  /** The index of the next step to replay. */
+  #stepIndex = 0;
   #attempt: Attempt = { prefix: [], settled: 0, isDoubtful: false };
   /** The path of the first response that the current choices cannot explain. */
-  #stuckAt: string | undefined;
+  #unexplainedPath: string | undefined;
 
   constructor(input: ReplayInput, options: ReplayOptions) {
     this.#input = input;
     this.#options = options;
     this.#state = new ReplayState(input, this.#choices, options.keepsChange ?? (() => false));
-    this.#replayer = new StepReplayer(this.#state, input, (found) => this.#addContradiction(found));
-    this.#checkpoints.push(this.#createCheckpoint(0, 0));
+    this.#replayer = new StepReplayer(this.#state, input, (contradiction) =>
+      this.#addContradiction(contradiction),
+    );
+    this.#implied = new SortedCursor(input.implied, ({ zxid }) => zxid);
+    this.#addCheckpoint();
   }
 
   run(attempt: Attempt): AttemptResult {
-    const { steps, implied } = this.#input;
     const { prefix } = attempt;
     // The step at which this attempt leaves the previous one.
     const branchIndex = this.#choices.taken[prefix.length - 1]?.at;
     const from = this.#restoreCheckpoint(prefix);
     this.#attempt = attempt;
-    let { stepIndex, impliedIndex } = from;
 
-    for (; stepIndex < steps.length; stepIndex++) {
-      const step = steps[stepIndex] as Step;
-      this.#choices.at = stepIndex;
-      this.#checkpointIfDue(stepIndex, impliedIndex, branchIndex);
-      while ((implied[impliedIndex]?.zxid ?? Infinity) <= step.zxid)
-        this.#insertImplied(implied[impliedIndex++]!);
-      if (this.#stopOrAccept() === "stop") break;
-      this.#replayer.replay(step);
-      if (this.#stopOrAccept() === "stop") break;
-      this.#options.afterStep?.(step, this.#state.tree);
-    }
-    this.#choices.at = stepIndex;
-    for (; impliedIndex < implied.length; impliedIndex++) {
-      if (this.#stopOrAccept() === "stop") break;
-      this.#insertImplied(implied[impliedIndex]!);
-    }
+    this.#replaySteps(branchIndex);
+    // What remains was shown only by events after the last step.
+    this.#choices.at = this.#stepIndex;
+    while (!this.#implied.isDone && this.#stopOrAccept() === "continue")
+      this.#insertImplied(this.#implied.take());
     const isStuck = this.#stopOrAccept() === "stop";
 
     return {
@@ -170,54 +166,75 @@ export class Replay {
       changes: this.#state.changes,
       choices: this.#choices,
       isExcerpt: this.#state.isExcerpt,
-      replayed: stepIndex,
-      spent: stepIndex - from.stepIndex,
-      stuckAt: isStuck ? (this.#stuckAt ?? this.#state.outOfOrderPath) : undefined,
+      replayed: this.#stepIndex,
+      spent: this.#stepIndex - from.stepIndex,
+      stuckAt: isStuck ? (this.#unexplainedPath ?? this.#state.outOfOrderPath) : undefined,
     };
+  }
+
+  /** Replays each step after the implied transactions up to its zxid, until the attempt is stuck. */
+  #replaySteps(branchIndex: number | undefined): void {
+    const { steps } = this.#input;
+    for (; this.#stepIndex < steps.length; this.#stepIndex++) {
+      const step = steps[this.#stepIndex]!;
+      this.#choices.at = this.#stepIndex;
+      if (this.#isCheckpointDue(branchIndex)) this.#addCheckpoint();
+
+      while (this.#implied.nextKey <= step.zxid) this.#insertImplied(this.#implied.take());
+      if (this.#stopOrAccept() === "stop") return;
+
+      this.#replayer.replay(step);
+      if (this.#stopOrAccept() === "stop") return;
+      this.#options.afterStep?.(step, this.#state.tree);
+    }
   }
 
   /** Restores the last checkpoint whose choices all agree with the prefix. */
   #restoreCheckpoint(prefix: readonly number[]): Checkpoint {
     const { taken } = this.#choices;
     // The last choice of the prefix is the new one, so it must be made again in any case.
-    let sharedChoices = 0;
-    while (sharedChoices < prefix.length - 1 && taken[sharedChoices]?.chosen === prefix[sharedChoices])
-      sharedChoices++;
-    while (this.#checkpoints.length > 1 && (this.#checkpoints.at(-1) as Checkpoint).choices > sharedChoices)
-      this.#checkpoints.pop();
-    const last = this.#checkpoints.at(-1) as Checkpoint;
+    const repeatedChoices = prefix.slice(0, -1);
+    const firstDifference = repeatedChoices.findIndex((choice, index) => choice !== taken[index]?.chosen);
+    const sharedChoices = firstDifference === -1 ? repeatedChoices.length : firstDifference;
+    // The first checkpoint has no choices, so it always stays.
+    while (this.#lastCheckpoint.choices > sharedChoices) this.#checkpoints.pop();
+
+    const last = this.#lastCheckpoint;
+    this.#stepIndex = last.stepIndex;
+    this.#implied.position = last.impliedIndex;
     this.#state.restore(last.state);
     this.#contradictions.length = last.contradictions;
     this.#unrequested.length = last.unrequested;
-    this.#stuckAt = undefined;
+    this.#unexplainedPath = undefined;
     this.#choices.begin(prefix, last.choices);
     return last;
   }
 
-  #createCheckpoint(stepIndex: number, impliedIndex: number): Checkpoint {
-    return {
-      stepIndex,
-      impliedIndex,
+  get #lastCheckpoint(): Checkpoint {
+    return this.#checkpoints.at(-1)!;
+  }
+
+  #addCheckpoint(): void {
+    this.#checkpoints.push({
+      stepIndex: this.#stepIndex,
+      impliedIndex: this.#implied.position,
       choices: this.#choices.taken.length,
       state: this.#state.save(),
       contradictions: this.#contradictions.length,
       unrequested: this.#unrequested.length,
-    };
+    });
   }
 
-  /**
-   * Makes a checkpoint from time to time, and right before the step at which the attempt makes a new choice.
-   */
-  #checkpointIfDue(stepIndex: number, impliedIndex: number, branchIndex: number | undefined): void {
+  /** One is due from time to time, and right before the step at which the attempt makes a new choice. */
+  #isCheckpointDue(branchIndex: number | undefined): boolean {
     const { unanswered, steps } = this.#input;
-    if (unanswered.candidates.length === 0 || this.#options.fromTheBeginning === true) return;
-    const distance = stepIndex - this.#checkpoints.at(-1)!.stepIndex;
+    if (unanswered.candidates.length === 0 || this.#options.fromTheBeginning === true) return false;
+
     // A checkpoint copies the tree, so a larger tree gets fewer of them.
     const costInSteps = Math.max(stepsBetweenMin, stepsPerNode * this.#state.tree.size);
     const regularDistance = Math.max(costInSteps, steps.length / checkpointsMax);
-    const distanceMin = stepIndex === branchIndex ? costInSteps / branchDensity : regularDistance;
-    if (distance < distanceMin) return;
-    this.#checkpoints.push(this.#createCheckpoint(stepIndex, impliedIndex));
+    const distanceMin = this.#stepIndex === branchIndex ? costInSteps / branchDensity : regularDistance;
+    return this.#stepIndex - this.#lastCheckpoint.stepIndex >= distanceMin;
   }
 
   /**
@@ -225,69 +242,24 @@ export class Replay {
    * this accepts the contradictions as final, and the attempt continues.
    */
   #stopOrAccept(): "stop" | "continue" {
-    if (this.#stuckAt === undefined && this.#state.outOfOrderPath === undefined) return "continue";
+    if (this.#unexplainedPath === undefined && this.#state.outOfOrderPath === undefined) return "continue";
     const hasOpenChoices = this.#choices.taken.length > this.#attempt.settled;
     if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
-    this.#stuckAt = undefined;
+    this.#unexplainedPath = undefined;
     this.#state.outOfOrderPath = undefined;
     return "continue";
   }
 
   /** Inserts a transaction that causes the observed changes, or reports that no request can have. */
   #insertImplied(transaction: ImpliedTransaction): void {
-    const { inferred } = this.#state;
-    const { zxid, changes } = transaction;
-    for (const change of changes) if (change.type === "children") inferred.addChildChange(change.path, zxid);
-    for (const change of changes) if (change.type === "data") this.#fillVersionsBefore(change);
-
-    // A zxid belongs to one transaction. So the first change that places a write there ends the search.
-    let unexplained: ImpliedChange | undefined;
-    for (const change of changes) {
-      if (inferred.isPlaced(zxid)) return;
-      if (!this.#explainChange(change, transaction)) unexplained ??= change;
-    }
-    if (unexplained === undefined || inferred.isPlaced(zxid)) return;
-    this.#stuckAt ??= unexplained.path;
+    const unexplained = insertImplied(this.#state, transaction);
+    if (unexplained === undefined) return;
+    this.#unexplainedPath ??= unexplained.path;
     this.#unrequested.push({ change: unexplained, isDoubtful: this.#attempt.isDoubtful });
   }
 
-  /** Inserts what causes one change. Returns false if nothing can have caused it. */
-  #explainChange(change: ImpliedChange, transaction: ImpliedTransaction): boolean {
-    const { tree, inferred } = this.#state;
-    const { path, type, data, seenAt, zxid } = change;
-    const place: TransactionPlace = { zxid, exact: true, seenAt, transaction };
-    const before = placeBefore(zxid, seenAt);
-    const node = tree.node(path);
-    if (type === "created") {
-      if (node !== undefined) inferred.delete(path, before);
-      return inferred.create(path, place, data);
-    }
-    if (type === "data") {
-      if (node === undefined)
-        return this.#state.mayPreexist(path) || this.#createAndSetData(path, place, data);
-      return inferred.setData(path, place, data);
-    }
-    if (type === "deleted") return node === undefined || inferred.delete(path, place);
-    // A pzxid does not name the child, so nothing is inserted until a response shows which one it was.
-    return node === undefined || this.#state.isPartial(path) || this.#state.mayChangeChildren(path);
-  }
-
-  /** Inserts the versions between the last known one and the one that the transaction makes. */
-  #fillVersionsBefore({ path, version, zxid, seenAt }: ImpliedChange): void {
-    const { tree, inferred } = this.#state;
-    const node = tree.node(path);
-    if (node === undefined || version === undefined || inferred.isPlaced(zxid)) return;
-    const gap = countFrom(node.version, version) - 1;
-    inferred.fillVersions(path, gap, placeBefore(zxid, seenAt));
-  }
-
-  #createAndSetData(path: string, place: TransactionPlace, data: string | null | undefined): boolean {
-    const before = placeBefore(place.zxid, place.seenAt);
-    return this.#state.inferred.create(path, before) && this.#state.inferred.setData(path, place, data);
-  }
-
   #addContradiction(contradiction: Omit<Contradiction, "isDoubtful">): void {
-    this.#stuckAt ??= contradiction.path;
+    this.#unexplainedPath ??= contradiction.path;
     this.#contradictions.push({ ...contradiction, isDoubtful: this.#attempt.isDoubtful });
   }
 }

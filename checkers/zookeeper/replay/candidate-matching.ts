@@ -1,6 +1,6 @@
 import { byteLength, noOwner, parentPath, type SubRequest } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { isUnknownSession } from "../history/steps.ts";
+import { isUnknownSession, anyVersion } from "../history/steps.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
 import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unanswered-writes.ts";
 
@@ -12,25 +12,29 @@ import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unan
 
 /** True if the request can have created the node, with that data if it is known. */
 export function mayCreate(request: SubRequest, path: string, data: string | null | undefined): boolean {
-  return (
-    createsPath(request, path) && request.op === "create" && (data === undefined || request.data === data)
-  );
+  if (request.op !== "create" || !createsPath(request, path)) return false;
+  return data === undefined || request.data === data;
 }
 
 /** True if the write would cause the change that was seen. */
 export function explains(candidate: UnansweredWrite, change: ImpliedChange): boolean {
-  const { type, path } = change;
-  return candidate.requests.some((request) => {
-    if (type === "created") {
+  return candidate.requests.some((request) => causes(request, candidate.step.session, change));
+}
+
+function causes(request: SubRequest, session: string, change: ImpliedChange): boolean {
+  const { path } = change;
+  switch (change.type) {
+    case "created":
       if (request.op !== "create" || !createsPath(request, path)) return false;
-      return showsData(request, change) && showsOwner(request.mode, candidate.step.session, change);
-    }
-    if (type === "data")
+      return showsData(request, change) && showsOwner(request.mode, session, change);
+    case "data":
       return request.op === "setData" && request.path === path && showsData(request, change);
-    if (type === "deleted") return request.op === "delete" && request.path === path;
-    // All that is known is that the children of `path` have changed.
-    return (request.op === "create" || request.op === "delete") && parentPath(request.path) === path;
-  });
+    case "deleted":
+      return request.op === "delete" && request.path === path;
+    case "children":
+      // All that is known is that the children of `path` have changed.
+      return (request.op === "create" || request.op === "delete") && parentPath(request.path) === path;
+  }
 }
 
 /** True if the znode's owner, as far as it was seen, fits a creation in this mode by this session. */
@@ -57,12 +61,12 @@ export const ranks = {
   speculative: 3,
 } as const;
 
-/** Ranks a write as the explanation of a change of `path` at or after the zxid `since`. */
-export function rankCandidate(candidate: UnansweredWrite, since: Zxid, path: string): number {
-  // To keep the order of its session, the write needs a zxid less than `below`.
-  if (candidate.below <= since) return ranks.outOfOrder;
+/** Ranks a write as the explanation of a change of `path` at or after the zxid `earliestZxid`. */
+export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, path: string): number {
+  // The next write of its session has already happened by then.
+  if (candidate.below <= earliestZxid) return ranks.outOfOrder;
   const isConditional = candidate.requests.some(
-    (part) => part.path === path && "version" in part && part.version !== -1,
+    (part) => part.path === path && "version" in part && part.version !== anyVersion,
   );
   return isConditional ? ranks.conditional : ranks.ordinary;
 }
@@ -72,11 +76,11 @@ export function rankCandidate(candidate: UnansweredWrite, since: Zxid, path: str
  * change. A write happens at most once, so the replay must not spend these on other changes.
  */
 export function reservedCandidates(
-  groups: readonly ImpliedTransaction[],
+  transactions: readonly ImpliedTransaction[],
   unanswered: UnansweredWrites,
 ): ReadonlyMap<UnansweredWrite, Zxid> {
   const reserved = new Map<UnansweredWrite, Zxid>();
-  for (const { zxid, changes } of groups) {
+  for (const { zxid, changes } of transactions) {
     for (const change of changes) {
       const { type, path, data, seenAt } = change;
       if (data === undefined || (type !== "created" && type !== "data")) continue;

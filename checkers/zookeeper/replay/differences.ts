@@ -1,41 +1,18 @@
 import type { Stat } from "../../../model/history/index.ts";
-import {
-  childPath,
-  clientOwner,
-  cversionOf,
-  type ErrorCode,
-  type SubRequest,
-  type TransactionBody,
-  type WriteRequest,
-  type Znode,
-} from "../../../model/sequential/znodes/index.ts";
+import { childPath, clientOwner, cversionOf, type Znode } from "../../../model/sequential/znodes/index.ts";
 import type { ResponsePart } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 
 /*
  * The replay applies a history's writes to a model tree, in the order of their zxids. These functions compare
- * what that tree predicts (`expected`) with a server's response (`found`). Each returns the first difference,
+ * what that tree predicts (`expected`) with a read or a Stat (`found`). Each returns the first difference,
  * or undefined. The caller decides whether an unanswered write explains it.
  */
-
-/** How the response to a write differs from the transaction that the replay prepares. */
-export interface WriteDifference {
-  readonly request: SubRequest | { readonly op: "setACL"; readonly path: string; readonly version: number };
-  readonly path: string;
-  /** The error of the replay's transaction, and that in the response; undefined for a success. */
-  readonly predicted: ErrorCode | undefined;
-  readonly actual: ErrorCode | undefined;
-  /** The version in the response, if it is not the predicted one. */
-  readonly version?: number;
-  /** The path that a create returned. */
-  readonly created?: string;
-  readonly expected: ResponsePart;
-  readonly found: ResponsePart;
-}
 
 /** How the response to a read differs from the tree. */
 export interface ReadDifference {
   readonly path: string;
+  /** A "missing" znode is only in the tree, and an "extra" one only in the response. "node" is its Stat. */
   readonly kind: "missing" | "extra" | "node" | "data" | "children" | "acl";
   readonly expected: ResponsePart;
   readonly found: ResponsePart;
@@ -58,71 +35,6 @@ export const unknownStat: Stat = {
 
 /** Stands for the data of a node that is older than the history, until a response shows it. */
 export const unknownData = "\0unknown";
-
-/** Undefined if the response fits the prepared transaction. */
-export function writeDifference(
-  step: Step,
-  request: WriteRequest,
-  body: TransactionBody,
-): WriteDifference | undefined {
-  if (request.op === "multi") return multiDifference(step, request.operations, body);
-  if (request.op === "reconfig" || request.op === "closeSession") return undefined;
-  const predicted = body.type === "error" ? body.error : undefined;
-  const created = step.created || undefined;
-  const answered = created === undefined ? {} : { created };
-  const shared = { request, path: request.path, predicted, actual: step.error, ...answered };
-  if (predicted !== step.error)
-    return { ...shared, expected: { outcome: predicted ?? "ok" }, found: responseOf(step) };
-  if (predicted !== undefined) return undefined;
-  const isCreate = "parentCversion" in body;
-  if (isCreate && created !== undefined && created !== body.path)
-    return { ...shared, expected: { created: body.path }, found: { created } };
-  const { stat } = step;
-  if (body.type === "setData" && stat !== undefined && stat.version !== body.version) {
-    return { ...shared, version: stat.version, ...fieldMismatch("version", body.version, stat.version) };
-  }
-  return undefined;
-}
-
-/** Compares each part as `writeDifference` does: its outcome, then the created path or the new version. */
-function multiDifference(
-  step: Step,
-  operations: readonly SubRequest[],
-  body: TransactionBody,
-): WriteDifference | undefined {
-  if (body.type !== "multi") return undefined;
-  const { results } = step;
-  for (let i = 0; i < operations.length; i++) {
-    const request = operations[i] as SubRequest;
-    const sub = body.transactions[i];
-    const result = results?.[i];
-    const predicted = sub?.type === "error" ? sub.error : undefined;
-    const answered = result?.op === "error" && result.error !== "ok" ? result.error : undefined;
-    // Without results, it is unknown which part failed. The multi's error then counts for the predicted part.
-    const actualError = results === undefined && predicted !== undefined ? step.error : answered;
-    const created = result?.op === "create" ? { created: result.path } : {};
-    const shared = { request, path: request.path, predicted, actual: actualError, ...created };
-    const inMulti = (expected: ResponsePart, found: ResponsePart): WriteDifference => ({
-      ...shared,
-      expected: { op: request.op, path: request.path, result: expected },
-      found,
-    });
-    if (predicted !== actualError) {
-      return inMulti({ outcome: predicted ?? "ok" }, { outcome: actualError ?? "ok" });
-    }
-    // Both fail at this part, so the later ones were not executed.
-    if (predicted !== undefined) return undefined;
-    if (result?.op === "create" && sub !== undefined && "path" in sub && sub.path !== result.path) {
-      return inMulti({ created: sub.path }, { created: result.path });
-    }
-    if (result?.op === "setData" && sub?.type === "setData" && sub.version !== result.stat.version) {
-      const { version } = result.stat;
-      const { expected, found } = fieldMismatch("version", sub.version, version);
-      return { ...inMulti(expected, found), version };
-    }
-  }
-  return undefined;
-}
 
 export type Mismatch = { readonly expected: ResponsePart; readonly found: ResponsePart };
 
@@ -163,9 +75,8 @@ export function childrenDifference(replayed: Stat, seen: Stat): Mismatch | undef
 }
 
 /**
- * Describes a difference between a node's counts of children and a Stat. Some children may have disappeared
- * with their sessions. That leaves the count of creates unchanged and does not increase the number of
- * children.
+ * Compares the counts of children, if all creates are known but some deletions may not be. The Stat may then
+ * have fewer children than the node, but not more. Its cversion must fit the creates and its own count.
  */
 export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
   const { numChildren, cversion } = seen;
@@ -200,38 +111,38 @@ export function listDifference(
   const listed = new Set(names);
   if (listed.size < names.length)
     return { path, kind: "children", expected: { children: "distinct" }, found: { children: names } };
+
   for (const name of names) {
-    if (replayed?.has(name) === true) continue;
-    const child = childPath(path, name);
-    return {
-      path: child,
-      kind: "extra",
-      expected: { child, isListed: false },
-      found: { child, isListed: true },
-    };
+    if (replayed?.has(name) !== true) return childDifference(childPath(path, name), "extra");
   }
   for (const name of replayed ?? []) {
-    if (listed.has(name)) continue;
-    const child = childPath(path, name);
-    return {
-      path: child,
-      kind: "missing",
-      expected: { child, isListed: true },
-      found: { child, isListed: false },
-    };
+    if (!listed.has(name)) return childDifference(childPath(path, name), "missing");
   }
   return undefined;
+}
+
+function childDifference(child: string, kind: "extra" | "missing"): ReadDifference {
+  const isListed = kind === "extra";
+  return { path: child, kind, expected: { child, isListed: !isListed }, found: { child, isListed } };
 }
 
 /** True if the names are the children in the order of their creation. This check needs no set. */
 function listsInOrder(children: ReadonlySet<string>, names: readonly string[]): boolean {
   if (children.size !== names.length) return false;
-  let at = 0;
-  for (const child of children) if (child !== names[at++]) return false;
+  let index = 0;
+  for (const child of children) {
+    if (child !== names[index]) return false;
+    index += 1;
+  }
   return true;
 }
 
-function fieldMismatch(field: keyof Stat, expected: number | string, found: number | string): Mismatch {
+/** A difference in one field of a Stat. */
+export function fieldMismatch(
+  field: keyof Stat,
+  expected: number | string,
+  found: number | string,
+): Mismatch {
   return { expected: { field, value: expected }, found: { field, value: found } };
 }
 

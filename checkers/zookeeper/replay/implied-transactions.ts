@@ -1,8 +1,9 @@
-import type { Stat, Zxid } from "../../../model/index.ts";
+import type { Zxid } from "../../../model/index.ts";
 import { groupBy } from "../../group-by.ts";
+import { hasZxid } from "../../zxids.ts";
+import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
-import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 
 export type ChangeType = "created" | "deleted" | "data" | "children";
@@ -26,25 +27,6 @@ export interface ImpliedChange {
 export interface ImpliedTransaction {
   readonly zxid: Zxid;
   readonly changes: readonly ImpliedChange[];
-}
-
-/** Receives a Stat, its path, and the step whose response contains it. */
-export type StatVisitor = (path: string, stat: Stat, step: Step) => void;
-
-/** Calls `visit` for every Stat in a response. */
-export function forEachStat(step: Step, visit: StatVisitor): void {
-  const { op, stat } = step;
-  if (op === "multi") forEachStatInMulti(step, visit);
-  else if (stat !== undefined) visit(op === "create" ? step.created : step.path, stat, step);
-}
-
-/** A separate function, because a function that contains a closure allocates its context on every call. */
-function forEachStatInMulti(step: Step, visit: StatVisitor): void {
-  const { results, operations } = step;
-  results?.forEach((result, i) => {
-    if (result.op === "create" && result.stat !== undefined) visit(result.path, result.stat, step);
-    else if (result.op === "setData") visit(operations[i]?.path ?? "", result.stat, step);
-  });
 }
 
 const changeTypes: { readonly [type: string]: ChangeType } = {
@@ -77,33 +59,38 @@ export class ImpliedTransactions {
   readonly #visitStat: StatVisitor = (path, stat, step) => {
     const { czxid, mzxid, pzxid } = stat;
     if (this.#isExplained(mzxid) && this.#isExplained(pzxid) && this.#isExplained(czxid)) return;
+
     const seenAt = step.completedAt;
     const created = this.#addChange(czxid, path, "created", seenAt);
     if (created !== undefined) created.owner ??= stat.ephemeralOwner;
+
     // The data comes from the last setData, or else from the create.
     const isOverwritten = mzxid > czxid;
-    const written = isOverwritten ? this.#addChange(mzxid, path, "data", seenAt) : created;
-    if (written !== undefined) {
-      written.data ??= step.dataRead;
-      written.dataLength ??= stat.dataLength;
-      if (isOverwritten) written.version ??= stat.version;
+    const dataChange = isOverwritten ? this.#addChange(mzxid, path, "data", seenAt) : created;
+    if (dataChange !== undefined) {
+      dataChange.data ??= step.dataRead;
+      dataChange.dataLength ??= stat.dataLength;
+      if (isOverwritten) dataChange.version ??= stat.version;
     }
+
     if (pzxid > czxid) this.#addChange(pzxid, path, "children", seenAt);
   };
 
   addWatchEvents(watches: readonly WatchStep[]): void {
-    for (const { index, type, path, zxid } of watches) {
+    for (const { index, type, path, zxid } of watches.filter(hasZxid)) {
       const change = changeTypes[type];
-      if (zxid > 0 && change !== undefined) this.#addChange(zxid, path, change, index);
+      if (change !== undefined) this.#addChange(zxid, path, change, index);
     }
   }
 
   /** What is known about each transaction, by zxid. */
   sorted(): ImpliedTransaction[] {
     const rank = { deleted: 0, created: 1, data: 2, children: 3 };
-    return [...groupBy(this.#changes.values(), ({ zxid }) => zxid)]
-      .sort(([one], [other]) => one - other)
-      .map(([zxid, group]) => ({ zxid, changes: group.sort((a, b) => rank[a.type] - rank[b.type]) }));
+    const changes = [...this.#changes.values()].sort(
+      (a, b) => a.zxid - b.zxid || rank[a.type] - rank[b.type],
+    );
+    const changesByZxid = groupBy(changes, ({ zxid }) => zxid);
+    return [...changesByZxid].map(([zxid, group]) => ({ zxid, changes: group }));
   }
 
   #isExplained(zxid: Zxid): boolean {

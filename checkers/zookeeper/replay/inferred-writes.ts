@@ -10,7 +10,8 @@ import {
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { isUnknownSession } from "../history/steps.ts";
+import { initialZxid } from "../../zxids.ts";
+import { isUnknownSession, anyVersion } from "../history/steps.ts";
 import { explains, mayCreate, rankCandidate, ranks } from "./candidate-matching.ts";
 import type { Choices } from "./choices.ts";
 import { canExpiryExplain } from "./expiry-matching.ts";
@@ -23,6 +24,7 @@ import {
   headerOf,
   prerequisitePlace,
 } from "./inference.ts";
+import { PendingChildren } from "./pending-children.ts";
 import { prepareCandidate } from "./prepared-writes.ts";
 import { type UnansweredWrite, type CandidateKind } from "./unanswered-writes.ts";
 
@@ -53,32 +55,21 @@ interface Explanation {
  * effect, or the owner's session expired. If a later read still finds another node of that session, only
  * the delete remains.
  *
- * A *candidate* is an unanswered write. It can take effect in order between the zxids `above` and
- * `below`. A *place* is where a transaction is inserted (`TransactionPlace`). The `explain` methods only list
- * options; nothing changes until one is applied. Lasting changes go through the undo log, so that an attempt
- * can return to a checkpoint.
- *
- * A parent counts the creates below it, and a sequential node is named after that count. If the replay has
- * counted 3 and then sees lock-0000000005, it sets the count right at once. The two creates in between are
- * *precounted*: if one of them is inserted later, it must not raise the count again.
+ * A *candidate* is an unanswered write, and a *hypothesis* says that it has made a change at a *place*: at an
+ * exact zxid, or just before one. The `explain` methods only list options; nothing changes until one is
+ * applied. Lasting changes go through the undo log, so that an attempt can return to a checkpoint.
  */
 export class InferredWrites {
+  readonly pendingChildren: PendingChildren;
   readonly #host: InferenceHost;
   readonly #sources: InferenceSources;
   readonly #choices: Choices;
   readonly #listener: InferenceListener;
   /** The candidates that are inserted already. Each takes effect at most once. */
-  readonly #used = new Set<UnansweredWrite>();
+  readonly #usedCandidates = new Set<UnansweredWrite>();
   readonly #endedSessions = new Set<string>();
   /** Zxids whose transaction was found. */
-  readonly #placed = new Set<Zxid>();
-  /**
-   * For each path: the number of creates below it that the numbers of sequential nodes reveal and that are
-   * not inserted yet.
-   */
-  readonly #precountedCreates = new Map<string, number>();
-  /** For each node: the zxids at which its children changed and the cause is not known yet. */
-  readonly #unexplainedChildChanges = new Map<string, readonly Zxid[]>();
+  readonly #placedZxids = new Set<Zxid>();
   /** The number of unanswered writes that are being inserted to make another one possible. */
   #depth = 0;
   /** A multi for which other writes are being inserted. */
@@ -89,10 +80,12 @@ export class InferredWrites {
     this.#sources = sources;
     this.#choices = choices;
     this.#listener = listener;
+    this.pendingChildren = new PendingChildren(host.undoLog, (zxid) => this.isPlaced(zxid));
   }
 
+  /** True if a transaction was inserted at exactly this zxid. */
   isPlaced(zxid: Zxid): boolean {
-    return this.#placed.has(zxid);
+    return this.#placedZxids.has(zxid);
   }
 
   hasEnded(session: string): boolean {
@@ -104,57 +97,32 @@ export class InferredWrites {
     this.#host.undoLog.add(this.#endedSessions, session);
   }
 
-  /** Notes that the children of the path changed at the zxid. */
-  addChildChange(path: string, zxid: Zxid): void {
-    const pending = this.#unexplainedChildChanges.get(path) ?? [];
-    this.#host.undoLog.set(
-      this.#unexplainedChildChanges,
-      path,
-      pending.filter((earlier) => !this.#placed.has(earlier)).concat(zxid),
-    );
-  }
-
-  /**
-   * Notes that the children of the path were seen as the replay has them. So no change up to here is unknown.
-   */
-  clearChildChanges(path: string): void {
-    if (this.#unexplainedChildChanges.get(path)?.length)
-      this.#host.undoLog.set(this.#unexplainedChildChanges, path, []);
-  }
-
-  /** Notes that this many unknown creates below the path are already counted. */
-  addPrecountedCreates(parent: string, creates: number): void {
-    if (creates <= 0) return;
-    const before = this.#precountedCreates.get(parent) ?? 0;
-    this.#host.undoLog.set(this.#precountedCreates, parent, before + creates);
-  }
-
   /** Inserts a create of the path. Returns false if there is none. */
   create(path: string, place: TransactionPlace, data?: string | null): boolean {
     if (this.#host.tree.node(path) !== undefined) return false;
     const fits = (request: SubRequest): boolean => mayCreate(request, path, data);
-    return this.#applyChosen(
-      path,
-      this.#explainChildChange(path, place, (at) => this.#explainByWrites("create", path, at, fits)),
+    const options = this.#explainChildChange(path, place, (triedPlace) =>
+      this.#explainByWrites("create", path, triedPlace, fits),
     );
+    return this.#applyChosen(path, options);
   }
 
   /** Inserts a setData of the path. One that expects a later version needs others before it. */
   setData(path: string, place: TransactionPlace, data?: string | null): boolean {
     const version = this.#host.tree.node(path)?.version;
     if (version === undefined) return false;
-    const fits = (request: SubRequest): boolean =>
-      request.op === "setData" &&
-      request.path === path &&
-      (request.version === -1 || countFrom(version, request.version) >= 0) &&
-      (data === undefined || request.data === data);
+    const fits = (request: SubRequest): boolean => {
+      if (request.op !== "setData" || request.path !== path) return false;
+      if (data !== undefined && request.data !== data) return false;
+      return request.version === anyVersion || countFrom(version, request.version) >= 0;
+    };
     return this.#applyChosen(path, this.#explainByWrites("setData", path, place, fits));
   }
 
   /** Inserts `gap` changes of the data. */
   fillVersions(path: string, gap: number, place: TransactionPlace): boolean {
     const open = this.#sources.unanswered.find("setData", path, place.zxid, place.seenAt);
-    if (gap > open.filter((candidate) => !this.#used.has(candidate)).length) return false;
+    if (gap > open.filter((candidate) => !this.#usedCandidates.has(candidate)).length) return false;
     for (let filled = 0; filled < gap; filled++) if (!this.setData(path, place)) return false;
     return gap > 0;
   }
@@ -163,20 +131,20 @@ export class InferredWrites {
   delete(path: string, place: TransactionPlace): boolean {
     const node = this.#host.tree.node(path);
     if (node === undefined) return false;
-    // The children of a container may have disappeared as silently as the container itself.
-    const isCollected =
-      this.#host.tree.containers.has(path) ||
-      this.#host.tree.ttls.has(path) ||
-      this.#mayBeOldContainer(path, node);
-    if (isCollected) {
+
+    // The leader deletes a container or a TTL node only when it is empty, so its children must go first.
+    const { containers, ttls } = this.#host.tree;
+    const isCollected = containers.has(path) || ttls.has(path);
+    if (isCollected || this.#mayBeOldContainer(path, node)) {
       const before = prerequisitePlace(place);
       const children = [...(node.children ?? [])];
       if (!children.every((name) => this.delete(childPath(path, name), before))) return false;
     }
-    return this.#applyChosen(
-      path,
-      this.#explainChildChange(path, place, (at) => this.#explainDeletion(path, node, at)),
+
+    const options = this.#explainChildChange(path, place, (triedPlace) =>
+      this.#explainDeletion(path, node, triedPlace),
     );
+    return this.#applyChosen(path, options);
   }
 
   /**
@@ -186,41 +154,51 @@ export class InferredWrites {
   #explainChildChange(
     path: string,
     place: TransactionPlace,
-    explainAt: (at: TransactionPlace) => readonly Explanation[],
+    explainAt: (triedPlace: TransactionPlace) => readonly Explanation[],
   ): readonly Explanation[] {
-    const at = this.#guessExactPlace(parentPath(path), place);
-    const refined = explainAt(at);
-    if (at === place) return refined;
-    const known = new Set(refined.map((option) => option.cause));
-    const others = explainAt(place).filter((option) => !known.has(option.cause));
-    return [...refined, ...others.map((option) => ({ ...option, rank: option.rank + inexactPenalty }))];
+    const zxid = place.exact ? undefined : this.pendingChildren.onlyChangeUpTo(parentPath(path), place.zxid);
+    if (zxid === undefined) return explainAt(place);
+
+    const exactOptions = explainAt({ ...place, zxid, exact: true, guessed: true });
+    const exactCauses = new Set(exactOptions.map(({ cause }) => cause));
+    const otherOptions = explainAt(place)
+      .filter(({ cause }) => !exactCauses.has(cause))
+      .map((option) => ({ ...option, rank: option.rank + inexactPenalty }));
+    return [...exactOptions, ...otherOptions];
   }
 
   #explainDeletion(path: string, node: Readonly<Znode>, place: TransactionPlace): Explanation[] {
     if (!this.#sources.laterEvidence.mayDelete(path, node, place.zxid)) return [];
-    const childless = (node.children?.size ?? 0) === 0;
-    const options = this.#explainByWrites("delete", path, place, (request) => {
-      const fits = request.op === "delete" && (request.version === -1 || request.version === node.version);
-      return fits && childless && request.path === path;
-    });
+
+    // A client has deleted it.
+    const isEmpty = (node.children?.size ?? 0) === 0;
+    const fits = (request: SubRequest): boolean => {
+      if (request.op !== "delete" || request.path !== path) return false;
+      return request.version === anyVersion || request.version === node.version;
+    };
+    const options = isEmpty ? this.#explainByWrites("delete", path, place, fits) : [];
+
+    // Its session has expired.
     const owner = node.ephemeralOwner;
     const kind = ownerKind(owner);
     if (kind === "session" && this.#mayExpire(owner, place))
       options.push({ cause: owner, rank: ranks.ordinary, apply: () => this.#expire(owner, place) });
-    const isCollected = kind === "container" || kind === "ttl";
-    if ((isCollected || this.#mayBeOldContainer(path, node)) && childless)
-      options.push({
-        cause: path,
-        rank: isCollected ? ranks.ordinary : ranks.speculative,
-        apply: () => this.#deleteContainer(path, place),
-      });
+
+    // The leader has removed it as an empty container or TTL node.
+    if (!isEmpty) return options;
+    const apply = (): void => this.#applyTransaction(noOwner, place, { type: "deleteContainer", path });
+    if (kind === "container" || kind === "ttl") options.push({ cause: path, rank: ranks.ordinary, apply });
+    else if (this.#mayBeOldContainer(path, node))
+      options.push({ cause: path, rank: ranks.speculative, apply });
     return options;
   }
 
   /** A Stat shows a container and a TTL node as a persistent one, so only its creation tells them apart. */
   #mayBeOldContainer(path: string, { czxid, ephemeralOwner }: Readonly<Znode>): boolean {
-    const isOld = czxid < this.#sources.unanswered.floor && path !== "/" && !/^\/zookeeper(\/|$)/.test(path);
-    return isOld && (ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner));
+    const isBuiltIn = path === "/" || /^\/zookeeper(\/|$)/.test(path);
+    const isOlderThanHistory = czxid < this.#sources.unanswered.floor;
+    if (isBuiltIn || !isOlderThanHistory) return false;
+    return ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner);
   }
 
   #applyChosen(path: string, options: readonly Explanation[]): boolean {
@@ -239,8 +217,8 @@ export class InferredWrites {
   ): Explanation[] {
     const options: Explanation[] = [];
     // If only the order is known, it may have happened at any time since the last change.
-    const since = place.exact ? place.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
-    const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, since, path);
+    const earliestZxid = place.exact ? place.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
+    const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, earliestZxid, path);
     // Among equally likely candidates, the one whose range of zxids ends first is used first.
     const candidates = this.#sources.unanswered
       .find(kind, path, place.zxid, place.seenAt)
@@ -265,8 +243,7 @@ export class InferredWrites {
         if (hasSingleWrite) continue;
         hasSingleWrite = true;
       }
-      // It may be one of the creates that are already counted.
-      if (kind === "create") options.push(...this.#explainAsPrecounted(candidate, place, path, body));
+      if (kind === "create") options.push(...this.#explainAsPrecounted(hypothesis, body));
       options.push({
         cause: candidate,
         rank: rankOf(candidate),
@@ -294,9 +271,7 @@ export class InferredWrites {
       const apply = (): void => {
         const outer = this.#waitingMulti;
         this.#waitingMulti = candidate;
-        this.#depth++;
-        const isDone = this.setData(part.path, before);
-        this.#depth--;
+        const isDone = this.#oneLevelDeeper(() => this.setData(part.path, before));
         this.#waitingMulti = outer;
         if (isDone) this.#applyIfAccepted(hypothesis);
       };
@@ -318,8 +293,9 @@ export class InferredWrites {
         if (this.#host.tree.node(parent) === undefined)
           prerequisites.push(() => this.#ensureExists(parent, before));
         if (node !== undefined) prerequisites.push(() => this.delete(part.path, before));
-      } else if (node === undefined) prerequisites.push(() => this.#ensureExists(part.path, before));
-      else if (part.version !== -1) {
+      } else if (node === undefined) {
+        prerequisites.push(() => this.#ensureExists(part.path, before));
+      } else if (part.version !== anyVersion) {
         const gap = countFrom(node.version, part.version);
         if (gap > 0) prerequisites.push(() => this.fillVersions(part.path, gap, before));
       }
@@ -334,19 +310,25 @@ export class InferredWrites {
     if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
 
     const apply = (): void => {
-      this.#depth++;
-      const isReady = !this.#used.has(candidate) && prerequisites.every((insert) => insert());
-      this.#depth--;
+      if (this.#usedCandidates.has(candidate)) return;
+      const isReady = this.#oneLevelDeeper(() => prerequisites.every((insert) => insert()));
       if (isReady) this.#applyIfAccepted(hypothesis);
     };
     return [{ cause: candidate, rank: ranks.speculative, apply }];
+  }
+
+  #oneLevelDeeper(insert: () => boolean): boolean {
+    this.#depth++;
+    const isInserted = insert();
+    this.#depth--;
+    return isInserted;
   }
 
   /** Applies a candidate after its prerequisites, unless the leader would refuse it, or they have used it. */
   #applyIfAccepted(hypothesis: Hypothesis): void {
     const { candidate, place } = hypothesis;
     const body = prepareCandidate(this.#host, hypothesis);
-    if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
+    if (body !== undefined && !this.#usedCandidates.has(candidate)) this.#applyWrite(candidate, place, body);
   }
 
   /** Makes a node exist: by an unanswered create, or because it is older than the history. */
@@ -357,39 +339,37 @@ export class InferredWrites {
   /**
    * Explains a create as one that the parent's cversion already includes, so that it is not counted twice.
    */
-  #explainAsPrecounted(
-    candidate: UnansweredWrite,
-    place: TransactionPlace,
-    path: string,
-    body: TransactionBody,
-  ): Explanation[] {
+  #explainAsPrecounted({ candidate, place, path }: Hypothesis, body: TransactionBody): Explanation[] {
     const parentName = parentPath(path);
-    const precounted = this.#precountedCreates.get(parentName) ?? 0;
     const parent = this.#host.tree.node(parentName);
-    if (precounted === 0 || parent === undefined || !("parentCversion" in body)) return [];
-    if (body.parentCversion === parent.creates) return [];
+    if (parent === undefined || this.pendingChildren.precountedCreates(parentName) === 0) return [];
+    const raisesCount = "parentCversion" in body && body.parentCversion !== parent.creates;
+    if (!raisesCount) return [];
+
     const apply = (): void => {
-      this.#host.undoLog.set(this.#precountedCreates, parentName, precounted - 1);
+      this.pendingChildren.usePrecountedCreate(parentName);
       this.#applyWrite(candidate, place, { ...body, parentCversion: parent.creates });
     };
-    return [{ cause: candidate, rank: rankCandidate(candidate, place.exact ? place.zxid : 0, path), apply }];
+    const rank = rankCandidate(candidate, place.exact ? place.zxid : initialZxid, path);
+    return [{ cause: candidate, rank, apply }];
   }
 
   /** True if the candidate is unused, is not reserved for another zxid, and causes all that was seen here. */
   #isAvailable(candidate: UnansweredWrite, place: TransactionPlace): boolean {
-    if (this.#used.has(candidate) || candidate === this.#waitingMulti) return false;
-    // A guessed zxid must not contradict the order of the session's writes.
-    if (place.exact && place.transaction === undefined && candidate.below <= place.zxid) return false;
-    const reserved = this.#sources.reserved.get(candidate);
-    if (reserved !== undefined && !(place.exact && reserved === place.zxid)) return false;
-    return (
-      place.transaction === undefined ||
-      place.transaction.changes.every((change) => explains(candidate, change))
-    );
+    if (this.#usedCandidates.has(candidate) || candidate === this.#waitingMulti) return false;
+
+    const reservedZxid = this.#sources.reserved.get(candidate);
+    const isReservedForHere = place.exact && reservedZxid === place.zxid;
+    if (reservedZxid !== undefined && !isReservedForHere) return false;
+
+    const { transaction } = place;
+    if (transaction !== undefined) return transaction.changes.every((change) => explains(candidate, change));
+    // An exact zxid is only a guess here, so it must come before the next write of the candidate's session.
+    return !place.exact || place.zxid < candidate.below;
   }
 
   #applyWrite(candidate: UnansweredWrite, place: TransactionPlace, body: TransactionBody): void {
-    this.#host.undoLog.add(this.#used, candidate);
+    this.#host.undoLog.add(this.#usedCandidates, candidate);
     this.#countSkippedNumbers(candidate, body);
     this.#applyTransaction(candidate.step.session, place, body);
     this.#listener.writeApplied(candidate, place);
@@ -398,16 +378,17 @@ export class InferredWrites {
   /** The number of a sequential node reveals how many unknown creates came before it. */
   #countSkippedNumbers(candidate: UnansweredWrite, body: TransactionBody): void {
     const [request] = candidate.requests;
-    if (request?.op !== "create" || !request.mode.includes("sequential") || !("parentCversion" in body))
-      return;
+    const isSequentialCreate = request?.op === "create" && request.mode.includes("sequential");
+    if (!isSequentialCreate || !("parentCversion" in body)) return;
+
     const parentName = parentPath(body.path);
     const creates = this.#host.tree.node(parentName)?.creates ?? 0;
     const number = sequenceNumber(body.path, request.path) ?? creates;
-    this.addPrecountedCreates(parentName, countFrom(creates, number));
+    this.pendingChildren.addPrecountedCreates(parentName, countFrom(creates, number));
   }
 
   #applyTransaction(session: string, place: TransactionPlace, body: TransactionBody): void {
-    if (place.exact) this.#host.undoLog.add(this.#placed, place.zxid);
+    if (place.exact) this.#host.undoLog.add(this.#placedZxids, place.zxid);
     this.#listener.beforeApply(place);
     this.#host.tree.applyWithoutResponse(headerOf(session, place.zxid), body);
   }
@@ -423,7 +404,7 @@ export class InferredWrites {
 
     const possibleWrites = this.#sources.unanswered
       .ephemeralsOf(session)
-      .filter((candidate) => !this.#used.has(candidate) && candidate.above < place.zxid);
+      .filter((candidate) => !this.#usedCandidates.has(candidate) && candidate.above < place.zxid);
     return canExpiryExplain(this.#host, session, possibleWrites, place.transaction);
   }
 
@@ -434,20 +415,5 @@ export class InferredWrites {
     const body = this.#host.preparation.closeSession(headerOf(session, place.zxid));
     this.#applyTransaction(session, place, body);
     this.#listener.expired(session, place);
-  }
-
-  #deleteContainer(path: string, place: TransactionPlace): void {
-    this.#applyTransaction("0x0", place, { type: "deleteContainer", path });
-  }
-
-  /** The exact zxid of a change of the children, if only one such change has no known cause yet. */
-  #guessExactPlace(parent: string, place: TransactionPlace): TransactionPlace {
-    if (place.exact) return place;
-    const pending = this.#unexplainedChildChanges
-      .get(parent)
-      ?.filter((zxid) => zxid <= place.zxid && !this.#placed.has(zxid));
-    const [zxid] = pending ?? [];
-    if (zxid === undefined || pending?.length !== 1) return place;
-    return { ...place, zxid, exact: true, guessed: true };
   }
 }

@@ -7,10 +7,12 @@ import {
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../ascending.ts";
+import { searchFirst, searchIndex } from "../../ascending.ts";
+import { appendTo, getOrCreate } from "../../collections.ts";
+import { afterAllZxids, hasZxid, initialZxid } from "../../zxids.ts";
+import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { forEachStat, type StatVisitor } from "./implied-transactions.ts";
 import type { SessionLives } from "./session-lives.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
@@ -58,24 +60,26 @@ export class LaterEvidence {
     }
     for (const step of answered) {
       forEachStat(step, this.#visitStat);
-      if (step.children !== undefined && step.zxid > 0) append(this.#lists, step.path, step);
+      if (step.children !== undefined && hasZxid(step)) appendTo(this.#lists, step.path, step);
     }
     for (const stats of this.#stats.values()) stats.sort((a, b) => a.mzxid - b.mzxid);
     for (const lists of this.#lists.values()) lists.sort((a, b) => a.zxid - b.zxid);
   }
 
   readonly #visitStat: StatVisitor = (path, stat, { zxid }) => {
-    if (stat.ephemeralOwner !== noOwner || this.#maybeDeleted.has(path))
-      this.#markAlive(path, stat.czxid, zxid);
-    // Equal consecutive Stats are one object.
-    if (this.#maybeWritten.has(path) && this.#stats.get(path)?.at(-1) !== stat)
-      append(this.#stats, path, stat);
+    const mayDisappearUnseen = stat.ephemeralOwner !== noOwner || this.#maybeDeleted.has(path);
+    if (mayDisappearUnseen) this.#markAlive(path, stat.czxid, zxid);
+
+    if (!this.#maybeWritten.has(path)) return;
+    // Equal consecutive Stats are one object, so a repeated one is recognized by its identity.
+    const isRepeated = this.#stats.get(path)?.at(-1) === stat;
+    if (!isRepeated) appendTo(this.#stats, path, stat);
   };
 
   /** True if another change of the data at `zxid` does not contradict the versions that are seen later. */
   mayChangeData(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     const stats = this.#stats.get(path);
-    const next = stats?.[firstThat(stats.length, (at) => stats[at]!.mzxid >= zxid)];
+    const next = stats && searchFirst(stats, ({ mzxid }) => mzxid >= zxid);
     if (next?.czxid !== node.czxid) return true;
     // Either this change makes the next version that is seen, or it needs a free version before that.
     const changes = countFrom(node.version, next.version);
@@ -84,7 +88,9 @@ export class LaterEvidence {
 
   /** True if the node may be gone from `zxid` on. */
   mayDelete(path: string, node: ReplayedNode, zxid: Zxid): boolean {
-    if ((this.#lastSeen.get(path)?.get(node.czxid) ?? 0) >= zxid) return false;
+    const lastSeenZxid = this.#lastSeen.get(path)?.get(node.czxid) ?? initialZxid;
+    if (lastSeenZxid >= zxid) return false;
+    // A list has only names. Any but a sequential name can belong to a node that was created again.
     return !isSequentialName(path) || !this.#isInNextList(path, zxid);
   }
 
@@ -96,14 +102,17 @@ export class LaterEvidence {
     const lists = this.#lists.get(parentPath(path));
     if (lists === undefined) return true;
     const name = nodeName(path);
-    let at = firstListFrom(lists, zxid);
-    if (at === lists.length) return true;
-    while (hasChild(lists[at], name)) at++;
-    const seenAt = lists[at - 1]?.zxid ?? 0;
-    const goneAt = lists[at]?.zxid ?? Infinity;
-    const outlivesSession = this.#sessions.endedBefore(session) <= seenAt;
-    const vanishesBeforeSession = goneAt <= this.#sessions.lastAlive(session);
+    const firstList = firstListFrom(lists, zxid);
+    if (firstList === lists.length) return true;
+
+    let firstWithout = firstList;
+    while (hasChild(lists[firstWithout], name)) firstWithout++;
+    const lastListedZxid = lists[firstWithout - 1]?.zxid ?? initialZxid;
+    const goneZxid = lists[firstWithout]?.zxid ?? afterAllZxids;
+
+    const outlivesSession = this.#sessions.endedBefore(session) <= lastListedZxid;
     if (outlivesSession) return false;
+    const vanishesBeforeSession = goneZxid <= this.#sessions.lastAlive(session);
     return !vanishesBeforeSession || this.#deletedByClients.has(path);
   }
 
@@ -114,8 +123,8 @@ export class LaterEvidence {
   }
 
   #markAlive(path: string, czxid: Zxid, zxid: Zxid): void {
-    const lives = this.#lastSeen.get(path) ?? new Map<Zxid, Zxid>();
-    this.#lastSeen.set(path, lives.set(czxid, Math.max(zxid, lives.get(czxid) ?? 0)));
+    const lastSeenByCzxid = getOrCreate(this.#lastSeen, path, () => new Map<Zxid, Zxid>());
+    lastSeenByCzxid.set(czxid, Math.max(zxid, lastSeenByCzxid.get(czxid) ?? initialZxid));
   }
 }
 
@@ -125,15 +134,9 @@ function isSequentialName(path: string): boolean {
 }
 
 function firstListFrom(lists: readonly Step[], zxid: Zxid): number {
-  return firstThat(lists.length, (at) => lists[at]!.zxid >= zxid);
+  return searchIndex(lists, (list) => list.zxid >= zxid);
 }
 
 function hasChild(list: Step | undefined, name: string): boolean {
   return list?.children?.includes(name) === true;
-}
-
-function append<Item>(byPath: Map<string, Item[]>, path: string, item: Item): void {
-  const items = byPath.get(path);
-  if (items === undefined) byPath.set(path, [item]);
-  else items.push(item);
 }

@@ -13,8 +13,9 @@ import {
 import { readEvents } from "../history/read-events.ts";
 import type { Step } from "../history/steps.ts";
 import { simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
-import { writeDifference, nodeDifference } from "./differences.ts";
+import { nodeDifference } from "./differences.ts";
 import { replayHistory } from "./replay.ts";
+import { writeDifference } from "./write-difference.ts";
 
 /*
  * The slow twin of the replay. It tries every unanswered write at every position and nowhere, replays the

@@ -14,6 +14,7 @@ import {
   ZnodeTree,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { appendTo } from "../../collections.ts";
 import { type Step, unknownOwner } from "../history/steps.ts";
 import type { Choices } from "./choices.ts";
 import { unknownData, unknownStat } from "./differences.ts";
@@ -75,7 +76,7 @@ export const noWitness = -1;
  * than the history. Both are partial until `markComplete` says that all their children are known.
  *
  * `save` copies only the tree. The other collections change through `undoLog`, which `restore` rolls back,
- * and `changes` is cut back by `#changed`. `isExcerpt` and the assumed release survive a restore.
+ * and `changes` is cut back by `#keptChangePaths`. `isExcerpt` and the assumed release survive a restore.
  */
 export class ReplayState implements TreeListener {
   tree: ZnodeTree;
@@ -95,11 +96,11 @@ export class ReplayState implements TreeListener {
   readonly #sources: InferenceSources;
   readonly #keepsChange: ChangeFilter;
   /** The paths of the changes that are kept, in order, one for each change. */
-  readonly #changed: string[] = [];
+  readonly #keptChangePaths: string[] = [];
   /** The paths that a replayed transaction has changed. */
-  readonly #touched = new Set<string>();
+  readonly #touchedPaths = new Set<string>();
   /** True for nodes that may have unknown children, because they are older than the history. */
-  readonly #partial = new Map<string, boolean>([
+  readonly #isPartialByPath = new Map<string, boolean>([
     ["/", true],
     ["/zookeeper", true],
   ]);
@@ -115,8 +116,8 @@ export class ReplayState implements TreeListener {
    * The witness of the transaction that is being applied, and whether its zxid is exact. They are set before
    * each transaction, because the tree's calls of `created`, `deleted` and `dataChanged` cannot pass them.
    */
-  #witness = noWitness;
-  #exact = true;
+  #currentWitness = noWitness;
+  #isCurrentZxidExact = true;
   /** What is assumed about the leader's release (see `learnRelease`). */
   #features = latestFeatures;
 
@@ -127,11 +128,11 @@ export class ReplayState implements TreeListener {
     this.preparation = createPreparation(this.tree, this.#features);
     this.inferred = new InferredWrites(this, sources, choices, {
       beforeApply: (place) => {
-        this.#witness = place.seenAt;
-        this.#exact = place.exact && place.guessed !== true;
+        this.#currentWitness = place.seenAt;
+        this.#isCurrentZxidExact = place.exact && place.guessed !== true;
       },
       writeApplied: (candidate, place) => this.#recordInferredWrite(candidate, place),
-      beforeExpiry: (session) => this.#noteEphemerals(session),
+      beforeExpiry: (session) => this.#noteFormerOwner(session),
       expired: (session, place) => this.undoLog.push(this.expired, { session, place }),
     });
   }
@@ -141,14 +142,14 @@ export class ReplayState implements TreeListener {
   }
 
   save(): SavedState {
-    return { tree: this.tree.copy(), undoMark: this.undoLog.mark, changes: this.#changed.length };
+    return { tree: this.tree.copy(), undoMark: this.undoLog.mark, changes: this.#keptChangePaths.length };
   }
 
   restore({ tree, undoMark, changes }: SavedState): void {
     this.tree = tree.copy(this);
     this.preparation = createPreparation(this.tree, this.#features);
     this.undoLog.backTo(undoMark);
-    for (const path of this.#changed.splice(changes)) this.changes.get(path)?.pop();
+    for (const path of this.#keptChangePaths.splice(changes)) this.changes.get(path)?.pop();
     this.outOfOrderPath = undefined;
   }
 
@@ -168,29 +169,42 @@ export class ReplayState implements TreeListener {
 
   /** Applies an acknowledged write. */
   apply(step: Step, header: TransactionHeader, body: TransactionBody): void {
-    this.#exact = true;
-    this.#witness = noWitness;
-    if (body.type === "closeSession") this.#noteEphemerals(step.session);
-    if (body.type === "multi") for (const part of body.transactions) this.#noteParent(part);
-    else this.#noteParent(body);
+    this.#isCurrentZxidExact = true;
+    this.#currentWitness = noWitness;
+    if (body.type === "closeSession") this.#noteFormerOwner(step.session);
+    if (body.type === "multi") for (const part of body.transactions) this.#noteParentIfExpiring(part);
+    else this.#noteParentIfExpiring(body);
     this.tree.applyWithoutResponse(header, body);
   }
 
   /** Takes a node from a response that shows it. Some of its children may be unknown. */
-  observe(path: string, stat: Stat, data: string | null | undefined): void {
+  observe(path: string, stat: Stat, data?: string | null): void {
     const isNew = this.tree.node(path) === undefined;
     if (isNew) this.assumePreexisting(parentPath(path));
     this.tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
-    this.undoLog.set(this.#partial, path, true);
-    // It may be a container or a TTL node, or belong to a session that the history does not have.
+    this.undoLog.set(this.#isPartialByPath, path, true);
+
+    // An old node may be a container or a TTL node, or belong to a session that the history does not have.
+    // So it can disappear without a request.
     if (stat.czxid < this.unanswered.floor && !path.startsWith("/zookeeper"))
       this.undoLog.add(this.#parentsOfExpiring, parentPath(path));
-    // Even a new ensemble has nodes below /zookeeper.
+    // Even a new ensemble has nodes below /zookeeper, so only other nodes show an earlier history.
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
 
+  /** Changes some fields of a node's Stat, without a transaction. */
+  amendStat(path: string, fields: Partial<Stat>): void {
+    const node = this.tree.node(path);
+    if (node !== undefined) this.tree.observe(path, { ...statOf(node), ...fields }, node.data);
+  }
+
+  /** Removes a node from the tree, without a transaction. */
+  removeNode(path: string): void {
+    this.tree.observe(path, undefined, undefined);
+  }
+
   isPartial(path: string): boolean {
-    return this.#partial.get(path) === true;
+    return this.#isPartialByPath.get(path) === true;
   }
 
   /**
@@ -206,6 +220,13 @@ export class ReplayState implements TreeListener {
     }
   }
 
+  /**
+   * Like `assumePreexisting`, but only if the nearest known node above the path may have unknown children.
+   */
+  assumeUnseenChild(path: string): boolean {
+    return this.mayExistUnseen(path) && this.assumePreexisting(path);
+  }
+
   /** True if the nearest known node above the path may have unknown children. */
   mayExistUnseen(path: string): boolean {
     const parent = parentPath(path);
@@ -214,16 +235,14 @@ export class ReplayState implements TreeListener {
 
   /** Adds a node that is older than the history. It may be an ephemeral node of an unknown session. */
   #observeOlder(path: string): void {
-    this.observe(path, { ...unknownStat, ephemeralOwner: unknownOwner(path) }, undefined);
+    this.observe(path, { ...unknownStat, ephemeralOwner: unknownOwner(path) });
   }
 
   /** From now on, all children of the node are known, and so is the number of creates below it. */
-  markComplete(path: string, stat: Stat): void {
-    const node = this.tree.node(path);
-    if (node === undefined) return;
-    const { pzxid, cversion, numChildren } = stat;
-    this.tree.observe(path, { ...statOf(node), pzxid, cversion, numChildren }, undefined);
-    this.undoLog.set(this.#partial, path, false);
+  markComplete(path: string, { pzxid, cversion, numChildren }: Stat): void {
+    if (this.tree.node(path) === undefined) return;
+    this.amendStat(path, { pzxid, cversion, numChildren });
+    this.undoLog.set(this.#isPartialByPath, path, false);
   }
 
   /**
@@ -233,17 +252,18 @@ export class ReplayState implements TreeListener {
   assumePreexisting(path: string): boolean {
     if (this.tree.node(path) !== undefined || !this.mayPreexist(path)) return false;
     const parent = parentPath(path);
-    if (parent !== path && this.tree.node(parent) === undefined && !this.assumePreexisting(parent))
-      return false;
+    const lacksParent = parent !== path && this.tree.node(parent) === undefined;
+    if (lacksParent && !this.assumePreexisting(parent)) return false;
     this.#observeOlder(path);
     return true;
   }
 
   /** True if nothing in the history has touched the node, so that it may be older. */
   mayPreexist(path: string): boolean {
-    return !this.#touched.has(path);
+    return !this.#touchedPaths.has(path);
   }
 
+  /** True if an unanswered write or an expiry can change the children, unseen by the replay. */
   mayChangeChildren(path: string): boolean {
     return this.#sources.unanswered.mayChangeChildren(path) || this.#parentsOfExpiring.has(path);
   }
@@ -280,22 +300,19 @@ export class ReplayState implements TreeListener {
     if (this.witnessOf(path) !== index) this.undoLog.set(this.#witnesses, path, index);
   }
 
-  #recordChange(path: string, zxid: Zxid, type: ChangeType, created?: string): void {
-    if (type !== "children") this.noteWitness(path, this.#witness);
-    if (!this.#touched.has(path)) this.undoLog.add(this.#touched, path);
+  #recordChange(path: string, zxid: Zxid, type: ChangeType, createdPath?: string): void {
+    if (type !== "children") this.noteWitness(path, this.#currentWitness);
+    if (!this.#touchedPaths.has(path)) this.undoLog.add(this.#touchedPaths, path);
     if (!this.#keepsChange(path, type)) return;
-    const owner = created === undefined ? undefined : this.tree.node(created)?.ephemeralOwner;
+
+    const owner = createdPath === undefined ? undefined : this.tree.node(createdPath)?.ephemeralOwner;
     const canExpire = owner !== undefined && ownerKind(owner) !== "none";
-    const exact = this.#exact;
-    const order = this.#changed.length;
-    const change: ZnodeChange = { path, zxid, type, exact, order, canExpire };
-    const changes = this.changes.get(path);
-    if (changes === undefined) this.changes.set(path, [change]);
-    else changes.push(change);
-    this.#changed.push(path);
+    const order = this.#keptChangePaths.length;
+    appendTo(this.changes, path, { path, zxid, type, exact: this.#isCurrentZxidExact, order, canExpire });
+    this.#keptChangePaths.push(path);
   }
 
-  #noteParent(body: TransactionBody): void {
+  #noteParentIfExpiring(body: TransactionBody): void {
     const canExpire =
       body.type === "createContainer" ||
       body.type === "createTTL" ||
@@ -309,7 +326,7 @@ export class ReplayState implements TreeListener {
     if (place.exact && place.zxid >= candidate.below) this.outOfOrderPath ??= candidate.requests[0]?.path;
   }
 
-  #noteEphemerals(session: string): void {
+  #noteFormerOwner(session: string): void {
     for (const path of this.tree.ephemeralsOf(session)) this.undoLog.set(this.#formerOwners, path, session);
   }
 }

@@ -5,6 +5,9 @@ import {
   type SubRequest,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { searchIndex } from "../../ascending.ts";
+import { SortedCursor } from "../../collections.ts";
+import { afterAllZxids, initialZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
@@ -20,8 +23,8 @@ export interface UnansweredWrite {
   /** The newest zxid that anyone had seen when it was sent. Its own zxid is greater. */
   readonly above: Zxid;
   /**
-   * The zxid of the next acknowledged write of its session, before which it must take effect; Infinity if
-   * there is none.
+   * The zxid of the next acknowledged write of its session, before which it must take effect; `afterAllZxids`
+   * if there is none.
    */
   readonly below: Zxid;
 }
@@ -51,13 +54,13 @@ export class UnansweredWrites {
     this.floor = history.floor;
     this.#acls = new Set(history.open.flatMap(({ op, path }) => (op === "setACL" ? [path] : [])));
     const open = history.open.filter((step) => requestsOf(step).length > 0);
-    const above = newestSeen(open, history.answered);
-    const below = nextWrites(open, history.positioned);
-    this.candidates = open.map((step, i) => ({
+    const lowerBounds = newestSeen(open, history.answered);
+    const upperBounds = nextWrites(open, history.positioned);
+    this.candidates = open.map((step) => ({
       step,
       requests: requestsOf(step),
-      above: above[i] ?? 0,
-      below: below[i] ?? Infinity,
+      above: lowerBounds.get(step)!,
+      below: upperBounds.get(step)!,
     }));
     for (const candidate of this.candidates)
       for (const request of candidate.requests) this.#index(candidate, request);
@@ -94,15 +97,13 @@ export class UnansweredWrites {
    * found.
    */
   find(kind: CandidateKind, path: string, zxid: Zxid, seenAt: number): UnansweredWrite[] {
-    const found: UnansweredWrite[] = [];
-    for (const candidate of this.#byPath[kind].get(path) ?? []) {
-      if (fits(candidate, zxid, seenAt)) found.push(candidate);
+    let candidates = this.#byPath[kind].get(path) ?? none;
+    if (kind === "create") {
+      // A request for the sequential node /lock- can have created /lock-0000000005.
+      for (const prefix of requestedNames(path))
+        candidates = candidates.concat(this.#byPrefix.get(prefix) ?? none);
     }
-    if (kind !== "create") return found;
-    for (const requested of requestedNames(path))
-      for (const candidate of this.#byPrefix.get(requested) ?? [])
-        if (fits(candidate, zxid, seenAt)) found.push(candidate);
-    return found;
+    return candidates.filter((candidate) => candidate.above < zxid && candidate.step.invokedAt < seenAt);
   }
 
   #index(candidate: UnansweredWrite, request: SubRequest): void {
@@ -118,6 +119,7 @@ export class UnansweredWrites {
 
 const none: readonly UnansweredWrite[] = [];
 
+/** A multi with several parts for one key is listed only once. */
 function addToIndex(index: Map<string, UnansweredWrite[]>, key: string, candidate: UnansweredWrite): void {
   const list = index.get(key);
   if (list === undefined) index.set(key, [candidate]);
@@ -131,10 +133,6 @@ export function createsPath(request: SubRequest, path: string): boolean {
   return sequenceNumber(path, request.path) !== undefined;
 }
 
-function fits(candidate: UnansweredWrite, zxid: Zxid, seenAt: number): boolean {
-  return candidate.above < zxid && candidate.step.invokedAt < seenAt;
-}
-
 /** The creates, deletes and setDatas of a step, or the parts of its multi. */
 export function requestsOf(step: Step): readonly SubRequest[] {
   if (step.op === "multi") return step.operations;
@@ -146,38 +144,30 @@ export function requestsOf(step: Step): readonly SubRequest[] {
  * For each open step: the newest zxid in a reply before its invocation. One pass is enough, because `open` is
  * ordered by invocation, and `answered` by completion.
  */
-function newestSeen(open: readonly Step[], answered: readonly Step[]): Float64Array {
-  const seen = new Float64Array(open.length);
-  let newest = 0;
-  let next = 0;
-  open.forEach((step, i) => {
-    for (; next < answered.length; next++) {
-      const reply = answered[next] as Step;
-      if (reply.completedAt > step.invokedAt) break;
-      if (reply.zxid > newest) newest = reply.zxid;
-    }
-    seen[i] = newest;
-  });
-  return seen;
+function newestSeen(open: readonly Step[], answered: readonly Step[]): ReadonlyMap<Step, Zxid> {
+  const zxidByStep = new Map<Step, Zxid>();
+  const replies = new SortedCursor(answered, ({ completedAt }) => completedAt);
+  let newest = initialZxid;
+  for (const step of open) {
+    while (replies.nextKey <= step.invokedAt) newest = Math.max(newest, replies.take().zxid);
+    zxidByStep.set(step, newest);
+  }
+  return zxidByStep;
 }
 
 /**
  * For each open step: the least zxid of a later acknowledged write of its session. Both lists are ordered by
  * invocation. This walks them backwards, and keeps the least zxid so far for each session with an open step.
  */
-function nextWrites(open: readonly Step[], acknowledged: readonly Step[]): Float64Array {
-  const next = new Float64Array(open.length).fill(Infinity);
-  const bySession = new Map<string, Zxid>(open.map(({ session }) => [session, Infinity]));
-  let later = acknowledged.length - 1;
-  for (let at = open.length - 1; at >= 0; at--) {
-    const { session, invokedAt } = open[at] as Step;
-    for (; later >= 0; later--) {
-      const write = acknowledged[later] as Step;
-      if (write.invokedAt < invokedAt) break;
-      const known = bySession.get(write.session);
-      if (known !== undefined && write.zxid < known) bySession.set(write.session, write.zxid);
-    }
-    next[at] = bySession.get(session) ?? Infinity;
+function nextWrites(open: readonly Step[], acknowledged: readonly Step[]): ReadonlyMap<Step, Zxid> {
+  const zxidByStep = new Map<Step, Zxid>();
+  const leastBySession = new Map(open.map(({ session }) => [session, afterAllZxids]));
+  const writes = acknowledged.filter(({ session }) => leastBySession.has(session));
+  for (const step of open.toReversed()) {
+    const laterWrites = writes.splice(searchIndex(writes, ({ invokedAt }) => invokedAt >= step.invokedAt));
+    for (const { session, zxid } of laterWrites)
+      leastBySession.set(session, Math.min(zxid, leastBySession.get(session)!));
+    zxidByStep.set(step, leastBySession.get(step.session)!);
   }
-  return next;
+  return zxidByStep;
 }

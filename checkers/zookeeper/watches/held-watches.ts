@@ -71,8 +71,10 @@ export class HeldWatches {
 
   /** A watch that may exist and explains the event, if no certain watch has to send it. */
   findPossibleSource({ type, path }: WatchStep): Registration | undefined {
-    if (this.certain.matching(type, path).some((watch) => watch.expects(type, path) !== undefined))
-      return undefined;
+    const isExpected = this.certain
+      .matching(type, path)
+      .some((watch) => watch.expects(type, path) !== undefined);
+    if (isExpected) return undefined;
     return this.matchingPossible(type, path).find(({ step }) => canReport(step, type));
   }
 
@@ -81,10 +83,14 @@ export class HeldWatches {
     const { changes } = this.#options;
     const modesCoexist = this.#options.modesCoexist();
     if (!kinds[kind].isOneShot) this.#hasPersistent = true;
-    // Only servers before 3.9 have this kind, and only they replace watches (see `WatchKind`).
+
+    // A server before 3.9 keeps one mode for each path in a manager, so a new watch replaces the old one.
+    // The kind "recursive-children" exists only on such a server.
     if (kind === "recursive-children" && modesCoexist) return;
-    if (this.#hasPersistent && !modesCoexist)
+    if (this.#hasPersistent && !modesCoexist) {
       for (const other of kinds[kind].manager) this.#replace(other, kind, path, certainty);
+    }
+
     if (certainty === "possible") return this.addPossible([{ kinds: [kind], path }], step);
     const reportable = changes.visible(kind, path);
     this.certain.set(new Registration(kind, path, step, step.zxid, reportable));
@@ -98,8 +104,8 @@ export class HeldWatches {
     else if (oldKind !== newKind) this.demote(watch);
   }
 
-  addPossible(wanted: readonly RequestedWatch[], step: Step): void {
-    for (const { kinds: watchKinds, path } of wanted)
+  addPossible(requestedWatches: readonly RequestedWatch[], step: Step): void {
+    for (const { kinds: watchKinds, path } of requestedWatches)
       for (const kind of watchKinds) {
         this.#possible ??= new WatchTable();
         this.#possible.set(new Registration(kind, path, step, unknownZxid, noChanges));
@@ -151,23 +157,25 @@ export class HeldWatches {
   confirmIfSource(possible: Registration, { type, path }: WatchStep, zxid: Zxid): boolean {
     const { step } = possible;
     if (!canReport(step, type)) return false;
-    const together = this.#watchesOfSameRequest(possible);
+    const siblingWatches = this.#watchesOfSameRequest(possible);
+
     // Suppose that they were set just before this transaction.
-    const watches = together.map((watch) => {
+    const watches = siblingWatches.map((watch) => {
       const changes = this.#options.changes.visible(watch.kind, watch.path);
       return new Registration(watch.kind, watch.path, step, zxid - 1, changes);
     });
-    const triggered = watches.flatMap((watch) =>
+    const triggeringChanges = watches.flatMap((watch) =>
       watch.changes.slice(watch.next, firstAfter(watch.changes, zxid)),
     );
-    triggered.sort((a, b) => a.order - b.order);
+    triggeringChanges.sort((a, b) => a.order - b.order);
+
     // A change that has fired a certain watch needs no second event.
-    const first = triggered.find((change) => change.path === path && !this.certain.isFired(change));
+    const first = triggeringChanges.find((change) => change.path === path && !this.certain.isFired(change));
     if (first === undefined || eventByChange[first.type] !== type) return false;
     // An earlier change of the same transaction would have used up a one-shot watch.
-    if (possible.isOneShot && first !== triggered[0]) return false;
+    if (possible.isOneShot && first !== triggeringChanges[0]) return false;
 
-    for (const watch of together) this.end(watch);
+    for (const watch of siblingWatches) this.end(watch);
     for (const watch of watches) this.certain.setLate(watch, zxid);
     return true;
   }
@@ -177,8 +185,8 @@ export class HeldWatches {
     const isThis = ({ kinds: watchKinds, path }: RequestedWatch): boolean =>
       path === possible.path && watchKinds.includes(possible.kind);
     const all = watchesOf(possible.step).find(isThis)?.kinds ?? [];
-    const together = all.map((kind) => this.#possible?.get(kind, possible.path));
-    return together.filter((watch): watch is Registration => watch?.step === possible.step);
+    const siblingWatches = all.map((kind) => this.#possible?.get(kind, possible.path));
+    return siblingWatches.filter((watch): watch is Registration => watch?.step === possible.step);
   }
 }
 

@@ -1,11 +1,12 @@
 import type { WatchEventType, Zxid } from "../../../model/index.ts";
+import { appendTo } from "../../collections.ts";
 import type { MissedChange } from "./changes-while-disconnected.ts";
 import type { Step } from "../history/steps.ts";
 import { firstAfter, type WatchedChanges } from "./watched-changes.ts";
 import { pathsOf, type WatchList } from "./watch-kinds.ts";
 
 /** A watch in a setWatches whose change was missed, or may have been. */
-interface Missed {
+interface ExpectedReport {
   readonly list: WatchList;
   readonly path: string;
   /** Undefined if unknown. */
@@ -26,7 +27,7 @@ interface Missed {
 export class AnsweredSetWatches {
   readonly step: Step;
   /** By path. */
-  readonly #missed = new Map<string, Missed[]>();
+  readonly #reportsByPath = new Map<string, ExpectedReport[]>();
   readonly #deliveredPaths = new Set<string>();
   /** Paths of events that may be one of these reports, or may come from a watch that exists by now. */
   readonly doubtful: string[] = [];
@@ -57,20 +58,20 @@ export class AnsweredSetWatches {
     }
   }
 
-  #add(missed: Missed): void {
-    const known = this.#missed.get(missed.path);
-    if (known === undefined) this.#missed.set(missed.path, [missed]);
-    else known.push(missed);
+  #add(missed: ExpectedReport): void {
+    appendTo(this.#reportsByPath, missed.path, missed);
   }
 
-  #missedAt(path: string): readonly Missed[] {
-    return this.#missed.get(path) ?? [];
+  #reportsFor(path: string): readonly ExpectedReport[] {
+    return this.#reportsByPath.get(path) ?? [];
   }
 
   /** Takes an event as the report of a missed change. Returns false if none is left. */
   consume(type: WatchEventType, path: string): boolean {
-    const found = this.#missedAt(path).filter((change) => !change.isDelivered && mayReportAs(change, type));
-    const match = found.find(({ isRequired }) => isRequired) ?? found[0];
+    const candidates = this.#reportsFor(path).filter(
+      (change) => !change.isDelivered && mayReportAs(change, type),
+    );
+    const match = candidates.find(({ isRequired }) => isRequired) ?? candidates[0];
     if (match === undefined) return false;
     match.isDelivered = true;
     this.#deliveredPaths.add(path);
@@ -78,43 +79,39 @@ export class AnsweredSetWatches {
   }
 
   /** Missed changes that must still be reported. */
-  undelivered(): readonly Missed[] {
-    return [...this.#missed.values()]
-      .flat()
-      .filter(
-        ({ isRequired, isDelivered, path }) => isRequired && !isDelivered && !this.doubtful.includes(path),
-      );
+  undelivered(): readonly ExpectedReport[] {
+    const requiredReports = [...this.#reportsByPath.values()].flat().filter(({ isRequired }) => isRequired);
+    return requiredReports.filter(({ isDelivered, path }) => !isDelivered && !this.doubtful.includes(path));
   }
 
   markDoubtful(path: string): void {
     this.doubtful.push(path);
   }
 
-  /** True if the watch is set. It is not set if it reported a missed change. Undefined if that is unknown. */
-  sets(list: WatchList, path: string): boolean | undefined {
-    if (this.doubtful.includes(path)) return undefined;
-    const missed = this.#missedAt(path).find((change) => change.list === list);
-    if (missed === undefined) return true;
+  /** Whether the server has set a watch again, or has used it up to report a missed change. */
+  fateOf(list: WatchList, path: string): "set" | "fired" | "unknown" {
+    if (this.doubtful.includes(path)) return "unknown";
+    const missed = this.#reportsFor(path).find((change) => change.list === list);
+    if (missed === undefined) return "set";
+
     const hasFired = missed.isDelivered || missed.isRequired;
-    if (hasFired) return this.#isOneOfSeveral(missed) ? undefined : false;
+    if (hasFired) return this.#isOneOfSeveral(missed) ? "unknown" : "fired";
     // Its report was optional, but an event that was matched with another watch may have been that report.
-    return this.#deliveredPaths.has(path) ? undefined : true;
+    return this.#deliveredPaths.has(path) ? "unknown" : "set";
   }
 
   /** True if another watch of the path may have sent this report. */
-  #isOneOfSeveral({ path, type }: Missed): boolean {
-    return (
-      type === undefined && this.#missedAt(path).some((change) => !change.isDelivered && !change.isRequired)
-    );
+  #isOneOfSeveral({ path, type }: ExpectedReport): boolean {
+    if (type !== undefined) return false;
+    return this.#reportsFor(path).some((change) => !change.isDelivered && !change.isRequired);
   }
 }
 
-function mayReportAs({ list, type }: Missed, delivered: WatchEventType): boolean {
+function mayReportAs({ list, type }: ExpectedReport, delivered: WatchEventType): boolean {
   if (type !== undefined) return type === delivered;
   if (list === "exists") return delivered === "NodeCreated";
-  return (
-    delivered === "NodeDeleted" || delivered === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged")
-  );
+  if (delivered === "NodeDeleted") return true;
+  return delivered === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged");
 }
 
 /** True if something certainly changed between what the client had seen and the response. */

@@ -1,6 +1,7 @@
 import { parentPath, type WatchEventType } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../ascending.ts";
+import { searchIndex } from "../../ascending.ts";
+import { appendTo, getOrCreate } from "../../collections.ts";
 import type { Step } from "../history/steps.ts";
 import { UnreadablePaths } from "../history/unreadable-paths.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -45,7 +46,7 @@ export class WatchedChanges {
   readonly #byAncestor = new Map<string, string[]>();
   readonly unanswered: UnansweredChanges;
   /** The zxids at which sessions ended by themselves, according to the replay. */
-  readonly #endings: ReadonlySet<Zxid>;
+  readonly #expiryZxids: ReadonlySet<Zxid>;
 
   /**
    * `changes` contains the changes of each watched path (`watchedChanges`), as the replay made them, in
@@ -58,7 +59,7 @@ export class WatchedChanges {
     this.#changes = changes;
     this.#unreadable = history.unreadable;
     this.#acknowledged = acknowledged;
-    this.#endings = new Set(expired.map(({ place }) => place.zxid));
+    this.#expiryZxids = new Set(expired.map(({ place }) => place.zxid));
     this.unanswered = new UnansweredChanges(history.open);
   }
 
@@ -70,13 +71,12 @@ export class WatchedChanges {
    * unanswered writes may have deleted the nodes before.
    */
   reportable(kind: WatchKind, path: string): readonly ZnodeChange[] {
-    const known = this.#reportable.get(kind, path);
-    if (known !== undefined) return known;
+    const cached = this.#reportable.get(kind, path);
+    if (cached !== undefined) return cached;
     const { reports, isRecursive } = kinds[kind];
     const all = isRecursive ? this.#subtreeChanges(path) : (this.#changes.get(path) ?? []);
-    const list = all.filter(
-      (change) => change.exact && reports.has(change.type) && !this.#mayBeGoneBefore(change),
-    );
+    const certainChanges = all.filter((change) => change.exact && !this.#mayBeGoneBefore(change));
+    const list = certainChanges.filter(({ type }) => reports.has(type));
     this.#reportable.set(kind, path, list);
     return list;
   }
@@ -93,7 +93,7 @@ export class WatchedChanges {
   /** True for a change at the end of a session, if an unanswered write may have made it earlier. */
   #mayBeGoneBefore({ path, zxid }: ZnodeChange): boolean {
     if (!this.unanswered.mayChange(path)) return false;
-    return this.#endings.has(zxid) || this.#acknowledged.at(zxid)?.op === "closeSession";
+    return this.#expiryZxids.has(zxid) || this.#acknowledged.at(zxid)?.op === "closeSession";
   }
 
   /** The number of changes of the path itself after one zxid, up to another. */
@@ -108,16 +108,11 @@ export class WatchedChanges {
    * than the history.
    */
   isUncertain(path: string): boolean {
-    let known = this.#uncertain.get(path);
-    if (known === undefined) {
+    return getOrCreate(this.#uncertain, path, () => {
+      if (this.#mayBeOlder(path) || this.unanswered.mayChange(path)) return true;
       const changes = this.#changes.get(path) ?? [];
-      known =
-        changes.some(({ exact, canExpire }) => !exact || canExpire) ||
-        this.#mayBeOlder(path) ||
-        this.unanswered.mayChange(path);
-      this.#uncertain.set(path, known);
-    }
-    return known;
+      return changes.some(({ exact, canExpire }) => !exact || canExpire);
+    });
   }
 
   /**
@@ -128,24 +123,25 @@ export class WatchedChanges {
     const step = this.#acknowledged.at(zxid);
     const change = changeByEvent[type];
     if (change === undefined) return undefined;
-    // The end of a session may delete unknown nodes.
+
+    // Without a request that lists the changes, as at the end of a session, only the replay can count them.
     if (step === undefined || step.op === "closeSession" || step.op === "reconfig")
       return this.isUncertain(path) ? undefined : this.#timesReplayed(change, path, zxid);
+    if (step.outcome !== "ok") return 0;
+
     let times = 0;
-    if (step.outcome === "ok")
-      forEachChange(step, (changedPath, changeType) => {
-        if (changedPath === path && changeType === change) times++;
-      });
+    forEachChange(step, (changedPath, changeType) => {
+      if (changedPath === path && changeType === change) times++;
+    });
     // After a contradiction, the replay may lack changes that were acknowledged.
     return times > 0 && this.#timesReplayed(change, path, zxid) === 0 ? undefined : times;
   }
 
   #timesReplayed(type: ChangeType, path: string, zxid: Zxid): number {
     const changes = this.#changes.get(path) ?? [];
-    let times = 0;
-    for (let at = firstAfter(changes, zxid) - 1; changes[at]?.zxid === zxid; at--)
-      if (changes[at]?.type === type) times++;
-    return times;
+    const start = searchIndex(changes, (change) => change.zxid >= zxid);
+    const ofTransaction = changes.slice(start, firstAfter(changes, zxid));
+    return ofTransaction.filter((change) => change.type === type).length;
   }
 
   /** False if the history shows the creation of the znode, or of an ancestor if the znode never changed. */
@@ -165,18 +161,14 @@ export class WatchedChanges {
 
   #indexByAncestor(): void {
     for (const znode of this.#changes.keys()) {
-      for (const ancestor of pathsUpwards(znode)) {
-        const paths = this.#byAncestor.get(ancestor);
-        if (paths === undefined) this.#byAncestor.set(ancestor, [znode]);
-        else paths.push(znode);
-      }
+      for (const ancestor of pathsUpwards(znode)) appendTo(this.#byAncestor, ancestor, znode);
     }
   }
 }
 
 /** The index of the first change after `zxid`. */
 export function firstAfter(changes: readonly ZnodeChange[], zxid: Zxid): number {
-  return firstThat(changes.length, (at) => (changes[at] as ZnodeChange).zxid > zxid);
+  return searchIndex(changes, (change) => change.zxid > zxid);
 }
 
 /**
@@ -192,6 +184,7 @@ export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): Cha
       if (watch.kinds.includes("recursive")) recursiveRoots.add(watch.path);
       else paths.add(watch.path);
     }
+
   const ancestors = new Set([...paths, ...recursiveRoots].flatMap(pathsUpwards));
   const isWanted: ChangeFilter = (path, type) =>
     paths.has(path) || (type === "created" && ancestors.has(path));
@@ -208,7 +201,7 @@ function forEachChange(step: Step, visit: (path: string, type: ChangeType) => vo
     else if (op === "setData") visit(path, "data");
     if (op === "create" || op === "delete") visit(parentPath(path), "children");
   };
-  if (step.op !== "multi") return change(step.op, step.op === "create" ? step.created : step.path);
+  if (step.op !== "multi") return change(step.op, step.resultPath);
   const results = step.results ?? [];
   step.operations.forEach((operation, i) => {
     const result = results[i];

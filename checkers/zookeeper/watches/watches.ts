@@ -1,12 +1,15 @@
-import { firstAtLeast } from "../../ascending.ts";
+import { sumBy } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Doubt } from "../../sentences/index.ts";
 import { referTo } from "../guarantees/describe.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
-import type { SessionStep, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { SuspectServers } from "../replay/suspects.ts";
+import { ConnectionsWithZxids } from "./connections-with-zxids.ts";
+import type { ConnectionContext } from "./server-side.ts";
+import { visitInOrder } from "./visit-in-order.ts";
 import { WatchedChanges, type WatchedReplay } from "./watched-changes.ts";
-import { Connection, type ConnectionContext } from "./connection.ts";
+import { Connection } from "./connection.ts";
 import { WatchViolations } from "./violations.ts";
 import { pathsOf } from "./watch-kinds.ts";
 
@@ -67,13 +70,14 @@ class WatchCheck {
   readonly #context: ConnectionContext;
   readonly #connections = new Map<string, Connection>();
   /** The sessions with a connection that began in the history. */
-  readonly #begun = new Set<string>();
+  readonly #connectedSessions = new Set<string>();
 
   constructor(history: ZookeeperHistory, replay: WatchedReplay) {
     this.#history = history;
     let withZxids: ConnectionsWithZxids | undefined;
     // In an excerpt, a connection that began earlier may have watches whose requests are not shown.
-    const mayHaveUnseenWatches = (session: string): boolean => replay.isExcerpt && !this.#begun.has(session);
+    const mayHaveUnseenWatches = (session: string): boolean =>
+      replay.isExcerpt && !this.#connectedSessions.has(session);
     this.#context = {
       changes: new WatchedChanges(replay, history),
       missed: replay.missed,
@@ -95,7 +99,7 @@ class WatchCheck {
       completed: (step) => this.#completed(step),
       delivered: (watch) => this.#delivered(watch),
       connectionChanged: (session) => {
-        this.#begun.add(session);
+        this.#connectedSessions.add(session);
         this.#connections.delete(session);
       },
     });
@@ -104,7 +108,7 @@ class WatchCheck {
 
   #completed(step: Step): void {
     if (!step.isAnswered) {
-      // It was never sent, or that is unknown.
+      // A request that was sent and got no response may have ended its connection.
       if (step.outcome === "unknown") this.#connections.get(step.session)?.lost();
       return;
     }
@@ -138,11 +142,11 @@ class WatchCheck {
   #countMissedChanges(step: Step): void {
     const { missed, changes, mayHide } = this.#context;
     this.#guarantee.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
-    const relative = step.request["relativeZxid"] as number;
-    let gap = 0;
-    for (const list of ["persistent", "persistentRecursive"] as const)
-      for (const path of pathsOf(step, list)) gap += changes.countBetween(path, relative, step.zxid);
-    if (gap > 0) this.#guarantee.count("changes missed by persistent watches", gap);
+
+    const lastSeenZxid = step.request["relativeZxid"] as number;
+    const persistentPaths = [...pathsOf(step, "persistent"), ...pathsOf(step, "persistentRecursive")];
+    const unreported = sumBy(persistentPaths, (path) => changes.countBetween(path, lastSeenZxid, step.zxid));
+    if (unreported > 0) this.#guarantee.count("changes missed by persistent watches", unreported);
   }
 }
 
@@ -151,93 +155,4 @@ function findDoubt({ watching, open }: ZookeeperHistory): Doubt | undefined {
   const isUnknown = ({ session }: Step): boolean => isUnknownSession(session);
   const unknown = watching.find(isUnknown) ?? open.find(isUnknown);
   return unknown && { withoutSession: referTo(unknown) };
-}
-
-/** The connections that deliver events with zxids. */
-class ConnectionsWithZxids {
-  /** By session: the indexes at which a connection began or ended, or an event with a zxid was delivered. */
-  readonly #boundaries = new Map<string, number[]>();
-  readonly #eventIndexes = new Map<string, number[]>();
-
-  constructor({ watches, sessions, open, steps }: ZookeeperHistory) {
-    for (const { index, session, zxid } of watches) if (zxid > 0) append(this.#eventIndexes, session, index);
-    for (const { index, event } of sessions) append(this.#boundaries, event.session, index);
-    const lost = open.filter(({ isAnswered }) => !isAnswered);
-    for (const { session, invokedAt } of nextRequests(lost, steps))
-      append(this.#boundaries, session, invokedAt);
-    for (const boundaries of this.#boundaries.values()) boundaries.sort((a, b) => a - b);
-  }
-
-  /** True if an event with a zxid arrives from `since` on, before the session's connection changes. */
-  has(session: string, since: number): boolean {
-    const firstEvent = firstFrom(this.#eventIndexes.get(session) ?? [], since);
-    return firstEvent < firstFrom(this.#boundaries.get(session) ?? [], since + 1);
-  }
-}
-
-/** For each session: the requests that follow a lost one. They may be on another connection. */
-function nextRequests(lost: readonly Step[], steps: readonly Step[]): readonly Step[] {
-  const found: Step[] = [];
-  const inOrder = lost.toSorted((a, b) => a.completedAt - b.completedAt);
-  const waiting = new Set<string>();
-  let next = 0;
-  for (const step of steps) {
-    for (; (inOrder[next]?.completedAt ?? Infinity) < step.invokedAt; next++)
-      waiting.add((inOrder[next] as Step).session);
-    if (waiting.delete(step.session)) found.push(step);
-  }
-  return found;
-}
-
-function append(lists: Map<string, number[]>, name: string, index: number): void {
-  const list = lists.get(name);
-  if (list === undefined) lists.set(name, [index]);
-  else list.push(index);
-}
-
-/** The first of the ascending indexes that is not below `since`; Infinity if there is none. */
-function firstFrom(indexes: readonly number[], since: number): number {
-  return indexes[firstAtLeast(indexes, since)] ?? Infinity;
-}
-
-/** What happens to the sessions with watches, in the order of the history. */
-interface SessionVisitor {
-  invoked(step: Step): void;
-  completed(step: Step): void;
-  delivered(watch: WatchStep): void;
-  /** A connection began or ended. */
-  connectionChanged(session: string): unknown;
-}
-
-/** Merges requests, completions, watch events and session events by their index in the history. */
-function visitInOrder(history: ZookeeperHistory, visitor: SessionVisitor): void {
-  const { watching: requests, completed, watches, sessions } = history;
-  const watching = new Set<string>();
-  for (const { session } of requests) watching.add(session);
-  for (const { session } of watches) watching.add(session);
-  if (watching.size === 0) return;
-  const boundaries = sessions.filter(({ event }) => watching.has(event.session));
-  let requestIndex = 0;
-  let watchIndex = 0;
-  let boundaryIndex = 0;
-  // Nothing in the three lists comes before this index, so most completions need not look at them.
-  let next = -1;
-  const visitBefore = (index: number): void => {
-    while (next < index) {
-      const nextRequest = requests[requestIndex]?.invokedAt ?? Infinity;
-      const nextWatch = watches[watchIndex]?.index ?? Infinity;
-      const nextBoundary = boundaries[boundaryIndex]?.index ?? Infinity;
-      next = Math.min(nextRequest, nextWatch, nextBoundary);
-      if (next >= index) return;
-      if (next === nextRequest) visitor.invoked(requests[requestIndex++] as Step);
-      else if (next === nextWatch) visitor.delivered(watches[watchIndex++] as WatchStep);
-      else visitor.connectionChanged((boundaries[boundaryIndex++] as SessionStep).event.session);
-    }
-  };
-  completed.forEach((step) => {
-    if (!watching.has(step.session)) return;
-    visitBefore(step.completedAt);
-    visitor.completed(step);
-  });
-  visitBefore(Infinity);
 }

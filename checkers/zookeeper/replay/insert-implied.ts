@@ -1,0 +1,65 @@
+import { countFrom } from "../../../model/sequential/znodes/index.ts";
+import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
+import { type TransactionPlace, placeBefore } from "./inference.ts";
+import { ReplayState } from "./state.ts";
+
+/**
+ * An *implied* transaction is one that nobody acknowledged, but whose changes responses show. For example, a
+ * Stat of /a has mzxid 1:5, and no write was answered with that zxid. This inserts an unanswered write or an
+ * expiry there. If none fits, it returns the first change that remains unexplained.
+ */
+export function insertImplied(
+  state: ReplayState,
+  transaction: ImpliedTransaction,
+): ImpliedChange | undefined {
+  const { inferred } = state;
+  const { zxid, changes } = transaction;
+  for (const change of changes)
+    if (change.type === "children") inferred.pendingChildren.addChange(change.path, zxid);
+  for (const change of changes) if (change.type === "data") fillVersionsBefore(state, change);
+
+  // A zxid belongs to one transaction. So the first change that places a write there ends the search.
+  let unexplained: ImpliedChange | undefined;
+  for (const change of changes) {
+    if (inferred.isPlaced(zxid)) break;
+    if (!explainChange(state, change, transaction)) unexplained ??= change;
+  }
+  return inferred.isPlaced(zxid) ? undefined : unexplained;
+}
+
+/** If the tree has version 3 and the change makes version 6, two other writes must come before it. */
+function fillVersionsBefore(
+  { tree, inferred }: ReplayState,
+  { path, version, zxid, seenAt }: ImpliedChange,
+): void {
+  if (inferred.isPlaced(zxid)) return;
+  const node = tree.node(path);
+  if (node === undefined || version === undefined) return;
+  const gap = countFrom(node.version, version) - 1;
+  inferred.fillVersions(path, gap, placeBefore(zxid, seenAt));
+}
+
+/** Inserts what causes one change. Returns false if nothing can have caused it. */
+function explainChange(state: ReplayState, change: ImpliedChange, transaction: ImpliedTransaction): boolean {
+  const { tree, inferred } = state;
+  const { path, type, data, seenAt, zxid } = change;
+  const atZxid: TransactionPlace = { zxid, exact: true, seenAt, transaction };
+  const beforeZxid = placeBefore(zxid, seenAt);
+  const exists = tree.node(path) !== undefined;
+
+  switch (type) {
+    case "created":
+      if (exists) inferred.delete(path, beforeZxid);
+      return inferred.create(path, atZxid, data);
+    case "data":
+      if (exists) return inferred.setData(path, atZxid, data);
+      // A znode that is older than the history enters the tree when a response shows it.
+      if (state.mayPreexist(path)) return true;
+      return inferred.create(path, beforeZxid) && inferred.setData(path, atZxid, data);
+    case "deleted":
+      return !exists || inferred.delete(path, atZxid);
+    case "children":
+      // A pzxid does not name the child, so nothing is inserted until a response shows which one it was.
+      return !exists || state.isPartial(path) || state.mayChangeChildren(path);
+  }
+}
