@@ -2,15 +2,16 @@ import { type KnownIssue, type ServerDefect, asIssue, isFixedIn } from "../../mo
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import { ListedEvents } from "../recorded-events.ts";
-import { preventsStart } from "../server-logs/signatures.ts";
 import type { Verdict } from "../verdict.ts";
 import { concludeVerdict } from "./conclude.ts";
 import { withConsequences } from "./consequences.ts";
 import { type WrongData, findDamage } from "./damage.ts";
+import { isEcho } from "./echoes.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
+import type { MetTrigger } from "./met-trigger.ts";
 import { replayTriggers } from "./replays.ts";
 import { type Sighting, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
-import { type MetTrigger, findTriggers } from "./triggers.ts";
+import { findTriggers } from "./triggers.ts";
 
 /*
  * Terms. A *trigger* is a situation in which a known defect strikes, such as a disk error. A *symptom* is
@@ -35,13 +36,13 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   const causes = new Causes(all, facts);
   const resembledBy = (finding: Finding): readonly KnownIssue[] =>
     evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
-  return withConsequences(
-    verdicts.map((verdict) => {
-      if (verdict.findings === undefined) return verdict;
-      const findings = verdict.findings.map((finding) => withCauses(finding, causes.explain(finding)));
-      return concludeVerdict(verdict, findings, resembledBy, facts.events);
-    }),
-  );
+
+  const attributedVerdicts = verdicts.map((verdict) => {
+    if (verdict.findings === undefined) return verdict;
+    const findings = verdict.findings.map((finding) => withCauses(finding, causes.explain(finding)));
+    return concludeVerdict(verdict, findings, resembledBy, facts.events);
+  });
+  return withConsequences(attributedVerdicts);
 }
 
 /** Replaces the causes of a finding. */
@@ -113,7 +114,7 @@ class Causes {
 
   /** The sightings that the finding echoes, and the wrong data that explain it or one of its origins. */
   #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
-    const echoed = this.#sightings.filter((sighting) => this.#isEcho(finding, sighting));
+    const echoed = this.#sightings.filter((sighting) => isEcho(finding, sighting, this.#facts));
     if (this.#damage.length === 0) return echoed;
     const origins = [finding, ...this.#laterResponses(finding), ...this.#failedCommits(finding)];
     return [...echoed, ...this.#damage.filter((damage) => origins.some((origin) => damage.explains(origin)))];
@@ -124,8 +125,10 @@ class Causes {
    * each later response, with that response's server and time.
    */
   #laterResponses(finding: Finding): readonly Finding[] {
-    const { blame, events, timeNs = Infinity } = finding;
-    if (!("oneOf" in blame) || this.#facts.events.length === 0) return [];
+    const { blame, events, timeNs } = finding;
+    if (timeNs === undefined || this.#facts.events.length === 0) return [];
+    if (!("oneOf" in blame)) return [];
+
     const recorded = new ListedEvents(this.#facts.events);
     return events.flatMap((index) => {
       const { time, server = "" } = recorded.at(index);
@@ -139,50 +142,11 @@ class Causes {
    * Returns a skipped response restated as each failed commit that its server logged at the same moment.
    */
   #failedCommits(finding: Finding): readonly Finding[] {
-    const { kind, blame, timeNs = Infinity } = finding;
-    if (kind !== "skipped-response") return [];
+    const { kind, blame, timeNs } = finding;
+    if (kind !== "skipped-response" || timeNs === undefined) return [];
     return this.#triggers
       .filter((trigger) => trigger.kind === "commit-failed" && blamedServers(blame).includes(trigger.server))
       .filter((trigger) => Math.abs(timeNs - trigger.timeNs) <= sameMomentNs)
       .map((trigger) => ({ ...finding, kind: "commit-failed", timeNs: trigger.timeNs }));
   }
-
-  /**
-   * A server that loads its database again after an error does not exit if that fails. It tries in every
-   * election.
-   */
-  #keepsRefusing(server: string, { kind, details, timeNs = -Infinity }: Finding): boolean {
-    return preventsStart(kind) && Number(details?.["count"]) > 1 && !this.#facts.joinsAfter(server, timeNs);
-  }
-
-  /** True if another check has reported the same incident in its own way. */
-  #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
-    const [server = ""] = blamedServers(symptom.blame);
-    const isSameServer = blamedServers(finding.blame).includes(server);
-    const isDeclaredEcho = mechanism.echoes?.includes(finding.kind) === true;
-
-    if (finding.kind === "not-serving")
-      return isSameServer && (isDeclaredEcho || this.#keepsRefusing(server, symptom));
-    if (finding.kind === "server-down" || finding.kind === "cannot-start")
-      return (
-        isSameServer && this.#staysDown(server, symptom) && (isDeclaredEcho || preventsStart(symptom.kind))
-      );
-
-    // The finding comes after a record that the same server has logged twice.
-    if (finding.details?.["followsRepeat"] === true)
-      return isSameServer && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
-    return isDeclaredEcho && hasSameSubject(finding, symptom);
-  }
-
-  /** True if the server never reaches an election again after the symptom. */
-  #staysDown(server: string, { timeNs = Infinity }: Finding): boolean {
-    return this.#facts.next("looks for a leader", server, timeNs) === Infinity;
-  }
-}
-
-/** True if both are about the same event, the same watch (session and path), or the same write (zxid). */
-function hasSameSubject(finding: Finding, symptom: Finding): boolean {
-  if (finding.events.some((index) => symptom.events.includes(index))) return true;
-  if (finding.path !== undefined) return finding.path === symptom.path && finding.session === symptom.session;
-  return finding.zxid !== undefined && finding.zxid === symptom.zxid;
 }

@@ -26,46 +26,50 @@ export function concludeVerdict(
   );
   const issues = distinct(explained.flatMap(describeCauses));
   const resembles = distinct(unexplained.flatMap(resembledBy));
-  // A stored verdict may carry the results of an earlier attribution.
-  const { causedBy: _causedBy, issues: _issues, resembles: _resembles, ...unattributed } = verdict;
-  const annotated = {
-    ...unattributed,
-    findings,
-    ...(issues.length === 0 ? {} : { issues }),
-    ...(resembles.length === 0 ? {} : { resembles }),
-  };
+  const annotated = withAttribution(verdict, { findings, issues, resembles });
+
   const hasKnownDefect = issues.some(({ issue }) => serverDefect(issue)?.isByDesign !== true);
   if (!hasKnownDefect) return annotated;
 
   const newViolations = unexplained.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
   const [firstNew] = newViolations;
   if (firstNew !== undefined) {
-    const { messages, ...withoutMessages } = annotated;
-    // The messages belong to the first finding.
-    const keepsMessages = messages !== undefined && firstNew === findings[0];
-    return {
-      ...(keepsMessages ? annotated : withoutMessages),
-      detail: summarizeFindings(newViolations, explained.length),
-      violation: asViolation(firstNew, events),
-    };
+    // The messages belong to the first finding, so they must go if the verdict now shows another one.
+    if (firstNew !== findings[0]) delete annotated.messages;
+    const detail = summarizeFindings(newViolations) + describeExplained(explained);
+    return { ...annotated, detail, violation: asViolation(firstNew, events) };
   }
 
   const knownViolation = explained.find(({ severity }) => severity === "violation");
   if (knownViolation !== undefined) return { ...annotated, causedBy: knownViolation.causes![0]! };
 
-  const { violation: _violation, ...withoutViolation } = annotated;
-  if (unexplained.length > 0)
-    return {
-      ...withoutViolation,
-      verdict: "unknown",
-      detail: summarizeFindings(unexplained, explained.length),
-    };
+  delete annotated.violation;
+  if (unexplained.length > 0) {
+    const detail = summarizeFindings(unexplained) + describeExplained(explained);
+    return { ...annotated, verdict: "unknown", detail };
+  }
   return {
-    ...withoutViolation,
+    ...annotated,
     verdict: "known-defect",
-    detail: summarizeFindings(explained, 0),
+    detail: summarizeFindings(explained),
     causedBy: issues[0]!.issue,
   };
+}
+
+type VerdictDraft = { -readonly [Field in keyof Verdict]: Verdict[Field] };
+
+/**
+ * A copy of the verdict. A stored one may carry the results of an earlier attribution, which this replaces.
+ */
+function withAttribution(
+  verdict: Verdict,
+  { findings, issues, resembles }: Required<Pick<Verdict, "findings" | "issues" | "resembles">>,
+): VerdictDraft {
+  const { causedBy: _causedBy, issues: _issues, resembles: _resembles, ...unattributed } = verdict;
+  const draft: VerdictDraft = { ...unattributed, findings };
+  if (issues.length > 0) draft.issues = issues;
+  if (resembles.length > 0) draft.resembles = resembles;
+  return draft;
 }
 
 /** A cause may also be a name in the user's own tracker. */
@@ -80,10 +84,13 @@ function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
   return [...new Map(issues.map((issue) => [issue.issue, issue])).values()];
 }
 
-function summarizeFindings([first, ...others]: readonly Finding[], explainedCount: number): string {
+function summarizeFindings([first, ...others]: readonly Finding[]): string {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-  const explained = explainedCount === 0 ? "" : `; known defects explain another ${explainedCount}`;
-  return `${describeFinding(first!)}${more}${explained}`;
+  return `${describeFinding(first!)}${more}`;
+}
+
+function describeExplained(explained: readonly Finding[]): string {
+  return `; known defects explain another ${explained.length}`;
 }
 
 /** `history` is empty if the check had none. The violation then has at most a time. */

@@ -3,10 +3,11 @@ import { type Finding, findingKinds } from "../../model/findings/index.ts";
 import type { Event, ServerName } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
 import { ListedEvents } from "../recorded-events.ts";
+import { endOfTime } from "../time-units.ts";
 import type { Facts } from "./facts.ts";
+import type { MetTrigger } from "./met-trigger.ts";
 import type { Sighting } from "./symptoms.ts";
 import { touchedZnodes } from "./touched-znodes.ts";
-import type { MetTrigger } from "./triggers.ts";
 
 /** Findings that name the transactions which a disk lacks, or should not have. */
 const kindsWithZxidRange: ReadonlySet<Finding["kind"]> = new Set([
@@ -19,6 +20,13 @@ const kindsWithZxidRange: ReadonlySet<Finding["kind"]> = new Set([
 
 /** Findings about a write that a quorum had, and no longer has. */
 const quorumLosses: ReadonlySet<Finding["kind"]> = new Set(["write-not-on-quorum", "lost-write"]);
+
+/** One occurrence of a known defect. */
+interface Incident {
+  readonly defect: ServerDefect;
+  readonly trigger: MetTrigger;
+  readonly symptoms: readonly Finding[];
+}
 
 /**
  * The wrong data that a defect has left on a server, and how far they can have spread.
@@ -37,10 +45,10 @@ const quorumLosses: ReadonlySet<Finding["kind"]> = new Set(["write-not-on-quorum
 export class WrongData {
   readonly defect: ServerDefect;
   /** When the trigger happened. */
-  readonly #fromNs: number;
+  readonly #triggerNs: number;
   /** The servers that have the wrong data first, and until when. */
-  readonly #untilNs: ReadonlyMap<ServerName, number>;
-  /** From then on, any server can have them. Infinite if they never spread. */
+  readonly #wipeNsByServer: ReadonlyMap<ServerName, number>;
+  /** From then on, any server can have them; `endOfTime` if they never spread. */
   readonly #spreadNs: number;
   /** The symptoms that name the transactions. If there are none, it may be any. */
   readonly #symptomsWithZxids: readonly Finding[];
@@ -52,24 +60,14 @@ export class WrongData {
   /** The trigger's own filter, if it has one. Findings that it rejects are never explained. */
   readonly #concerns: MetTrigger["concerns"];
 
-  constructor(
-    defect: ServerDefect,
-    trigger: MetTrigger,
-    symptoms: readonly Finding[],
-    allFindings: readonly Finding[],
-    facts: Facts,
-  ) {
+  constructor({ defect, trigger, symptoms }: Incident, allFindings: readonly Finding[], facts: Facts) {
     const { server, timeNs } = trigger;
-    const surelyBlamed = symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []));
-    const servers = [...new Set([server, ...surelyBlamed])];
     this.defect = defect;
-    this.#fromNs = timeNs;
+    this.#triggerNs = timeNs;
     this.#concerns = trigger.concerns;
-    this.#untilNs = new Map(
-      [...servers, ...facts.relayed].map((name) => [name, facts.nextWipe(name, timeNs)]),
-    );
     this.#events = new ListedEvents(facts.events);
-    this.#misledNs = this.#findMisled(facts.events);
+
+    // Which data are wrong.
     this.#symptomsWithZxids = symptoms.filter(
       ({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined,
     );
@@ -77,22 +75,30 @@ export class WrongData {
       this.#symptomsWithZxids.length === 0
         ? () => true
         : touchedZnodes(this.#symptomsWithZxids, facts.events);
-    this.#spreadNs = this.#hasCostQuorum(allFindings) ? timeNs : this.#firstLeadNs(servers, facts);
+
+    // Who has them. An observer that may learn from any follower (`relayed`) can get them at once.
+    const surelyBlamed = symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []));
+    const servers = [...new Set([server, ...surelyBlamed])];
+    this.#wipeNsByServer = new Map(
+      [...servers, ...facts.relayed].map((name) => [name, facts.nextWipe(name, timeNs)]),
+    );
+    this.#misledNs = this.#findMisled(facts.events);
+    this.#spreadNs = this.#isLostOnQuorum(allFindings) ? timeNs : this.#firstLeadNs(servers, facts);
   }
 
   /**
    * True if no quorum has one of the affected writes. A server that has lost a write can vote for a leader
    * that never had it. So such a loss can spread at once, even if that server never leads.
    */
-  #hasCostQuorum(findings: readonly Finding[]): boolean {
+  #isLostOnQuorum(findings: readonly Finding[]): boolean {
     return findings.some((finding) => finding.kind === "write-not-on-quorum" && this.#sharesZxids(finding));
   }
 
   /** When one of the servers first leads with the wrong data, that is, before its disk is wiped. */
   #firstLeadNs(servers: readonly ServerName[], facts: Facts): number {
     const times = servers.map((server) => {
-      const leadsNs = facts.leadsFrom(server, this.#fromNs);
-      return leadsNs < this.#untilNs.get(server)! ? leadsNs : Infinity;
+      const leadsNs = facts.leadsFrom(server, this.#triggerNs);
+      return leadsNs < this.#wipeNsByServer.get(server)! ? leadsNs : endOfTime;
     });
     return Math.min(...times);
   }
@@ -108,8 +114,8 @@ export class WrongData {
 
   /** Compares the finding's kind, time, znode and transactions with those of the wrong data. */
   #isAboutTheseData(finding: Finding): boolean {
-    const { kind, path, timeNs = Infinity } = finding;
-    if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
+    const { kind, path, timeNs = endOfTime } = finding;
+    if (findingKinds[kind] !== "data" || timeNs < this.#triggerNs) return false;
     if (this.#concerns?.(finding) === false) return false;
     // A defect that is only known to make replicas differ must not excuse a lost write.
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
@@ -122,11 +128,13 @@ export class WrongData {
    * True if the blamed servers can have had the wrong data. A finding without a time counts as the latest.
    */
   #hasReached(finding: Finding): boolean {
-    const { kind, blame, timeNs = Infinity } = finding;
-    if (this.#spreadNs < Infinity && timeNs >= this.#spreadNs) return true;
+    const { kind, blame, timeNs = endOfTime } = finding;
+    const hasSpread = this.#spreadNs !== endOfTime && timeNs >= this.#spreadNs;
+    if (hasSpread) return true;
     // Wrong data explain a loss on a quorum only after they have spread.
     if (quorumLosses.has(kind)) return false;
-    const isReached = (server: ServerName): boolean => timeNs <= (this.#untilNs.get(server) ?? -Infinity);
+
+    const isReached = (server: ServerName): boolean => this.#hasWrongData(server, timeNs);
     if ("all" in blame) return blame.all.every(isReached);
     return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#wasSeenIn(finding);
   }
@@ -134,15 +142,24 @@ export class WrongData {
   /**
    * For a finding that names no server: true if one of its events, or a client in them, got the wrong data.
    */
-  #wasSeenIn({ events, timeNs = Infinity }: Finding): boolean {
+  #wasSeenIn({ events, timeNs = endOfTime }: Finding): boolean {
     return events.some((index) => {
       const event = this.#events.at(index);
-      return this.#isFromDamaged(event) || (this.#misledNs.get(event.process) ?? Infinity) < timeNs;
+      const misledNs = this.#misledNs.get(event.process) ?? endOfTime;
+      return this.#isFromDamaged(event) || misledNs < timeNs;
     });
   }
 
-  #isFromDamaged({ type, server = "", time }: Event): boolean {
-    return type !== "invoke" && this.#fromNs <= time && time <= (this.#untilNs.get(server) ?? -Infinity);
+  #isFromDamaged({ type, server, time }: Event): boolean {
+    if (type === "invoke" || server === undefined) return false;
+    return this.#hasWrongData(server, time);
+  }
+
+  /** True for a server that got the wrong data first, between the trigger and the next wipe of its disk. */
+  #hasWrongData(server: ServerName, timeNs: number): boolean {
+    const wipeNs = this.#wipeNsByServer.get(server);
+    if (wipeNs === undefined) return false;
+    return this.#triggerNs <= timeNs && timeNs <= wipeNs;
   }
 
   /**
@@ -166,7 +183,8 @@ export class WrongData {
 }
 
 function rangesOverlap(one: Finding, other: Finding): boolean {
-  return one.zxid! <= (other.lastZxid ?? other.zxid!) && other.zxid! <= (one.lastZxid ?? one.zxid!);
+  if (one.zxid === undefined || other.zxid === undefined) return false;
+  return one.zxid <= (other.lastZxid ?? other.zxid) && other.zxid <= (one.lastZxid ?? one.zxid);
 }
 
 /** One `WrongData` for each trigger and defect whose symptoms show wrong data. */
@@ -181,7 +199,7 @@ export function findDamage(
     if (trigger === undefined) continue;
     for (const [defect, ofDefect] of groupBy(ofTrigger, (sighting) => sighting.defect)) {
       const symptoms = ofDefect.map(({ symptom }) => symptom);
-      damage.push(new WrongData(defect, trigger, symptoms, allFindings, facts));
+      damage.push(new WrongData({ defect, trigger, symptoms }, allFindings, facts));
     }
   }
   return damage;

@@ -2,6 +2,7 @@ import { type Event, faultEvents } from "../../model/history/index.ts";
 import type { ServerDisk, ServerName } from "../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { type LogClock, logClock } from "../server-logs/log-clock.ts";
+import { endOfTime } from "../time-units.ts";
 
 /** What is known besides the findings. With less evidence, fewer findings get a cause. */
 export interface CauseEvidence {
@@ -25,7 +26,7 @@ export interface CauseEvidence {
   readonly relayed?: readonly ServerName[] | undefined;
 }
 
-/** Answers questions about the evidence. Times are in ns of the history's time, and infinite for "never". */
+/** Answers questions about the evidence. Times are in ns of the history's time; "never" is `endOfTime`. */
 export class Facts {
   readonly events: readonly Event[];
   readonly faults: ReturnType<typeof faultEvents>;
@@ -72,7 +73,7 @@ export class Facts {
       ({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts",
     );
     for (const [index, change] of roleChanges.entries()) {
-      const endNs = roleChanges[index + 1]?.timeNs ?? Infinity;
+      const endNs = roleChanges[index + 1]?.timeNs ?? endOfTime;
       if (change.kind === "leads" && endNs > timeNs) {
         // A leader synchronizes its followers before it logs that it has a quorum. So its term counts from
         // the previous change.
@@ -80,41 +81,40 @@ export class Facts {
         return Math.max(timeNs, start.timeNs ?? timeNs);
       }
     }
-    return Infinity;
+    return endOfTime;
   }
 
   /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */
   startOfTerm(server: ServerName, timeNs: number): number {
-    const found = this.#eventsOf(server).findLast(
-      (event) => event.kind === "looks for a leader" && event.timeNs! <= timeNs,
-    );
-    return found?.timeNs ?? timeNs;
+    const elections = this.#timesOf("looks for a leader", server);
+    return elections.findLast((electionNs) => electionNs <= timeNs) ?? timeNs;
   }
 
   /** When the server next starts, or looks for a leader, after `timeNs`. */
   next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
-    const found = this.#eventsOf(server).find(
-      (event) => event.kind === kind && (event.timeNs ?? timeNs) > timeNs,
-    );
-    return found?.timeNs ?? Infinity;
+    return this.#timesOf(kind, server).find((eventNs) => eventNs > timeNs) ?? endOfTime;
   }
 
   /**
    * True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when.
    */
   joinsAfter(server: ServerName, timeNs: number): boolean {
-    return this.#eventsOf(server).some(
-      (event) =>
-        ["leads", "DIFF", "TRUNC", "SNAP"].includes(event.kind) && (event.timeNs ?? Infinity) > timeNs,
+    const joins = this.#eventsOf(server).filter(({ kind }) =>
+      ["leads", "DIFF", "TRUNC", "SNAP"].includes(kind),
     );
+    return joins.some((join) => (join.timeNs ?? endOfTime) > timeNs);
   }
 
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
   nextWipe(server: ServerName, timeNs: number): number {
-    const found = this.faults.find(
-      ({ repair, time }) => repair?.server === server && repair.isEmptied && time > timeNs,
-    );
-    return found?.time ?? Infinity;
+    const wipes = this.faults.filter(({ repair }) => repair?.server === server && repair.isEmptied);
+    return wipes.find(({ time }) => time > timeNs)?.time ?? endOfTime;
+  }
+
+  /** When the server logged events of this kind, as far as their times are known. */
+  #timesOf(kind: string, server: ServerName): readonly number[] {
+    const events = this.#eventsOf(server).filter((event) => event.kind === kind);
+    return events.map(({ timeNs }) => timeNs).filter((timeNs) => timeNs !== undefined);
   }
 
   /** The events in a server's log. A time is undefined if the clock cannot place it in the history. */

@@ -11,7 +11,7 @@ import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { includesChange } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
 import type { Facts } from "./facts.ts";
-import { type MetTrigger, isWithin } from "./triggers.ts";
+import { type MetTrigger, isWithin } from "./met-trigger.ts";
 
 /*
  * Matches findings with known defects. A defect has *mechanisms*. Each names a *trigger*, a situation that

@@ -1,9 +1,12 @@
 import { type TriggerKind, serverDefects } from "../../model/defects/index.ts";
-import { type Finding, blamedServers, diskKinds } from "../../model/findings/index.ts";
-import type { ServerName, Zxid } from "../../model/index.ts";
-import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import type { ServerName } from "../../model/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
+import { startOfTime } from "../time-units.ts";
+import { afterAllZxids, initialZxid } from "../zxids.ts";
+import { movedSessions, paddedRecords, tornRecords } from "./disk-triggers.ts";
 import type { Facts } from "./facts.ts";
+import type { MetTrigger } from "./met-trigger.ts";
 
 /*
  * A *trigger* is the situation in which a known defect strikes, such as a disk error. A finding is blamed on
@@ -13,24 +16,6 @@ import type { Facts } from "./facts.ts";
  * A trigger that is too wide would excuse a new bug. So each one is narrowed as far as the evidence allows:
  * to a span of time, a range of zxids, a session or a learner.
  */
-
-/** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
-export interface MetTrigger {
-  readonly kind: TriggerKind;
-  readonly server: ServerName;
-  /** Minus infinity if the server's clock cannot be trusted. */
-  readonly timeNs: number;
-  /** From then on, it can cause no new symptom. */
-  readonly untilNs?: number | undefined;
-  /** It explains only findings about these transactions. */
-  readonly zxids?: ZxidRange | undefined;
-  /** It explains only findings about this session. */
-  readonly session?: string | undefined;
-  /** Limits both its symptoms and their consequences, for example to some znodes. */
-  readonly concerns?: (finding: Finding) => boolean;
-  /** The learner to which the server sent wrong data. The symptom shows there. */
-  readonly learner?: ServerName | undefined;
-}
 
 /** Every trigger that the evidence shows. O(events) for each disk error. */
 export function findTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
@@ -58,7 +43,7 @@ function resolveTrigger(
   facts: Facts,
 ): readonly MetTrigger[] {
   const { kind, timeMs, untilMs, zxids, session, learner: learnerId } = trigger;
-  const timeNs = facts.clock(server, timeMs) ?? -Infinity;
+  const timeNs = facts.clock(server, timeMs) ?? startOfTime;
   const untilNs = facts.clock(server, untilMs);
   const met = { kind, server, timeNs };
 
@@ -70,7 +55,7 @@ function resolveTrigger(
       // What is found on a disk has no time, so its zxid must show that it came later.
       const { after } = zxidsAtRisk(server, timeNs, facts);
       const concerns = (finding: Finding): boolean =>
-        finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after;
+        finding.timeNs !== undefined || (finding.zxid ?? afterAllZxids) > after;
       return [{ ...met, untilNs, concerns }];
     }
     case "proposal-outlives-term":
@@ -107,14 +92,15 @@ const loggingLagNs = 10e9;
  */
 function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
   const safeAgainNs = facts.next("starts", server, timeNs) + loggingLagNs;
-  let after = 0;
-  let newest = 0;
-  for (const { time, zxid = 0, server: answering } of facts.events) {
+  let after = initialZxid;
+  let newest = initialZxid;
+  for (const { time, zxid, server: answering } of facts.events) {
+    if (zxid === undefined) continue;
     if (answering === server && time < timeNs - loggingLagNs) after = Math.max(after, zxid);
     if (time > safeAgainNs && zxid > newest) return { after, to: zxid };
     newest = Math.max(newest, zxid);
   }
-  return { after, to: Infinity };
+  return { after, to: afterAllZxids };
 }
 
 function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[] {
@@ -127,72 +113,6 @@ function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[]
 function followsPowerCut(server: ServerName, timeNs: number, facts: Facts): boolean {
   const termNs = facts.startOfTerm(server, timeNs);
   return powerCuts(server, facts).some((cut) => termNs < cut.timeNs && cut.timeNs < timeNs);
-}
-
-/** Only the disk shows whether an error has left a part of a record. */
-function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]): readonly MetTrigger[] {
-  const behind = findings.filter(
-    ({ kind, severity }) => kind === "records-behind-end" && severity !== "warning",
-  );
-  return logged
-    .filter(({ kind }) => kind === "disk-error")
-    .filter(({ server, zxids }) =>
-      behind.some((finding) => blamedServers(finding.blame).includes(server) && isWithin(finding, zxids)),
-    )
-    .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
-}
-
-/**
- * A trigger for each log file with padding inside a record. The server's memory stays right, and it does not
- * start from that log. So this explains only what is found on the disks.
- */
-function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
-  return disks.flatMap(({ name: server, logs }) =>
-    logs.flatMap(({ path, firstZxid, end }, at): MetTrigger | [] => {
-      if (end.kind !== "damaged" || end.isPadded !== true) return [];
-      const concerns = ({ kind, file, zxid = Infinity }: Finding): boolean => {
-        const isAboutOneFile = kind === "damaged-log" || kind === "records-behind-end";
-        if (isAboutOneFile) return file === path;
-        return kind in diskKinds && zxid >= firstZxid;
-      };
-      const zxids = { after: firstZxid - 1, to: logs[at + 1]?.firstZxid ?? Infinity };
-      return { kind: "padding-in-record", server, timeNs: -Infinity, zxids, concerns };
-    }),
-  );
-}
-
-/** True unless the finding names transactions outside of the range. */
-export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | undefined): boolean {
-  return range === undefined || zxid === undefined || (range.after < zxid && lastZxid! <= range.to);
-}
-
-/**
- * A trigger for each response that a server skipped because the session had moved.
- *
- * A leader logs an error for a write that comes from another server than the session's owner. That write gets
- * no response. The server must have applied that error before it skipped the response. A client moves its
- * session after any breach, so a later refusal is an effect, and not the cause.
- */
-function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
-  const refusedAt = new Map<string, Zxid>();
-  const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
-  for (const { transaction } of records) {
-    const { session, cxid, zxid } = transaction.header;
-    if (refusalIn(transaction.body)?.error === "SessionMoved") refusedAt.set(requestKey(session, cxid), zxid);
-  }
-  if (refusedAt.size === 0) return [];
-  return events.flatMap((event) => {
-    const sessionEvent = parseSessionEvent(event);
-    if (sessionEvent?.f !== "disconnect" || sessionEvent.breach?.kind !== "skipped") return [];
-    const { server, session, breach } = sessionEvent;
-    const refusal = refusedAt.get(requestKey(session, breach.skippedXid));
-    if (refusal === undefined || refusal > breach.zxid) return [];
-    return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
-  });
-}
-
-function requestKey(session: string, xid: number): string {
-  return `${session} ${xid}`;
 }
 
 /** The kinds of findings that trigger other symptoms than themselves. */
@@ -210,7 +130,7 @@ const triggering: ReadonlySet<TriggerKind> = new Set(
 function triggersInFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   return findings
     .filter(({ kind }) => triggering.has(kind))
-    .flatMap(({ kind, blame, timeNs = -Infinity, zxid, lastZxid }) =>
+    .flatMap(({ kind, blame, timeNs = startOfTime, zxid, lastZxid }) =>
       blamedServers(blame).map((server) => ({
         kind,
         server,

@@ -1,0 +1,80 @@
+import { type Finding, blamedServers, diskKinds } from "../../model/findings/index.ts";
+import type { Zxid } from "../../model/index.ts";
+import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
+import { startOfTime } from "../time-units.ts";
+import { afterAllZxids } from "../zxids.ts";
+import { Facts } from "./facts.ts";
+import { type MetTrigger, isWithin } from "./met-trigger.ts";
+
+/* The *triggers*, situations in which a known defect strikes, that only the transaction logs can show. */
+
+/**
+ * A disk error has left a part of a record if the same server has lost intact records after its log's end.
+ */
+export function tornRecords(
+  logged: readonly MetTrigger[],
+  findings: readonly Finding[],
+): readonly MetTrigger[] {
+  const losses = findings.filter(
+    ({ kind, severity }) => kind === "records-behind-end" && severity !== "warning",
+  );
+  const hasCausedLoss = ({ server, zxids }: MetTrigger): boolean =>
+    losses.some((loss) => blamedServers(loss.blame).includes(server) && isWithin(loss, zxids));
+  return logged
+    .filter(({ kind }) => kind === "disk-error")
+    .filter(hasCausedLoss)
+    .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
+}
+
+/**
+ * A trigger for each log file with padding inside a record. The server's memory stays right, and it does not
+ * start from that log. So this explains only what is found on the disks.
+ */
+export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
+  const triggers: MetTrigger[] = [];
+  for (const { name: server, logs } of disks) {
+    for (const [index, { path, firstZxid, end }] of logs.entries()) {
+      if (end.kind !== "damaged" || end.isPadded !== true) continue;
+
+      const concerns = ({ kind, file, zxid = afterAllZxids }: Finding): boolean => {
+        const isAboutOneFile = kind === "damaged-log" || kind === "records-behind-end";
+        if (isAboutOneFile) return file === path;
+        return kind in diskKinds && zxid >= firstZxid;
+      };
+      const zxids = { after: firstZxid - 1, to: logs[index + 1]?.firstZxid ?? afterAllZxids };
+      triggers.push({ kind: "padding-in-record", server, timeNs: startOfTime, zxids, concerns });
+    }
+  }
+  return triggers;
+}
+
+/**
+ * A trigger for each response that a server skipped because the session had moved.
+ *
+ * A leader logs an error for a write that comes from another server than the session's owner. That write gets
+ * no response. The server must have applied that error before it skipped the response. A client moves its
+ * session after any breach, so a later refusal is an effect, and not the cause.
+ */
+export function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
+  const refusalZxids = new Map<string, Zxid>();
+  const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
+  for (const { transaction } of records) {
+    const { session, cxid, zxid } = transaction.header;
+    if (refusalIn(transaction.body)?.error === "SessionMoved")
+      refusalZxids.set(requestKey(session, cxid), zxid);
+  }
+  if (refusalZxids.size === 0) return [];
+
+  return events.flatMap((event) => {
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f !== "disconnect" || sessionEvent.breach?.kind !== "skipped") return [];
+    const { server, session, breach } = sessionEvent;
+    const refusal = refusalZxids.get(requestKey(session, breach.skippedXid));
+    if (refusal === undefined || refusal > breach.zxid) return [];
+    return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
+  });
+}
+
+function requestKey(session: string, xid: number): string {
+  return `${session} ${xid}`;
+}

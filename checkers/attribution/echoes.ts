@@ -1,0 +1,58 @@
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import { preventsStart } from "../server-logs/signatures.ts";
+import { endOfTime, startOfTime } from "../time-units.ts";
+import { Facts } from "./facts.ts";
+import type { Sighting } from "./symptoms.ts";
+
+/**
+ * True if a finding is an *echo*: another check's report of the incident in which a known defect was sighted.
+ * For example, a server logs that it cannot load its database (the `symptom`), and is later found to be down.
+ */
+export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts: Facts): boolean {
+  const [server] = blamedServers(symptom.blame);
+  const isSameServer = server !== undefined && blamedServers(finding.blame).includes(server);
+  const isDeclaredEcho = mechanism.echoes?.includes(finding.kind) === true;
+
+  if (finding.kind === "not-serving") {
+    if (!isSameServer) return false;
+    return isDeclaredEcho || keepsRefusing(server, symptom, facts);
+  }
+
+  if (finding.kind === "server-down" || finding.kind === "cannot-start") {
+    if (!isSameServer || !staysDown(server, symptom, facts)) return false;
+    return isDeclaredEcho || preventsStart(symptom.kind);
+  }
+
+  // A wrong digest directly after a repeated record comes from applying that record twice.
+  if (finding.details?.["followsRepeat"] === true) {
+    if (!isSameServer || symptom.kind !== "logged-twice") return false;
+    return symptom.zxid! < finding.zxid!;
+  }
+
+  return isDeclaredEcho && hasSameSubject(finding, symptom);
+}
+
+/**
+ * A server that loads its database again after an error does not exit if that fails. It tries in every
+ * election, so it runs without serving, and logs the same refusal each time.
+ */
+function keepsRefusing(
+  server: string,
+  { kind, details, timeNs = startOfTime }: Finding,
+  facts: Facts,
+): boolean {
+  const isRepeatedRefusal = preventsStart(kind) && Number(details?.["count"]) > 1;
+  return isRepeatedRefusal && !facts.joinsAfter(server, timeNs);
+}
+
+/** True if the server never reaches an election again after the symptom. */
+function staysDown(server: string, { timeNs = endOfTime }: Finding, facts: Facts): boolean {
+  return facts.next("looks for a leader", server, timeNs) === endOfTime;
+}
+
+/** True if both are about the same event, the same watch (session and path), or the same write (zxid). */
+function hasSameSubject(finding: Finding, symptom: Finding): boolean {
+  if (finding.events.some((index) => symptom.events.includes(index))) return true;
+  if (finding.path !== undefined) return finding.path === symptom.path && finding.session === symptom.session;
+  return finding.zxid !== undefined && finding.zxid === symptom.zxid;
+}
