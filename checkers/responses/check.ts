@@ -8,7 +8,8 @@ import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
 import { collectExchanges } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
-import { type ResponseMismatch, type Topic, replay } from "./replay.ts";
+import type { ResponseMismatch, Topic } from "./replay-tally.ts";
+import { replay } from "./replay.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 export interface ResponsesInput {

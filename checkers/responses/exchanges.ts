@@ -16,6 +16,7 @@ import type { Zxid } from "../../model/zxid.ts";
 import { groupBy } from "../group-by.ts";
 import { placeOfEvent } from "../event-names.ts";
 import type { OperationReference } from "../sentences/index.ts";
+import { initialZxid } from "../zxids.ts";
 
 /*
  * Prepares a history for replay.ts, which lets the znode model answer every request again. The answer depends
@@ -93,15 +94,12 @@ export function collectExchanges(
     const request = pending.get(process);
     pending.delete(process);
     if (request === undefined || event.xid === undefined) continue;
-    // A request that was sent before the reply to its handshake does not name its session yet.
-    const isEarly =
-      isForeign && !hasSessionId(request.connection.connectionState) && hasSessionId({ session });
-    const exchange = completeExchange(
-      isEarly ? connection! : request.connection,
-      request.invocation,
-      event,
-      isForeign,
-    );
+
+    // A request that was sent before the reply to its handshake does not name its session yet. So it belongs
+    // to the connection that its response names.
+    const precedesHandshake = !hasSessionId(request.connection.connectionState) && hasSessionId({ session });
+    const ownConnection = isForeign && precedesHandshake ? connection! : request.connection;
+    const exchange = completeExchange(ownConnection, request.invocation, event, isForeign);
     if (exchange !== undefined) exchanges.push(exchange);
   }
   return exchanges;
@@ -152,7 +150,10 @@ function completeExchange(
       connection.identities = [...identities, { ...identity, id: request.id ?? identity.id }];
     return undefined;
   }
-  if (isForeign && (completion.zxid ?? 0) <= 0) return undefined;
+
+  // Foreign requests are matched with the log by their zxids, so one without a zxid is of no use.
+  const { zxid = initialZxid } = completion;
+  if (isForeign && zxid <= initialZxid) return undefined;
 
   const events = isResponse(completion) ? connection.events.splice(0) : [];
   const exchange = { request, invocation, completion, connectionState, identities, events };

@@ -17,6 +17,7 @@ import {
   createsEphemeral,
 } from "../../model/sequential/znodes/index.ts";
 import type { ValueDifference, DetailsOf, ReportWithout } from "../sentences/index.ts";
+import { initialZxid } from "../zxids.ts";
 import { findDifference } from "./difference.ts";
 import { type Exchange, superuser } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
@@ -56,8 +57,8 @@ export class TransactionChecker {
   readonly #foreign: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
   /** The global sessions; undefined if the log does not begin with the ensemble. */
-  readonly #opened: Set<string> | undefined;
-  readonly #closed = new Set<string>();
+  readonly #globalSessions: Set<string> | undefined;
+  readonly #closedSessions = new Set<string>();
   /** Znodes that have lost a child with its session. */
   readonly #parentsOfExpired = new Set<string>();
 
@@ -65,7 +66,7 @@ export class TransactionChecker {
     this.#foreign = foreign;
     const { features, extendedTypes } = traits;
     this.#tree = tree;
-    this.#opened = tree.lastProcessedZxid === 0 ? new Set() : undefined;
+    this.#globalSessions = tree.lastProcessedZxid === initialZxid ? new Set() : undefined;
     this.#traits = traits;
     this.#quotas = quotas;
     this.#preparation = new RequestPreparation(tree, {
@@ -79,15 +80,18 @@ export class TransactionChecker {
   /** Checks the next transaction, and tracks sessions. Undefined if there is nothing to compare it with. */
   evaluate({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
     if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
-    if (body.type === "createSession") this.#opened?.add(header.session);
-    if (body.type === "closeSession") {
-      const ephemerals = [...this.#tree.ephemeralsOf(header.session)];
-      this.#closed.add(header.session);
-      for (const path of ephemerals) this.#parentsOfExpired.add(parentPath(path));
-      // Not every server lists the ephemeral znodes in the transaction.
-      return body.paths === null ? "right" : toFit(findDifference({ paths: ephemerals }, body));
-    }
+    if (body.type === "createSession") this.#globalSessions?.add(header.session);
+    if (body.type === "closeSession") return this.#closeSession(header.session, body);
     return exchange && this.#checkWrite({ header, body }, exchange);
+  }
+
+  /** The end of a session must delete exactly its ephemeral znodes. */
+  #closeSession(session: string, body: TransactionBody & { type: "closeSession" }): TransactionFit {
+    const ephemerals = [...this.#tree.ephemeralsOf(session)];
+    this.#closedSessions.add(session);
+    for (const path of ephemerals) this.#parentsOfExpired.add(parentPath(path));
+    // Not every server lists the ephemeral znodes in the transaction.
+    return body.paths === null ? "right" : toFit(findDifference({ paths: ephemerals }, body));
   }
 
   #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit | undefined {
@@ -99,19 +103,22 @@ export class TransactionChecker {
     const error = refusal?.error;
     if (foreign !== undefined && circumstantialErrors.has(error)) return "undecided";
 
-    // A server must make a local session global before it creates an ephemeral znode.
-    const isStillLocal =
-      this.#traits.localSessions &&
-      this.#opened?.has(header.session) === false &&
-      isResponse(exchange.completion);
-    const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
-    if (isStillLocal && createsEphemeral(request) && isSessionRejected)
-      return { details: { error }, kind: "session-not-upgraded" };
-    if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(error))
-      return undefined;
-    // With local sessions, a leader cannot tell a closed session of a follower from a local one
-    // (`write-after-end`).
-    if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
+    // A server must make a local session global before it creates an ephemeral znode. If it does not, the
+    // leader rejects the session.
+    const isLocalSession = this.#traits.localSessions && this.#globalSessions?.has(header.session) === false;
+    if (isLocalSession && createsEphemeral(request)) {
+      const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
+      if (isSessionRejected && isResponse(exchange.completion))
+        return { details: { error }, kind: "session-not-upgraded" };
+    }
+
+    if (request.op === "reconfig" || request.op === "closeSession") return undefined;
+    if (sessionErrors.has(error)) return undefined;
+
+    // With local sessions, a leader cannot tell a closed session of a follower from a local one. So only
+    // without them must it refuse the write.
+    const mustRefuse = this.#closedSessions.has(header.session) && !this.#traits.localSessions;
+    if (mustRefuse && refusal === undefined)
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
 
     const logged = { header, body: foreign === undefined ? body : comparable(body, foreign, "log") };
@@ -128,6 +135,7 @@ export class TransactionChecker {
     const quota = this.#checkQuota(parts, refusal);
     if (quota !== undefined) return quota;
 
+    // A lone check travels as a multi with one part.
     const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
     const differenceAs = (ids: readonly AuthId[]): ValueDifference | undefined =>
       findDifference(withOutcomeFirst(this.#preparation.prepare(header, sent, ids)), withOutcomeFirst(body));
@@ -136,12 +144,13 @@ export class TransactionChecker {
     if (difference === undefined) return "right";
 
     // A multi ends at the part that is refused.
-    const executed = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
+    const executedParts = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
     const mayHaveCountedExpiredChild =
-      refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executed.at(-1)?.path ?? "");
+      refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executedParts.at(-1)?.path ?? "");
     if (mayHaveCountedExpiredChild) return "undecided";
 
-    if (executed.some(({ path }) => this.#hasChangedAcl(path) || this.#hasChangedAcl(parentPath(path)))) {
+    const governingPaths = executedParts.flatMap(({ path }) => [path, parentPath(path)]);
+    if (governingPaths.some((path) => this.#hasChangedAcl(path))) {
       // An older ACL can have refused the request, or have allowed what the current one forbids.
       const fitsOlderAcl = refusal?.error === "NoAuth" || differenceAs(unrestricted) === undefined;
       if (fitsOlderAcl) return "undecided";
@@ -158,14 +167,15 @@ export class TransactionChecker {
     parts: readonly (SubRequest | { readonly op: "setACL" })[],
     refusal: RefusedPart | undefined,
   ): TransactionFit | undefined {
+    if (this.#traits.quotas !== "enforced") return undefined;
     // For each part: whether the quota refuses it "always", "never", or "maybe", if the counters are stale.
-    const refusals = parts.map((part) =>
-      this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
-    );
+    const refusals = parts.map((part) => (part.op === "setACL" ? "never" : this.#quotas.refuses(part)));
     if (refusal === undefined)
       return refusals.includes("always") ? { kind: "ignored-quota", details: {} } : undefined;
-    if (refusal.error !== "QuotaExceeded" || refusals[refusal.at] === "never") return undefined;
-    return refusals[refusal.at] === "always" ? "right" : "undecided";
+
+    const expectation = refusals[refusal.at];
+    if (refusal.error !== "QuotaExceeded" || expectation === "never") return undefined;
+    return expectation === "always" ? "right" : "undecided";
   }
 
   /**
@@ -181,8 +191,12 @@ export class TransactionChecker {
     });
     if (node === undefined) return wrong("absent");
     if ((node.children?.size ?? 0) > 0) return wrong("parent");
-    if (this.#tree.containers.has(path))
-      return node.creates > 0 || this.#foreign !== undefined ? "right" : wrong("unused");
+
+    if (this.#tree.containers.has(path)) {
+      const hasHadChild = node.creates > 0;
+      return hasHadChild || this.#foreign !== undefined ? "right" : wrong("unused");
+    }
+
     if (!this.#tree.ttls.has(path)) return wrong("persistent");
     const ageMs = timeMs - Math.min(node.ctime, node.mtime);
     const ttlMs = ttlOf(node.ephemeralOwner);

@@ -1,0 +1,201 @@
+import { fieldsOf } from "../../model/json.ts";
+import {
+  type ClientRequest,
+  type ServerTraits,
+  type ZnodeResponse,
+  type ZnodeResult,
+  ZnodeServer,
+  isWrite,
+} from "../../model/sequential/znodes/index.ts";
+import { counterOf } from "../../model/zxid.ts";
+import { type ReportWithout, type ValueDifference, completeReport } from "../sentences/index.ts";
+import { initialZxid } from "../zxids.ts";
+import { findDifference } from "./difference.ts";
+import { type ConnectionState, type Exchange, hasSessionId, pathOf, referTo } from "./exchanges.ts";
+import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
+import { Quotas } from "./quotas.ts";
+import { ReplayTally } from "./replay-tally.ts";
+import { sessionErrors } from "./transactions.ts";
+
+/** What is wrong with a response, apart from which one it is. */
+type WrongResponse = ReportWithout<"answered">;
+
+interface ResponseContext {
+  /** The model. The caller applies the log to it, up to the zxid of each response. */
+  readonly server: ZnodeServer<ConnectionState>;
+  readonly traits: ServerTraits;
+  readonly quotas: Quotas;
+  /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
+  readonly foreign: ForeignClients | undefined;
+  readonly tally: ReplayTally;
+}
+
+/** Compares the response of a real server with that of the model. An *exchange* is a request and response. */
+export class ResponseChecker {
+  readonly #traits: ServerTraits;
+  readonly #server: ZnodeServer<ConnectionState>;
+  readonly #quotas: Quotas;
+  readonly #foreign: ForeignClients | undefined;
+  readonly #tally: ReplayTally;
+
+  constructor({ server, traits, quotas, foreign, tally }: ResponseContext) {
+    this.#server = server;
+    this.#traits = traits;
+    this.#quotas = quotas;
+    this.#foreign = foreign;
+    this.#tally = tally;
+  }
+
+  /** `writeResult` is the result of the request's transaction, if the log has one. */
+  check(exchange: Exchange, writeResult: ZnodeResponse | undefined): void {
+    // This needs the model's watches as they are before the request.
+    const imitatedDefect = this.#findImitatedDefect(exchange);
+    const deviation = this.#executeAndCompare(exchange, writeResult) ?? imitatedDefect;
+    if (deviation === undefined) return;
+
+    const { request, invocation, completion } = exchange;
+    this.#tally.mismatches.push({
+      topic: "responses",
+      key: completion.index,
+      ...completeReport("answered", referTo(exchange), deviation),
+      at: completion,
+      with: [invocation],
+      path: pathOf(request),
+    });
+  }
+
+  /**
+   * The model imitates some defects of old releases, so that it can check what follows. They are findings all
+   * the same.
+   */
+  #findImitatedDefect({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
+    const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
+    if (completion.type !== "ok") return undefined;
+
+    if (request.op === "exists" && !eventsNeedRead) {
+      const { error } = this.#server.respond({ op: "getData", path: request.path }, connectionState);
+      if (error === "NoAuth") return { kind: "exists-without-permission", details: {} };
+    }
+
+    const removesOneKind = request.op === "removeWatches" && request.kind !== "any";
+    if (removesOneKind && !watchModesCoexist) {
+      const isPersistent = this.#server.hasPersistentWatch(request.path, connectionState);
+      if (isPersistent) return { kind: "half-removed-watch", details: { removed: request.kind } };
+    }
+    return undefined;
+  }
+
+  /** Lets the model execute a read, which may set watches. A write has the result of its transaction. */
+  #executeAndCompare(exchange: Exchange, writeResult: ZnodeResponse | undefined): WrongResponse | undefined {
+    const { request, completion, connectionState } = exchange;
+    const { zxid = initialZxid, error = "ok" } = completion;
+    if (sessionErrors.has(error)) return undefined;
+    if (this.#foreign !== undefined && dependsOnClient(exchange)) {
+      this.#tally.skip("responses", "they depend on who the client is");
+      return undefined;
+    }
+
+    // The log was applied up to this zxid, so the tree is there unless the log lacks it. A zxid such as 2:0
+    // only marks the start of an epoch, and is in no log.
+    if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
+      return { kind: "uncommitted-zxid", details: {} };
+
+    if (completion.f === "ping") return undefined;
+    const dependsOnWatches = request.op === "checkWatches" || request.op === "removeWatches";
+    if (dependsOnWatches && !connectionState.isComplete) return undefined;
+
+    const expected = isWrite(request) ? writeResult : this.#server.respond(request, connectionState);
+    if (expected !== undefined) return this.#compareResult(exchange, expected);
+    // The log lacks this write. If it succeeded, the check `acknowledged-on-disk` reports that.
+    return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
+  }
+
+  #compareResult(exchange: Exchange, expected: ZnodeResponse): WrongResponse | undefined {
+    const { request, completion } = exchange;
+    const actual = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
+    const deviation = (difference: ValueDifference | undefined): WrongResponse | undefined =>
+      difference && { kind: this.#wrongResultKind(exchange), details: { difference } };
+
+    // Servers write below /zookeeper without a transaction, so the model's tree does not apply there.
+    if ("path" in request && request.path.startsWith("/zookeeper"))
+      return deviation(this.#differenceOfCounters(exchange));
+
+    this.#tally.checked.responses++;
+    if (expected.error !== null) {
+      const results = request.op === "multi" ? expected.results : undefined;
+      return deviation(findDifference({ outcome: expected.error, results }, actual));
+    }
+
+    const expectedResult = { outcome: "ok", ...this.#resultForRelease(request, expected.result) };
+    if (this.#foreign !== undefined) {
+      const visible = withoutUnsentStats(comparable(expectedResult, this.#foreign, "log"), actual);
+      return deviation(findDifference(visible, comparable(actual, this.#foreign, "history")));
+    }
+
+    const wrong = findDifference(expectedResult, withoutAddresses(actual));
+    if (wrong === undefined || request.op !== "multi") return deviation(wrong);
+    // A multi that only lacks the Stats of its creates gets a kind of its own.
+    const apartFromStats = findDifference(withoutUnsentStats(expectedResult, actual), actual);
+    return deviation(apartFromStats) ?? { kind: "multi-without-stat", details: { difference: wrong } };
+  }
+
+  /** The rule that a wrong result breaks. */
+  #wrongResultKind({ request, completion }: Exchange): "foreign-watch" | "wrong-write-result" | "wrong-read" {
+    const { persistentWatches, watchModesCoexist } = this.#traits.features;
+    const hasOneModePerPath = persistentWatches && !watchModesCoexist;
+    const hasFoundWatch = request.op === "checkWatches" && completion.type === "ok";
+    if (hasFoundWatch && hasOneModePerPath) return "foreign-watch";
+    return isWrite(request) ? "wrong-write-result" : "wrong-read";
+  }
+
+  /** Checks a read of a quota's counters, whose data begin like "count=3,bytes=17". */
+  #differenceOfCounters({ request, completion }: Exchange): ValueDifference | undefined {
+    if (request.op !== "getData" || completion.type !== "ok") return undefined;
+    if (this.#traits.quotas === "ignored") return undefined;
+    const data = this.#quotas.countersOf(request.path);
+    if (data === undefined) return undefined;
+
+    this.#tally.checked.responses++;
+    const [counters] = /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"])) ?? [];
+    return findDifference({ data }, { data: counters });
+  }
+
+  /** The parts of the model's result that this request gets from this release. */
+  #resultForRelease({ op }: ClientRequest, result: ZnodeResult): object {
+    if (op === "check") return {};
+    if (this.#traits.features.extendedOperations) return withoutAddresses(result);
+    // Older releases return no Stat for a create, alone or in a multi.
+    const results = result.results?.map((result) =>
+      result.op === "create" ? { ...result, stat: undefined } : result,
+    );
+    return op === "create" ? { path: result.path } : { ...result, results };
+  }
+}
+
+function dependsOnClient({ request, completion, connectionState }: Exchange): boolean {
+  if (circumstantialErrors.has(completion.error) || request.op === "whoAmI") return true;
+  return request.op === "getEphemerals" && !hasSessionId(connectionState);
+}
+
+/** The history does not have the clients' addresses, so only the digest identities of whoAmI are compared. */
+function withoutAddresses(result: object): object {
+  const { identities } = result as ZnodeResult;
+  return identities === undefined
+    ? result
+    : { ...result, identities: identities.filter(({ scheme }) => scheme === "digest") };
+}
+
+/** A client may send a create or a getChildren of the older kind, whose response has no Stat. */
+function withoutUnsentStats(expected: object, actual: object): object {
+  const expectedResult = expected as ZnodeResult;
+  const actualResult = actual as ZnodeResult;
+  const results = expectedResult.results?.map((result, i) =>
+    result.op === "create" ? withoutUnsentStats(result, actualResult.results?.[i] ?? {}) : result,
+  );
+  const isOptional = "path" in expectedResult || "children" in expectedResult;
+  return {
+    ...expectedResult,
+    results,
+    stat: isOptional && actualResult.stat === undefined ? undefined : expectedResult.stat,
+  };
+}
