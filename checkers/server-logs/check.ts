@@ -1,5 +1,8 @@
 import { type Event, type Finding, plural, severities } from "../../model/index.ts";
+import { sumBy } from "../collections.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import { describeFinding, type DetailsOf } from "../sentences/index.ts";
+import { endOfTime } from "../time-units.ts";
 import { type Verdict, outcomeOfSeverity } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
 import { logClock } from "./log-clock.ts";
@@ -64,32 +67,32 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     return { ...common, verdict: "holds", detail, findings, coverage, counts };
   }
 
-  const quoted = errors.slice(0, quotedMax).map(describeFinding);
-  const detail =
-    quoted.join(" ") + (errors.length > quotedMax ? ` (and ${errors.length - quotedMax} more)` : "");
+  let detail = errors.slice(0, quotedMax).map(describeFinding).join(" ");
+  if (errors.length > quotedMax) detail += ` (and ${errors.length - quotedMax} more)`;
   const verdict = outcomeOfSeverity[first.severity];
-  const time = first.timeNs === undefined || context.zeroMs === undefined ? {} : { time: first.timeNs };
+  // Without a run, a finding's time is not a time of any history.
+  const time = context.zeroMs === undefined ? undefined : first.timeNs;
+  const violation = omitUndefined({ summary: detail, isInDetail: true, events: [], time });
   const evidence = logs.flatMap(({ server, complaints }) =>
     complaints.map(({ line, text, count }) => ({ server, line, text, count })),
   );
-  return {
+
+  return omitUndefined({
     ...common,
     verdict,
     detail,
     findings,
     coverage,
-    ...(verdict === "violated"
-      ? { violation: { summary: detail, isInDetail: true, events: [], ...time } }
-      : {}),
-    counts: { ...counts, unexplained: evidence.reduce((sum, { count }) => sum + count, 0) },
+    violation: verdict === "violated" ? violation : undefined,
+    counts: { ...counts, unexplained: sumBy(evidence, ({ count }) => count) },
     evidence,
-  };
+  });
 }
 
 /** Only the first findings are quoted, so a violation must come before earlier errors that are undecided. */
 function bySeverityThenTime(a: Finding, b: Finding): number {
   const bySeverity = severities.indexOf(a.severity) - severities.indexOf(b.severity);
-  return bySeverity || (a.timeNs ?? Infinity) - (b.timeNs ?? Infinity);
+  return bySeverity || (a.timeNs ?? endOfTime) - (b.timeNs ?? endOfTime);
 }
 
 function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContext): readonly Finding[] {
@@ -101,18 +104,18 @@ function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContex
     if (first === undefined) return [];
     return [{ ...symptom, timeMs: first.timeMs, count: matching.length, issue: undefined }];
   });
-  return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) => {
-    const timeNs = clock(server, timeMs);
-    return {
+
+  return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) =>
+    omitUndefined({
       kind,
       severity,
       blame: { all: [server] },
-      ...(timeNs === undefined ? {} : { timeNs }),
+      timeNs: clock(server, timeMs),
       events: [],
-      ...(issue === undefined ? {} : { causes: [issue] }),
+      causes: issue === undefined ? undefined : [issue],
       details: { server, count, timeMs, zeroMs, quote } satisfies DetailsOf<typeof kind>,
-    };
-  });
+    }),
+  );
 }
 
 function countOrdinary(logs: readonly ReadServerLog[]): { readonly [cause: string]: number } {

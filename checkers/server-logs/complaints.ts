@@ -60,10 +60,10 @@ const commitFailed: Classification = { kind: "commit-failed", severity: "undecid
 export class Complaints {
   readonly #explains: Explains;
   readonly #patterns: readonly LogPattern[];
-  readonly #found = new Map<string, Complaint>();
+  readonly #complaints = new Map<string, Complaint>();
   readonly #ordinary = new Map<Cause, number>();
-  /** Line of the newest error that can end a process. */
-  #reasonLine = Number.NEGATIVE_INFINITY;
+  /** The line of the newest error that can end a process, if there was one. */
+  #reasonLine: number | undefined;
   readonly #snapshotWarnings = new SnapshotWarnings();
   /**
    * True if the server has reported a tree that differs from the leader's, and has received no snapshot
@@ -87,7 +87,7 @@ export class Complaints {
   }
 
   get all(): readonly Complaint[] {
-    return [...this.#found.values()];
+    return [...this.#complaints.values()];
   }
 
   /** Errors that are not complaints, by their cause. */
@@ -99,17 +99,19 @@ export class Complaints {
     const { message, text, exceptions } = entry;
     if (message.startsWith("New election. ")) this.#elections++;
     this.#snapshotWarnings.take(entry);
-    if (this.#snapshotWarnings.isHarmless(entry)) return this.#count("fuzzy snapshots");
+    if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
     if (receivedSnapshot.test(message)) this.#hasDiverged = false;
     else this.#hasDiverged ||= digestMismatch.test(message);
 
     if (!this.#tryRecordUserPattern(text, entry)) this.#classifyMessage(entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
-      if (!this.#tryRecordUserPattern(line, entry) && !this.#tryRecordSymptom(line, entry))
-        this.#classifyError(line, entry);
+      const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
+      if (!isRecorded) this.#classifyError(line, entry);
     }
-    if (message.startsWith("Failed to process ") && this.#reasonLine === entry.line) this.#dumpsExpected++;
+
+    const hasRecordedError = this.#reasonLine === entry.line;
+    if (hasRecordedError && message.startsWith("Failed to process ")) this.#dumpsExpected++;
   }
 
   /** Skips the messages that only accompany another error, so that one incident counts once. */
@@ -118,9 +120,12 @@ export class Complaints {
     const isError = level === "ERROR" || level === "FATAL";
     if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#classifyError(message, entry);
-    if (!isError || entry.exceptions.length > 0 || announcement.test(message)) return;
-    const isExplained = entry.line - this.#reasonLine <= reasonLinesMax;
-    if (/^Exiting JVM with code \d+/.test(message) && isExplained) return;
+    if (!isError) return;
+
+    const accompaniesException = entry.exceptions.length > 0 || announcement.test(message);
+    if (accompaniesException) return;
+    const followsReason = this.#reasonLine !== undefined && entry.line - this.#reasonLine <= reasonLinesMax;
+    if (/^Exiting JVM with code \d+/.test(message) && followsReason) return;
     if (message.startsWith("Dumping request buffer") && this.#dumpsExpected > 0) {
       this.#dumpsExpected--;
       return;
@@ -130,12 +135,14 @@ export class Complaints {
 
   /** Records the text as the first matching pattern says. Returns false if none matches. */
   #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
-    const found = this.#patterns.find(({ pattern }) => pattern.test(text));
-    if (found === undefined) return false;
+    const match = this.#patterns.find(({ pattern }) => pattern.test(text));
+    if (match === undefined) return false;
     this.#reasonLine = entry.line;
-    const { verdict, issue, summary = text } = found;
+    const { verdict, issue, summary = text } = match;
     if (verdict === "holds") return true;
-    const key = `${found.pattern.source} ${found.summary === undefined ? withoutNumbers(text) : ""}`;
+
+    // With a summary, all matches are one complaint. Otherwise each different text is one.
+    const key = `${match.pattern.source} ${match.summary === undefined ? withoutNumbers(text) : ""}`;
     this.#add(
       key,
       { kind: "user-pattern", severity: severityOfVerdict[verdict], issue, quote: summary },
@@ -147,28 +154,30 @@ export class Complaints {
 
   /** Records the text as a symptom. Returns false if it has the signature of none. */
   #tryRecordSymptom(text: string, entry: LogEntry): boolean {
-    const found = signatures.find(({ pattern }) => pattern.test(text));
-    if (found === undefined) return false;
+    const match = signatures.find(({ pattern }) => pattern.test(text));
+    if (match === undefined) return false;
     this.#reasonLine = entry.line;
-    const { kind, severity, followsDiskErrors = false } = found;
+    const { kind, severity, followsDiskErrors = false } = match;
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
-    this.#add(preventsStart(kind) ? `${kind} ${this.#elections}` : kind, { kind, severity }, text, entry);
+    const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
+    this.#add(key, { kind, severity }, text, entry);
     return true;
   }
 
   #classifyError(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
     // A routine cause needs no fault to explain it, and is no reason for an exit.
-    const isRoutine = cause !== undefined && routineCauses.has(cause);
-    if (!isRoutine) this.#reasonLine = entry.line;
-    if (cause !== undefined && (isRoutine || this.#explains(cause, entry.timeMs))) return this.#count(cause);
+    if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
+
+    this.#reasonLine = entry.line;
+    if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#add(commitFailed.kind, commitFailed, text, entry);
     const quote = shortened(text);
     this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", quote }, text, entry);
   }
 
-  #count(cause: Cause): void {
+  #countOrdinary(cause: Cause): void {
     this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
   }
 
@@ -176,18 +185,18 @@ export class Complaints {
   #add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
     // A flood of unknown errors must not push out a symptom.
     const sizeMax = classification.kind === "unknown-error" ? complaintsMax : 2 * complaintsMax;
-    const fits = this.#found.has(wantedKey) || this.#found.size < sizeMax;
+    const fits = this.#complaints.has(wantedKey) || this.#complaints.size < sizeMax;
     const key = fits ? wantedKey : overflowKey;
-    const before = this.#found.get(key);
-    if (before !== undefined) this.#found.set(key, { ...before, count: before.count + 1 });
-    else
-      this.#found.set(key, {
-        ...(fits ? classification : overflow),
-        text: shortened(text),
-        count: 1,
-        line,
-        timeMs,
-      });
+    const storedClassification = fits ? classification : overflow;
+
+    const complaint = this.#complaints.get(key) ?? {
+      ...storedClassification,
+      text: shortened(text),
+      count: 0,
+      line,
+      timeMs,
+    };
+    this.#complaints.set(key, { ...complaint, count: complaint.count + 1 });
   }
 }
 

@@ -11,7 +11,8 @@ export { logClock } from "./log-clock.ts";
 export { preventsStart } from "./signatures.ts";
 export type { ServerEvent, ServerEventKind, ZxidRange } from "./server-events.ts";
 
-export { parseEntryHead, unwrap } from "./layouts.ts";
+export { parseEntryHead } from "./layouts.ts";
+export { unwrap } from "./unwrap.ts";
 
 export { describeDetails } from "./server-events.ts";
 export { milestones } from "./milestones.ts";

@@ -1,4 +1,5 @@
-import { type EntryHead, type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
+import { type EntryHead, type LogLevel, parseEntryHead } from "./layouts.ts";
+import { unwrap } from "./unwrap.ts";
 
 /** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {

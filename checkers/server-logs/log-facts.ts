@@ -1,4 +1,6 @@
 import type { Zxid } from "../../model/index.ts";
+import { initialZxid } from "../zxids.ts";
+import { hexIn } from "./hex-in.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
 
 /** What a server was doing when its log ended. */
@@ -30,11 +32,11 @@ export class LogFacts {
   /** The newest zxid that a refused client had seen, and the server's own at that moment. */
   refused: { readonly seen: Zxid; readonly own: Zxid } | undefined;
   /** The newest zxid that it had applied before its last start. */
-  appliedBeforeStart: Zxid = 0;
+  appliedBeforeStart: Zxid = initialZxid;
   /** The setting jute.maxbuffer. */
   maxBufferBytes: number | undefined;
   /** The newest zxid of which it has taken a snapshot. */
-  #applied: Zxid = 0;
+  #newestSnapshotZxid: Zxid = initialZxid;
   /** The role that it last announced. `last` has it only once the server serves. */
   #role: LastState["role"];
 
@@ -47,23 +49,24 @@ export class LogFacts {
     // A few words may precede the number: "jute.maxbuffer value is 1048575".
     const [, limit] = /\bjute\.maxbuffer\D{1,12}(\d+)/.exec(message) ?? [];
     if (limit !== undefined) this.maxBufferBytes = Number(limit);
+
     if (message.includes("0x")) this.#takeZxids(message);
     this.#takeRole(message);
-    this.#takeState(entry);
+    if (signsOfStart.test(message)) this.#takeStart(entry);
+    else this.#takeState(entry);
   }
 
   #takeZxids(message: string): void {
-    const hex = (pattern: RegExp): Zxid | undefined => {
-      const found = pattern.exec(message)?.[1];
-      return found === undefined ? undefined : Number.parseInt(found, 16);
-    };
-    const seen = hex(/ as it has seen zxid 0x([0-9a-f]+)/);
-    const own = hex(/(?:our last zxid is |proposed zxid=)0x([0-9a-f]+)/);
-    const applied = hex(/^Snapshotting: 0x([0-9a-f]+)/);
-    this.zxid = own ?? applied ?? this.zxid;
-    this.#applied = Math.max(this.#applied, applied ?? 0);
-    if (seen !== undefined && own !== undefined && seen >= (this.refused?.seen ?? 0))
-      this.refused = { seen, own };
+    const own = hexIn(message, /(?:our last zxid is |proposed zxid=)0x([0-9a-f]+)/);
+    const snapshotZxid = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/);
+    this.zxid = own ?? snapshotZxid ?? this.zxid;
+    if (snapshotZxid !== undefined)
+      this.#newestSnapshotZxid = Math.max(this.#newestSnapshotZxid, snapshotZxid);
+
+    // The refusal of a client has both zxids in one message.
+    const seen = hexIn(message, / as it has seen zxid 0x([0-9a-f]+)/);
+    if (seen === undefined || own === undefined) return;
+    if (this.refused === undefined || seen >= this.refused.seen) this.refused = { seen, own };
   }
 
   #takeRole(message: string): void {
@@ -73,39 +76,59 @@ export class LogFacts {
     if (name !== undefined) this.#role = roles.get(name.toLowerCase()) ?? this.#role;
   }
 
-  #takeState({ message, timeMs, exceptions }: LogEntry): void {
-    const { state, reason, sinceMs } = this.last;
-    const exception = exceptions[0] && textOfException(exceptions[0]);
-    const enter = (next: LastState["state"], why?: string): void => {
-      const role = next === "serves" ? this.#role : undefined;
-      this.last = { state: next, role, sinceMs: next === state ? sinceMs : timeMs, reason: why };
-      if (next === "serves") this.failedJoins = 0;
-    };
-
-    if (signsOfStart.test(message)) {
-      const isStandalone = message.startsWith("Starting server");
-      if (message.startsWith("Starting")) this.#role = isStandalone ? "standalone" : undefined;
-      this.appliedBeforeStart = this.#applied;
-      // A standalone server serves unless it logs a failure.
-      return enter(isStandalone ? "serves" : "starts");
-    }
-    if (signsOfService.test(message)) return enter("serves");
-    if (state === "unknown" && signsOfSessions.test(message)) return enter("serves");
-
-    if (message === "LOOKING") return enter("joins", state === "joins" ? reason : undefined);
-    if (state !== "serves" && /^Exception when (following|observing) the leader/.test(message)) {
-      this.failedJoins++;
-      return enter("joins", exception);
-    }
-    if (state === "joins" && /^Cannot open channel to \d+ at election address/.test(message))
-      return enter("joins", reason ?? message);
-
-    // The first failure is the cause, so later messages do not replace it.
-    if (state === "has failed") return;
-    if (signsOfFailure.test(message)) enter("has failed", exception ?? message);
-    else if (/^Exiting JVM with code [1-9]/.test(message)) enter("has failed", message);
-    else if (/^(Exiting normally|QuorumPeer main thread exited)/.test(message)) enter("has stopped");
+  #takeStart({ message, timeMs }: LogEntry): void {
+    const isStandalone = message.startsWith("Starting server");
+    if (message.startsWith("Starting")) this.#role = isStandalone ? "standalone" : undefined;
+    this.appliedBeforeStart = this.#newestSnapshotZxid;
+    // A standalone server serves unless it logs a failure.
+    this.#enter({ state: isStandalone ? "serves" : "starts" }, timeMs);
   }
+
+  #takeState(entry: LogEntry): void {
+    const { message, timeMs } = entry;
+    const hasFailedToJoin = this.last.state !== "serves" && signsOfLostLeader.test(message);
+    if (hasFailedToJoin) {
+      this.failedJoins++;
+      this.#enter({ state: "joins", reason: firstExceptionOf(entry) }, timeMs);
+      return;
+    }
+
+    const next = nextState(this.last, entry);
+    if (next !== undefined) this.#enter(next, timeMs);
+  }
+
+  #enter({ state, reason }: NextState, timeMs: number | undefined): void {
+    const role = state === "serves" ? this.#role : undefined;
+    const sinceMs = state === this.last.state ? this.last.sinceMs : timeMs;
+    this.last = { state, role, sinceMs, reason };
+    if (state === "serves") this.failedJoins = 0;
+  }
+}
+
+type NextState = Pick<LastState, "state" | "reason">;
+
+/** Undefined if the entry says nothing about the server's state. */
+function nextState({ state, reason }: LastState, entry: LogEntry): NextState | undefined {
+  const { message } = entry;
+  if (signsOfService.test(message)) return { state: "serves" };
+  if (state === "unknown" && signsOfSessions.test(message)) return { state: "serves" };
+
+  // While a server keeps trying to join, it keeps the reason why that has failed.
+  if (message === "LOOKING") return { state: "joins", reason: state === "joins" ? reason : undefined };
+  if (state === "joins" && /^Cannot open channel to \d+ at election address/.test(message))
+    return { state: "joins", reason: reason ?? message };
+
+  // The first failure is the cause, so later messages do not replace it.
+  if (state === "has failed") return undefined;
+  if (signsOfFailure.test(message))
+    return { state: "has failed", reason: firstExceptionOf(entry) ?? message };
+  if (/^Exiting JVM with code [1-9]/.test(message)) return { state: "has failed", reason: message };
+  if (/^(Exiting normally|QuorumPeer main thread exited)/.test(message)) return { state: "has stopped" };
+  return undefined;
+}
+
+function firstExceptionOf({ exceptions: [first] }: LogEntry): string | undefined {
+  return first && textOfException(first);
 }
 
 const roles: ReadonlyMap<string, LastState["role"]> = new Map([
@@ -121,5 +144,6 @@ const signsOfService =
 /** All that a rotated log may show of a long term. */
 const signsOfSessions =
   /^(Committing global session|Submitting global closeSession|Expiring session)| as it has seen zxid /;
+const signsOfLostLeader = /^Exception when (following|observing) the leader/;
 const signsOfFailure =
   /exiting abnormally|^Unable to load database on disk|^Severe unrecoverable error|^Terminating due to java\.lang\.|^# A fatal error has been detected/;

@@ -2,6 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EarlyExpiries } from "./early-expiries.ts";
+import { EmbeddedEvents } from "./embedded-events.ts";
 import { LateAppends } from "./late-appends.ts";
 import { LateCommits } from "./late-commits.ts";
 import { LateProposals } from "./late-proposals.ts";
@@ -14,11 +15,12 @@ import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { RelayedSessions } from "./relayed-sessions.ts";
-import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
+import type { ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
+import { ZookeeperEvents } from "./zookeeper-events.ts";
 
 /** What the log of one server shows. */
 export interface ReadServerLog {

@@ -1,8 +1,10 @@
 import { type TriggerKind, type Zxid, epochOf, makeZxid } from "../../model/index.ts";
+import { afterAllZxids } from "../zxids.ts";
 import { responseWithoutStat } from "./complaints.ts";
+import { hexIn } from "./hex-in.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
-import { ordinaryCause } from "./ordinary.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
+import { TermDiskErrors } from "./term-disk-errors.ts";
 
 /**
  * A moment at which a server's log shows the trigger of a known defect. Only a symptom can tell whether it
@@ -20,10 +22,7 @@ export interface LoggedTrigger {
   readonly learner?: number;
 }
 
-const writesEpoch = /\bQuorumPeer\.(writeLongToFile|set\w+Epoch)\b|\bAtomicFileWritingIdiom\b/;
 const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadcast/;
-/** A server writes the header of a log right after it has created the file. */
-const headerMsMax = 5000;
 
 /**
  * Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well.
@@ -37,57 +36,66 @@ const headerMsMax = 5000;
  * For example, a start between the second and the third step is the trigger `crash-before-epoch`.
  */
 export class TermTriggers {
-  #all: LoggedTrigger[] = [];
+  #triggers: LoggedTrigger[] = [];
   #previousEvent: ServerEvent["kind"] | undefined;
   /** The synchronization in progress. */
   #sync: ServerEvent | undefined;
   /** True from the start of a synchronization until the server has written the new epoch. */
   #isEpochUnwritten = false;
-  /** The DIFFs since its start, and whether the last one began its current term. */
+  /** The DIFFs since it last started or led. */
   #diffs: ZxidRange[] = [];
-  #isAfterDiff = false;
-  /** The disk errors of this term. A full disk fails many times, and each kind is reported once. */
-  readonly #diskErrors = new Set<TriggerKind>();
-  /** When it last created a transaction log. */
-  #newLogMs = -Infinity;
+  /** Its last synchronization, if that was a DIFF, and it has not started or led since. */
+  #lastDiff: ZxidRange | undefined;
+  readonly #diskErrors = new TermDiskErrors();
 
   get all(): readonly LoggedTrigger[] {
-    return this.#all;
+    return this.#triggers;
   }
 
   /** `events` are those that this entry reports. */
-  take({ message, text: line, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  take(entry: LogEntry, events: readonly ServerEvent[]): void {
+    const { message, exceptions, timeMs } = entry;
     for (const event of events) this.#takeEvent(event);
     this.#takeLogFile(message, timeMs);
+
     for (const text of exceptions.map(textOfException)) {
-      if (ordinaryCause(text) === "disk") this.#takeDiskError(text, line, timeMs);
+      const diskErrors = this.#diskErrors.take(text, entry, { isSynchronizing: this.#sync !== undefined });
+      for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
       if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#refusedLeader(timeMs);
-      if (responseWithoutStat.test(text)) this.#all.push({ kind: "commit-failed", timeMs });
+      if (responseWithoutStat.test(text)) this.#triggers.push({ kind: "commit-failed", timeMs });
     }
+
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
-      this.#all.push({ kind: "optimized-watch-manager", timeMs });
+      this.#triggers.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
     if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) this.#wroteEpoch(timeMs);
   }
 
   /** If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins. */
   #takeLogFile(message: string, timeMs: number | undefined): void {
-    const [, verb, hex] = /^(Creating new|Delete empty tail) log file.* log\.([0-9a-f]+)/.exec(message) ?? [];
-    if (hex === undefined) return;
-    const before = Number.parseInt(hex, 16) - 1;
-    if (verb === "Creating new") {
-      this.#newLogMs = timeMs ?? -Infinity;
-      this.#endDeletedRange(before);
-    } else if (this.#previousEvent !== "starts" && this.#diskErrors.has("disk-error-in-new-log"))
-      this.#all.push({ kind: "open-log-deleted", timeMs, zxids: { after: before, to: Infinity } });
+    const createdZxid = hexIn(message, /^Creating new log file.* log\.([0-9a-f]+)/);
+    if (createdZxid !== undefined) {
+      this.#diskErrors.noteNewLog(timeMs);
+      this.#endDeletedRange(createdZxid - 1);
+    }
+
+    const deletedZxid = hexIn(message, /^Delete empty tail log file.* log\.([0-9a-f]+)/);
+    // A server that has just started has no open log.
+    const isLogOpen = this.#previousEvent !== "starts" && this.#diskErrors.hasFailedInNewLog;
+    if (deletedZxid !== undefined && isLogOpen) {
+      const zxids = { after: deletedZxid - 1, to: afterAllZxids };
+      this.#triggers.push({ kind: "open-log-deleted", timeMs, zxids });
+    }
   }
 
   /** Ends the range of the last deleted log, if it is still open and the server has not restarted since. */
   #endDeletedRange(to: Zxid): void {
-    const at = this.#all.findLastIndex(({ kind }) => kind === "open-log-deleted" || kind === "restart");
-    const last = this.#all[at];
-    if (last?.zxids?.to === Infinity) this.#all[at] = { ...last, zxids: { ...last.zxids, to } };
+    const index = this.#triggers.findLastIndex(
+      ({ kind }) => kind === "open-log-deleted" || kind === "restart",
+    );
+    const last = this.#triggers[index];
+    if (last?.zxids?.to === afterAllZxids) this.#triggers[index] = { ...last, zxids: { ...last.zxids, to } };
   }
 
   #takeEvent(event: ServerEvent): void {
@@ -98,15 +106,15 @@ export class TermTriggers {
         break;
       case "looks for a leader":
         if (this.#previousEvent !== undefined && this.#previousEvent !== "starts")
-          this.#all.push({ kind: "term-ended", timeMs });
+          this.#triggers.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
-        this.#diskErrors.clear();
+        this.#diskErrors.endTerm();
         break;
       case "leads":
         this.#endTriggers("newer-epoch-accepted", timeMs);
         for (const diff of this.#diffs.splice(0))
-          this.#all.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
-        this.#isAfterDiff = false;
+          this.#triggers.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
+        this.#lastDiff = undefined;
         break;
       case "DIFF":
       case "TRUNC":
@@ -120,11 +128,13 @@ export class TermTriggers {
 
   /** Reports what the previous process has left unfinished. */
   #takeStart(timeMs: number | undefined): void {
-    if (this.#previousEvent !== undefined) this.#all.push({ kind: "restart", timeMs });
-    if (this.#isEpochUnwritten) this.#all.push({ kind: "crash-before-epoch", timeMs });
-    if (this.#isAfterDiff) this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
+    if (this.#previousEvent !== undefined) this.#triggers.push({ kind: "restart", timeMs });
+    if (this.#isEpochUnwritten) this.#triggers.push({ kind: "crash-before-epoch", timeMs });
+    if (this.#lastDiff !== undefined)
+      this.#triggers.push({ kind: "crash-after-diff", timeMs, zxids: this.#lastDiff });
+
     this.#diffs = [];
-    this.#isAfterDiff = false;
+    this.#lastDiff = undefined;
     this.#sync = undefined;
   }
 
@@ -134,35 +144,17 @@ export class TermTriggers {
     this.#endTriggers("newer-epoch-accepted", timeMs);
     this.#sync = event;
     this.#isEpochUnwritten = true;
-    this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
-    if (this.#isAfterDiff) this.#diffs.push(zxids!);
-    if (kind === "SNAP") this.#all.push({ kind: "snap", timeMs });
+    this.#lastDiff = kind === "DIFF" ? zxids : undefined;
+    if (this.#lastDiff !== undefined) this.#diffs.push(this.#lastDiff);
+    if (kind === "SNAP") this.#triggers.push({ kind: "snap", timeMs });
   }
 
   /** Only the exception proves it, because 3.4 does not log the end of a synchronization. */
   #takeInterruption(timeMs: number | undefined): void {
     if (this.#sync === undefined) return;
     if (this.#sync.kind === "SNAP")
-      this.#all.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
-    this.#all.push({ kind: "sync-interrupted", timeMs });
-  }
-
-  #takeDiskError(exception: string, line: string, timeMs: number | undefined): void {
-    const isOfSync =
-      this.#sync !== undefined &&
-      exception.includes("FileTxnLog.") &&
-      !exception.includes("SyncRequestProcessor.");
-    const kinds: TriggerKind[] = [writesEpoch.test(exception) ? "disk-error-in-election" : "disk-error"];
-    // A LearnerHandler writes an epoch only in `Leader.getEpochToPropose`, which can be too far down in the
-    // stack to show.
-    if (writesEpoch.test(exception) && line.includes("LearnerHandler")) kinds.push("disk-error-in-new-epoch");
-    if (isOfSync) kinds.push("disk-error-in-sync");
-    if (exception.includes("FileTxnLog.append") && (timeMs ?? Infinity) - this.#newLogMs <= headerMsMax)
-      kinds.push("disk-error-in-new-log");
-    for (const kind of kinds.filter((kind) => !this.#diskErrors.has(kind))) {
-      this.#diskErrors.add(kind);
-      this.#all.push({ kind, timeMs });
-    }
+      this.#triggers.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
+    this.#triggers.push({ kind: "sync-interrupted", timeMs });
   }
 
   #wroteEpoch(untilMs: number | undefined): void {
@@ -173,14 +165,14 @@ export class TermTriggers {
   /** The server refuses its leader in every election. All these refusals are one trigger. */
   #refusedLeader(timeMs: number | undefined): void {
     const kind = "newer-epoch-accepted";
-    if (!this.#all.some((trigger) => trigger.kind === kind && trigger.untilMs === undefined))
-      this.#all.push({ kind, timeMs });
+    if (!this.#triggers.some((trigger) => trigger.kind === kind && trigger.untilMs === undefined))
+      this.#triggers.push({ kind, timeMs });
   }
 
   /** Sets the end of the triggers of this kind that have none yet. */
   #endTriggers(kind: TriggerKind, untilMs: number | undefined): void {
     const isOpen = (trigger: LoggedTrigger): boolean => trigger.kind === kind && !("untilMs" in trigger);
-    this.#all = this.#all.map((trigger) => (isOpen(trigger) ? { untilMs, ...trigger } : trigger));
+    this.#triggers = this.#triggers.map((trigger) => (isOpen(trigger) ? { untilMs, ...trigger } : trigger));
   }
 }
 

@@ -1,4 +1,6 @@
 import { type TriggerKind, type Zxid, counterOf, epochOf } from "../../model/index.ts";
+import { initialZxid } from "../zxids.ts";
+import { hexIn } from "./hex-in.ts";
 import type { LogEntry } from "./log-entries.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
 import type { LoggedTrigger } from "./triggers.ts";
@@ -12,7 +14,7 @@ import type { LoggedTrigger } from "./triggers.ts";
  * taken"), sets its current epoch, and receives UPTODATE. The fields say how far it has come.
  *
  * For example, a log ends at 9, the leader cuts it to 5, and its transactions bring the server to 7. Then
- * `#truncatedTo` is 5, `#removed` is 6 to 9, `#unlogged` is 6 to 7, and `#openProposals` is 8 to 9.
+ * `#truncatedTo` is 5, `#removedRange` is 6 to 9, `#unloggedRange` is 6 to 7, and `#openProposals` is 8 to 9.
  *
  *     trunc-into-snap            the cut lies within what an earlier SNAP has transferred
  *     snapshot-outlives-term     the reload reads a snapshot of an ended term that reaches beyond the cut
@@ -32,17 +34,14 @@ export class Truncations {
   /**
    * The transactions that such a synchronization applied. They are only in snapshots, and not in the log.
    */
-  #unlogged: ZxidRange | undefined;
+  #unloggedRange: ZxidRange | undefined;
   /** The transactions that the TRUNC of this term has removed. */
-  #removed: ZxidRange | undefined;
+  #removedRange: ZxidRange | undefined;
   /** The removed transactions that the leader has not committed yet. UPTODATE clears them. */
   #openProposals: ZxidRange | undefined;
   /** The transactions that the last SNAP transferred. */
-  #received: ZxidRange | undefined;
-  #lastReadSnapshot: Zxid = 0;
-  #snapshotInProgress: Zxid | undefined;
-  /** The snapshot that was in progress when a term ended. */
-  #lateSnapshot: Zxid | undefined;
+  #lastSnapRange: ZxidRange | undefined;
+  readonly #snapshots = new SnapshotActivity();
 
   /** `events` are those that this entry reports. */
   take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
@@ -50,53 +49,57 @@ export class Truncations {
     for (const event of events) this.#takeEvent(event);
     this.#takeSnapshot(message);
     this.#takeEndOfSync(message);
-    if (this.#truncatedTo !== undefined) this.#takeInSync(message, this.#truncatedTo);
+    if (this.#truncatedTo === undefined) return;
+    this.#checkReload(message, this.#truncatedTo);
+    this.#checkVote(message, this.#truncatedTo);
   }
 
   #takeEvent({ kind, zxids }: ServerEvent): void {
-    if (kind === "starts") {
-      this.#truncatedTo = undefined;
-      this.#snapshotInProgress = undefined;
-      this.#startMs = this.#timeMs;
-    }
     // Any event ends the synchronization, so these proposals were not logged again.
     if (this.#openProposals !== undefined) this.#add("open-proposals-truncated", this.#openProposals);
-    this.#removed = undefined;
+    this.#removedRange = undefined;
     this.#openProposals = undefined;
-    if (kind === "SNAP") this.#received = zxids;
-    if (kind !== "TRUNC" || zxids === undefined) return;
-    this.#truncatedTo = zxids.to;
+
+    if (kind === "starts") {
+      this.#truncatedTo = undefined;
+      this.#snapshots.finish();
+      this.#startMs = this.#timeMs;
+    }
+    if (kind === "SNAP") this.#lastSnapRange = zxids;
     // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
-    this.#removed = { after: zxids.to, to: zxids.after };
-    const cutsIntoSnap =
-      this.#received !== undefined && this.#received.after < zxids.to && zxids.to < this.#received.to;
-    if (cutsIntoSnap) this.#add("trunc-into-snap");
+    if (kind === "TRUNC" && zxids !== undefined) this.#truncate({ logEnd: zxids.after, cut: zxids.to });
+  }
+
+  #truncate({ logEnd, cut }: { readonly logEnd: Zxid; readonly cut: Zxid }): void {
+    this.#truncatedTo = cut;
+    this.#removedRange = { after: cut, to: logEnd };
+
+    const snap = this.#lastSnapRange;
+    if (snap === undefined) return;
+    if (snap.after < cut && cut < snap.to) this.#add("trunc-into-snap");
   }
 
   #takeSnapshot(message: string): void {
-    this.#snapshotInProgress = zxidIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#snapshotInProgress;
-    this.#lastReadSnapshot =
-      zxidIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.#lastReadSnapshot;
-    if (message === "Shutting down") this.#lateSnapshot = this.#snapshotInProgress ?? this.#lateSnapshot;
+    this.#snapshots.take(message);
     if (message.startsWith("Snapshot taken in ")) this.#finishSnapshot();
-    if (message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined)
-      this.#reportLostSnapshot();
+    const isOrdinaryLoad = message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
+    if (isOrdinaryLoad) this.#reportLostSnapshot();
   }
 
   /** After a TRUNC, only the new snapshot has the transactions between the cut and its own zxid. */
   #finishSnapshot(): void {
-    const after = this.#truncatedTo;
-    const to = this.#snapshotInProgress;
-    if (after !== undefined && to !== undefined && after < to) this.#unlogged = { after, to };
+    const cut = this.#truncatedTo;
+    const snapshotZxid = this.#snapshots.finish();
     this.#truncatedTo = undefined;
-    this.#snapshotInProgress = undefined;
+    if (cut === undefined || snapshotZxid === undefined) return;
+    if (cut < snapshotZxid) this.#unloggedRange = { after: cut, to: snapshotZxid };
   }
 
   /** If the server has loaded an older snapshot than that one, its log cannot supply the rest. */
   #reportLostSnapshot(): void {
-    if (this.#unlogged === undefined || this.#lastReadSnapshot >= this.#unlogged.to) return;
-    this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unlogged });
-    this.#unlogged = undefined;
+    if (this.#unloggedRange === undefined || this.#snapshots.lastReadZxid >= this.#unloggedRange.to) return;
+    this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unloggedRange });
+    this.#unloggedRange = undefined;
   }
 
   /**
@@ -104,27 +107,34 @@ export class Truncations {
    * in its snapshot.
    */
   #takeEndOfSync(message: string): void {
-    if (this.#removed === undefined) return;
-    const { after, to } = this.#removed;
-    if (message === `Set the current epoch to ${epochOf(to)}`)
-      this.#openProposals = { after: Math.max(after, this.#unlogged?.to ?? 0), to };
+    if (this.#removedRange === undefined) return;
+    const { after, to } = this.#removedRange;
+    if (message === `Set the current epoch to ${epochOf(to)}`) {
+      const lastCommitted = Math.max(after, this.#unloggedRange?.to ?? initialZxid);
+      this.#openProposals = { after: lastCommitted, to };
+    }
     if (message.startsWith("Learner received UPTODATE")) this.#openProposals = undefined;
   }
 
-  /** Looks for signs that the server still has transactions after `end`, where it has cut its log. */
-  #takeInSync(message: string, end: Zxid): void {
-    const digested = zxidIn(message, /^The digest in the snapshot .* with zxid as 0x([0-9a-f]+)/) ?? 0;
-    const loaded = zxidIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);
-    const vote = zxidIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
-    // A snapshot with a newer name is ZOOKEEPER-1549.
-    if (this.#lastReadSnapshot <= end) {
-      if (digested > end && this.#lastReadSnapshot === this.#lateSnapshot)
-        this.#add("snapshot-outlives-term");
-      if (counterOf(end) === 0 && loaded === end + 1)
-        this.#add("trunc-to-epoch-start", { after: end, to: loaded });
-    }
-    if (vote === undefined) return;
-    if (vote > end) this.#add("trunc-interrupted", { after: end, to: vote });
+  /** Looks for signs that the reload after a TRUNC has brought back transactions after the cut. */
+  #checkReload(message: string, cut: Zxid): void {
+    // If the snapshot's own name is after the cut, that is another defect (ZOOKEEPER-1549).
+    if (this.#snapshots.lastReadZxid > cut) return;
+
+    const digestZxid = hexIn(message, /^The digest in the snapshot .* with zxid as 0x([0-9a-f]+)/);
+    const reachesBeyondCut = digestZxid !== undefined && digestZxid > cut;
+    if (reachesBeyondCut && this.#snapshots.hasReadLateSnapshot) this.#add("snapshot-outlives-term");
+
+    const loadedZxid = hexIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);
+    if (counterOf(cut) === 0 && loadedZxid === cut + 1)
+      this.#add("trunc-to-epoch-start", { after: cut, to: loadedZxid });
+  }
+
+  /** An election ends the synchronization. The vote shows what the server still has in its memory. */
+  #checkVote(message: string, cut: Zxid): void {
+    const voteZxid = hexIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
+    if (voteZxid === undefined) return;
+    if (voteZxid > cut) this.#add("trunc-interrupted", { after: cut, to: voteZxid });
     this.#truncatedTo = undefined;
   }
 
@@ -133,7 +143,27 @@ export class Truncations {
   }
 }
 
-function zxidIn(message: string, pattern: RegExp): Zxid | undefined {
-  const [, hex] = pattern.exec(message) ?? [];
-  return hex === undefined ? undefined : Number.parseInt(hex, 16);
+/** Which snapshots a server writes and reads, by the zxids in their names. */
+class SnapshotActivity {
+  lastReadZxid: Zxid = initialZxid;
+  #writingZxid: Zxid | undefined;
+  /** A snapshot is *late* if it was still being written when a term ended. */
+  #lateZxid: Zxid | undefined;
+
+  get hasReadLateSnapshot(): boolean {
+    return this.lastReadZxid === this.#lateZxid;
+  }
+
+  take(message: string): void {
+    this.#writingZxid = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#writingZxid;
+    this.lastReadZxid = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.lastReadZxid;
+    if (message === "Shutting down" && this.#writingZxid !== undefined) this.#lateZxid = this.#writingZxid;
+  }
+
+  /** Ends the snapshot that is being written, and returns its zxid. */
+  finish(): Zxid | undefined {
+    const zxid = this.#writingZxid;
+    this.#writingZxid = undefined;
+    return zxid;
+  }
 }

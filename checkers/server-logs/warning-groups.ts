@@ -1,3 +1,4 @@
+import { minBy } from "../collections.ts";
 import { shortened, withoutNumbers } from "./complaints.ts";
 import { type LogEntry, type LoggedException, textOfException } from "./log-entries.ts";
 import type { LastState } from "./log-facts.ts";
@@ -64,7 +65,7 @@ export class WarningGroups {
 
     // Each exception counts for its own group, and a warning without one counts once.
     for (const exception of entry.exceptions) countIn(this.#findOrAddGroup(entry, exception));
-    if (entry.exceptions.length === 0 && isWarning(entry)) countIn(this.#findOrAddGroup(entry, undefined));
+    if (entry.exceptions.length === 0 && isWarning(entry)) countIn(this.#findOrAddGroup(entry));
     if (state !== this.#state) this.#enterState(state, entry.timeMs);
   }
 
@@ -89,18 +90,23 @@ export class WarningGroups {
     }
   }
 
-  #findOrAddGroup(entry: LogEntry, exception: LoggedException | undefined): WarningGroup {
-    // An uncaught exception appears below any line.
+  #findOrAddGroup(entry: LogEntry, exception?: LoggedException): WarningGroup {
+    // An uncaught exception appears below any line. So a message that is no warning has nothing to do with
+    // it.
     const message = isWarning(entry) ? entry.message : "";
     const trace = exception === undefined ? "" : textOfException(exception);
     const kind = classifyWarning(message, exception);
+    const hasUserPattern = this.#patterns.some(
+      ({ pattern }) => pattern.test(entry.text) || pattern.test(trace),
+    );
     const isChecked =
-      this.#patterns.some(({ pattern }) => pattern.test(entry.text) || pattern.test(trace)) ||
-      signatures.some(({ pattern }) => pattern.test(message) || pattern.test(trace));
+      hasUserPattern || signatures.some(({ pattern }) => pattern.test(message) || pattern.test(trace));
+
     const root = exception === undefined ? "" : rootCause(exception);
     const template = [kind, isChecked, templateOf(message), templateOf(root)].join(" ");
     const known = this.#groups.get(template);
     if (known !== undefined) return known;
+
     if (this.#groups.size >= groupsMax) this.#evictGroup();
     const group = {
       template,
@@ -126,10 +132,10 @@ export class WarningGroups {
    * A flood of templates must not keep out the error at the end, or push out the last reason for an alarm.
    */
   #evictGroup(): void {
-    const [least] = this.all.toSorted(
-      (a, b) => Number(isAlarming(a)) - Number(isAlarming(b)) || a.count - b.count,
-    );
-    this.#groups.delete(least!.template);
+    const harmlessGroups = this.all.filter((group) => !isAlarming(group));
+    const candidates = harmlessGroups.length > 0 ? harmlessGroups : this.all;
+    const rarest = minBy(candidates, ({ count }) => count)!;
+    this.#groups.delete(rarest.template);
   }
 }
 
