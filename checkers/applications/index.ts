@@ -1,2 +1,3 @@
-export { checkElection, withImpliedClaims } from "./election.ts";
+export { checkElection } from "./election.ts";
+export { withImpliedClaims } from "./implied-claims.ts";
 export type { ElectionOptions } from "./ownership.ts";

@@ -1,9 +1,11 @@
 import { childPath, noOwner, parentPath, sequenceNumber } from "../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../model/zxid.ts";
+import { minBy } from "../collections.ts";
 import { EventReference } from "../recorded-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { hasZxid } from "../zxids.ts";
 
 /** An application's election or lock, as its user names it, and what is known about the recording. */
 export interface ElectionOptions {
@@ -84,7 +86,7 @@ export class Ownership {
   readonly #election: string;
   readonly #guards: readonly string[];
   /** The candidates that are not known to be gone at the current zxid, by path. */
-  readonly #live = new Map<string, SeenCandidacy>();
+  readonly #liveCandidacies = new Map<string, SeenCandidacy>();
   readonly #agenda: { zxid: Zxid; phase: number; apply: () => void }[] = [];
 
   constructor({ answered, watches, events }: ZookeeperHistory, { election, guards = [] }: ElectionOptions) {
@@ -95,13 +97,12 @@ export class Ownership {
         this.#planCandidateChanges(step);
         this.#planGuardedWrites(step);
       }
-      if (step.zxid > 0) this.#planRead(step);
+      if (hasZxid(step)) this.#planRead(step);
     }
-    for (const { type, path, zxid, index } of watches) {
-      if (type === "NodeDeleted" && zxid > 0) {
-        const notification = { zxid, reply: new EventReference(events, index) };
-        this.#schedule(zxid, "delete", () => this.#delete(path, notification));
-      }
+    for (const { type, path, zxid, index } of watches.filter(hasZxid)) {
+      if (type !== "NodeDeleted") continue;
+      const notification = { zxid, reply: new EventReference(events, index) };
+      this.#schedule(zxid, "delete", () => this.#delete(path, notification));
     }
 
     this.#agenda.sort((a, b) => a.zxid - b.zxid || a.phase - b.phase);
@@ -131,7 +132,7 @@ export class Ownership {
   }
 
   #endSession(session: string): void {
-    for (const { znode } of this.#candidaciesOf(session)) this.#live.delete(znode);
+    for (const { znode } of this.#candidaciesOf(session)) this.#liveCandidacies.delete(znode);
   }
 
   #planGuardedWrites(step: Step): void {
@@ -140,7 +141,7 @@ export class Ownership {
       const isGuarded = this.#guards.some((root) => isWithin(path, root));
       if (!isGuarded || this.#queuePosition(path) !== undefined) continue;
       this.#schedule(zxid, "write", () => {
-        const lowest = lowestOf(this.#live.values());
+        const lowest = lowestOf(this.#liveCandidacies.values());
         const writerCandidacy = lowestOf(this.#candidaciesOf(session));
         const isSetup = op === "create" && this.#guards.includes(path);
         this.writes.push({
@@ -159,7 +160,7 @@ export class Ownership {
     const { zxid, path, stat, children } = step;
     if (stat !== undefined && stat.ephemeralOwner !== noOwner)
       this.#planSighting(step.created || path, stat.czxid, stat.ephemeralOwner, step);
-    if (step.error === "NoNode") this.#schedule(zxid, "read", () => this.#live.delete(path));
+    if (step.error === "NoNode") this.#schedule(zxid, "read", () => this.#liveCandidacies.delete(path));
     if (children !== undefined && path === this.#election)
       this.#schedule(zxid, "read", () => this.#applyList(step, children));
   }
@@ -168,8 +169,8 @@ export class Ownership {
   #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
     if (this.#queuePosition(znode) === undefined) return;
     this.#schedule(czxid, "create", () => {
-      const known = this.#live.get(znode);
-      const candidacy = known?.czxid === czxid ? known : this.#add(znode, czxid, step);
+      const known = this.#liveCandidacies.get(znode);
+      const candidacy = known?.czxid === czxid ? known : this.#addCandidacy(znode, step, czxid);
       candidacy.sessions.add(session);
       markSeen(candidacy, step);
       // If the election is a single znode, a session that sees its own znode knows that it is the owner.
@@ -177,7 +178,7 @@ export class Ownership {
     });
   }
 
-  #add(znode: string, czxid: Zxid | undefined, first: Step): SeenCandidacy {
+  #addCandidacy(znode: string, first: Step, czxid?: Zxid): SeenCandidacy {
     const number = this.#queuePosition(znode)!;
     const sessions = new Set<string>();
     const candidacy = {
@@ -187,50 +188,54 @@ export class Ownership {
       sessions,
       first,
       last: first,
+      // No candidate can be before the number 0.
       isPlaced: number === 0,
       grants: [],
     };
     this.candidacies.push(candidacy);
-    this.#live.set(znode, candidacy);
+    this.#liveCandidacies.set(znode, candidacy);
     return candidacy;
   }
 
   #deleteBy(step: Step, znode: string): void {
     const number = this.#queuePosition(znode);
-    const candidacy = this.#live.get(znode);
-    if (number !== undefined && number <= (lowestOf(this.#live.values())?.number ?? Infinity))
-      this.deletions.push({ step, znode, candidacy });
+    if (number === undefined) return;
+    const lowest = lowestOf(this.#liveCandidacies.values());
+    const isOwner = lowest === undefined || number <= lowest.number;
+    if (isOwner) this.deletions.push({ step, znode, candidacy: this.#liveCandidacies.get(znode) });
     this.#delete(znode, step);
   }
 
   #delete(znode: string, deletion: Sighting): void {
-    const candidacy = this.#live.get(znode);
+    const candidacy = this.#liveCandidacies.get(znode);
     if (candidacy === undefined) return;
     // A multi has deleted the znode and created it again. Creates are applied first, so this is the new one.
     if (candidacy.czxid === deletion.zxid) return;
-    // A fixed name may have had other owners in between.
+    // A sequential name is used once, so its deletion proves that this candidacy lasted until now. A fixed
+    // name may have had other owners in between.
     if (znode !== this.#election) markSeen(candidacy, deletion);
-    this.#live.delete(znode);
+    this.#liveCandidacies.delete(znode);
   }
 
   /** A list of the election's children shows exactly which candidates exist, and who is the owner. */
   #applyList(step: Step, children: readonly string[]): void {
     // An ephemeral znode has no children, so its empty list says nothing about the election.
-    if (this.#live.has(this.#election)) return;
+    if (this.#liveCandidacies.has(this.#election)) return;
     const listed = new Set(children.map((name) => childPath(this.#election, name)));
-    for (const znode of this.#live.keys()) if (!listed.has(znode)) this.#live.delete(znode);
+    for (const znode of this.#liveCandidacies.keys())
+      if (!listed.has(znode)) this.#liveCandidacies.delete(znode);
     for (const znode of listed) {
       if (this.#queuePosition(znode) === undefined) continue;
-      const candidacy = this.#live.get(znode) ?? this.#add(znode, undefined, step);
+      const candidacy = this.#liveCandidacies.get(znode) ?? this.#addCandidacy(znode, step);
       candidacy.isPlaced = true;
       markSeen(candidacy, step);
     }
-    const lowest = lowestOf(this.#live.values());
+    const lowest = lowestOf(this.#liveCandidacies.values());
     if (lowest?.sessions.has(step.session) === true) lowest.grants.push(step);
   }
 
   #candidaciesOf(session: string): readonly SeenCandidacy[] {
-    return [...this.#live.values()].filter(({ sessions }) => sessions.has(session));
+    return [...this.#liveCandidacies.values()].filter(({ sessions }) => sessions.has(session));
   }
 }
 
@@ -244,8 +249,5 @@ function markSeen(candidacy: SeenCandidacy, sighting: Sighting): void {
 }
 
 function lowestOf(candidacies: Iterable<SeenCandidacy>): SeenCandidacy | undefined {
-  let lowest: SeenCandidacy | undefined;
-  for (const candidacy of candidacies)
-    if (candidacy.number < (lowest?.number ?? Infinity)) lowest = candidacy;
-  return lowest;
+  return minBy(candidacies, ({ number }) => number);
 }

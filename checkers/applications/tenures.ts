@@ -1,12 +1,13 @@
 import type { Event } from "../../model/index.ts";
 import type { Tenure } from "../../model/recipes/index.ts";
 import { nodeName } from "../../model/sequential/znodes/index.ts";
-import { firstThat } from "../ascending.ts";
+import { searchIndex } from "../ascending.ts";
 import { groupBy } from "../group-by.ts";
 import { type HistoryMoment, inOrderOfEvents } from "../zookeeper/history/moments.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { initialZxid } from "../zxids.ts";
 import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
 
 /*
@@ -36,7 +37,7 @@ export interface ImpliedTenure extends Tenure {
   readonly served: Served[];
   /** Its request to delete its znode, if it surely had heard of no loss before. */
   release?: Step;
-  /** The newest zxid at which it was served, but may have stepped down unseen; 0 if there is none. */
+  /** The newest zxid at which it was served, but may have stepped down unseen; `initialZxid` if none. */
   doubtfulZxid: number;
 }
 
@@ -81,13 +82,11 @@ function traceTenure(
     candidacy,
     begin,
     served: [],
-    doubtfulZxid: 0,
+    doubtfulZxid: initialZxid,
   };
 
   const belief = new OwnerBelief(candidacy, options);
-  const grantAt = firstThat(moments.length, (i) => moments[i]!.index >= begin.index);
-  for (let at = grantAt; at < moments.length; at++) {
-    const moment = moments[at]!;
+  for (const moment of momentsFrom(moments, begin)) {
     const isSure = belief.advanceTo(moment);
     if (moment.index > begin.index && endsTenure(candidacy, moment, options.election)) {
       const step = answeredAt(moment);
@@ -104,6 +103,12 @@ function traceTenure(
   return tenure;
 }
 
+/** A session can have many tenures, so this does not copy the rest of its moments for each. */
+function* momentsFrom(moments: readonly HistoryMoment[], first: Event): Generator<HistoryMoment> {
+  const start = searchIndex(moments, ({ index }) => index >= first.index);
+  for (let position = start; position < moments.length; position++) yield moments[position]!;
+}
+
 /** Tracks whether a session surely still believes that it is the owner. */
 class OwnerBelief {
   readonly #grants: ReadonlySet<Step>;
@@ -111,7 +116,7 @@ class OwnerBelief {
   readonly #alarmingPaths: readonly string[];
   readonly #hasAllRequests: boolean;
   /** The server of the last grant, as long as the session cannot have learned of a loss since. */
-  #grantedBy: string | undefined;
+  #grantingServer: string | undefined;
 
   constructor({ grants, znode }: SeenCandidacy, { election, hasAllRequests = false }: ElectionOptions) {
     this.#grants = new Set(grants);
@@ -122,14 +127,14 @@ class OwnerBelief {
   /** Takes the session's next moment, and returns whether the belief is sure at that moment. */
   advanceTo(moment: HistoryMoment): boolean {
     const step = answeredAt(moment);
-    if (step !== undefined && this.#grants.has(step)) this.#grantedBy = step.server;
-    if (this.#grantedBy === undefined) return false;
+    if (step !== undefined && this.#grants.has(step)) this.#grantingServer = step.server;
+    if (this.#grantingServer === undefined) return false;
 
     // If requests are missing, a session that has moved may have learned of a loss from an unrecorded server.
-    const isSure = this.#hasAllRequests || this.#grantedBy === connectionOf(moment).server;
+    const isSure = this.#hasAllRequests || this.#grantingServer === connectionOf(moment).server;
     const mayHaveMoved = "sessionEvent" in moment && !this.#hasAllRequests;
     const isNotified = "watch" in moment && this.#alarmingPaths.includes(moment.watch.path);
-    if (mayHaveMoved || isNotified) this.#grantedBy = undefined;
+    if (mayHaveMoved || isNotified) this.#grantingServer = undefined;
     return isSure;
   }
 }
@@ -177,16 +182,19 @@ function revealsLoss(step: Step, { znode, czxid }: SeenCandidacy, election: stri
   const { path, error, stat, children } = step;
   // An owner that guards its writes with a `check` learns of its loss when that check fails.
   if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
+  if (path !== znode && path !== election) return false;
+  if (error === "NoNode") return true;
+
   // Another czxid means that the znode was deleted and created again.
-  if (path === znode) return error === "NoNode" || (stat !== undefined && stat.czxid !== czxid);
-  return path === election && (error === "NoNode" || children?.includes(nodeName(znode)) === false);
+  if (path === znode) return stat !== undefined && stat.czxid !== czxid;
+  return children !== undefined && !children.includes(nodeName(znode));
 }
 
 /** True if a failed multi has failed at a `check`, or has one and does not show where it failed. */
 function mayHaveFailedCheck({ operations, results }: Step): boolean {
-  for (const [at, result] of (results ?? []).entries()) {
+  for (const [index, result] of (results ?? []).entries()) {
     // The operations before the one that failed have the error "ok".
-    if (result.op === "error" && result.error !== "ok") return operations[at]?.op === "check";
+    if (result.op === "error" && result.error !== "ok") return operations[index]?.op === "check";
   }
   return operations.some(({ op }) => op === "check");
 }

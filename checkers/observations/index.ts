@@ -1,7 +1,9 @@
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { observeElections } from "./elections.ts";
+import { observeHerds } from "./herds.ts";
+import { observeLoad } from "./load.ts";
 import type { Observation } from "./observation.ts";
-import { observeHerds, observeLoad, observeSessions } from "./traffic.ts";
+import { observeSessions } from "./traffic.ts";
 
 export type { Observation } from "./observation.ts";
 

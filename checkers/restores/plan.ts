@@ -1,28 +1,28 @@
-import { type PlannedRestore, type ServerDisk, type SnapshotFile, counterOf } from "../../model/index.ts";
+import type { PlannedRestore, ServerDisk, SnapshotFile } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { groupBy } from "../group-by.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { type ServerLog, indexServerLog } from "../transaction-logs/server-log.ts";
+import { initialZxid, isFirstInEpoch } from "../zxids.ts";
 
 /**
- * A restore for each valid snapshot that holds a write, and whose fuzzy range is in its server's log.
- * O(records).
+ * Plans which records the build must replay over each snapshot. A snapshot is written while transactions are
+ * applied, so it shows some after its own zxid: its *fuzzy range*. A snapshot is left out if it is invalid or
+ * holds no write, or if its server's log lacks a part of that range. O(records).
  */
 export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
   const server = indexServerLog(disk);
   return server.snapshots.flatMap((snapshot) => {
-    if (snapshot.newestZxid === 0 || snapshot.readTree === undefined) return [];
+    const isLoadable = snapshot.readTree !== undefined && snapshot.invalidLastPart === undefined;
+    if (!isLoadable || snapshot.newestZxid === initialZxid) return [];
+
     const entries = fuzzyRecords(server, snapshot);
     const to = entries.at(-1)?.zxid ?? snapshot.zxid;
-    if (to < lastShown(snapshot) || snapshot.invalidLastPart !== undefined) return [];
-    const logs = [...groupBy(entries, ({ file }) => file)].map(([{ path, records, end }, inFile]) => ({
-      path,
-      start: inFile[0]!.record.offset,
-      end: (records[records.indexOf(inFile.at(-1)!.record) + 1] ?? end).offset,
-    }));
+    if (to < lastShown(snapshot)) return [];
+
     const transactions = entries.map(({ record }) => record.transaction);
-    return { server: disk.name, snapshot, to, transactions, logs };
+    return { server: disk.name, snapshot, to, transactions, logs: byteRangesOf(entries) };
   });
 }
 
@@ -36,14 +36,29 @@ function fuzzyRecords(
 ): readonly LoggedRecord[] {
   const first = inOrder[firstAtLeast(zxids, snapshot.zxid + 1)];
   if (first === undefined) return [];
-  const found: LoggedRecord[] = [];
-  let last = snapshot.zxid;
-  for (let at = entries.indexOf(first); at < entries.length && last <= lastShown(snapshot); at++) {
-    const entry = entries[at]!;
-    const beginsEpoch = last === lastShown(snapshot) && entry.zxid > last && counterOf(entry.zxid) === 1;
-    if ((entry.zxid !== last + 1 && !beginsEpoch) || entry.file.end.kind === "unread") break;
-    found.push(entry);
-    last = entry.zxid;
+
+  const fuzzyEnd = lastShown(snapshot);
+  const records: LoggedRecord[] = [];
+  let previous = snapshot.zxid;
+  for (const entry of entries.slice(entries.indexOf(first))) {
+    if (previous > fuzzyEnd || entry.file.end.kind === "unread") break;
+    // Only the record after the fuzzy range may be in another epoch.
+    const beginsEpoch = entry.zxid > previous && isFirstInEpoch(entry.zxid);
+    const isNext = entry.zxid === previous + 1 || (beginsEpoch && previous === fuzzyEnd);
+    if (!isNext) break;
+
+    records.push(entry);
+    previous = entry.zxid;
   }
-  return found;
+  return records;
+}
+
+/** Where consecutive records are in their files. A record ends where the next one begins. */
+function byteRangesOf(entries: readonly LoggedRecord[]): PlannedRestore["logs"] {
+  return [...groupBy(entries, ({ file }) => file)].map(([file, inFile]) => {
+    const first = inFile[0]!.record;
+    const last = inFile.at(-1)!.record;
+    const next = file.records[file.records.indexOf(last) + 1];
+    return { path: file.path, start: first.offset, end: next?.offset ?? file.end.offset };
+  });
 }

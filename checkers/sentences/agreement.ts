@@ -137,20 +137,29 @@ const shownMax = 40;
 /** "/a has version 1 on s1, and 2 on s2". `on` replaces the names of the trees. */
 export function describeTreeDifference(how: TreeDifference, on: readonly string[] = how.on): string {
   const { path, field } = how;
-  if (field === "missing")
-    return `${path} (created by ${formatZxid(how.created)}) is on ${on[0]}, and not on ${on[1]}`;
-  if (field === "session") {
-    const [one, other] = how.values.map((ms) => (ms === null ? "is closed" : `has a timeout of ${ms} ms`));
-    return `the session ${how.session} ${one} on ${on[0]}, and ${other} on ${on[1]}`;
+  const [oneTree, otherTree] = on;
+  switch (field) {
+    case "missing":
+      return `${path} (created by ${formatZxid(how.created)}) is on ${oneTree}, and not on ${otherTree}`;
+    case "session": {
+      const [one, other] = how.values.map((ms) => (ms === null ? "is closed" : `has a timeout of ${ms} ms`));
+      return `the session ${how.session} ${one} on ${oneTree}, and ${other} on ${otherTree}`;
+    }
+    case "data": {
+      const [one, other] = how.values.map((data, side) => describeData(data, how.written[side]!));
+      return `${path} has the data ${one} on ${oneTree}, and ${other} on ${otherTree}`;
+    }
+    default: {
+      const [one, other] = how.values;
+      return `${path} has ${field} ${one} on ${oneTree}, and ${other} on ${otherTree}`;
+    }
   }
-  if (field !== "data")
-    return `${path} has ${field} ${how.values[0]} on ${on[0]}, and ${how.values[1]} on ${on[1]}`;
-  const shown = (side: 0 | 1): string => {
-    const text = JSON.stringify(how.values[side]);
-    const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
-    return `${cut} (written by ${formatZxid(how.written[side])}) on ${on[side]}`;
-  };
-  return `${path} has the data ${shown(0)}, and ${shown(1)}`;
+}
+
+function describeData(data: string | null, mzxid: Zxid): string {
+  const text = JSON.stringify(data);
+  const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
+  return `${cut} (written by ${formatZxid(mzxid)})`;
 }
 
 function acknowledged({ f, index, zxid }: AnsweredWrite): string {
