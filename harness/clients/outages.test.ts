@@ -16,7 +16,7 @@ const drafts: Record<string, Omit<Event, "index" | "time">> = {
   connects: sessionEventDraft({ ...client, f: "connect", resumed: true, timeoutMs: 1, lastZxidSeen: 0 }),
   fault: faultEventDraft({ family: "kill", id: 0, action: "apply" }),
   healed: faultEventDraft({ family: "kill", id: 0, action: "undone" }),
-second: faultEventDraft({ family: "pause", id: 1, action: "applied" }),
+  second: faultEventDraft({ family: "pause", id: 1, action: "applied" }),
   secondHealed: faultEventDraft({ family: "pause", id: 1, action: "undone" }),
 };
 const stoppedNs = 100e6;

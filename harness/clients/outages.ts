@@ -2,6 +2,7 @@
  * An outage is a period in which some client waits, and no write completes. A client waits while its write is
  * open, and after it has lost its connection. Time in which no client wants anything is not an outage.
  */
+import { nsPerMs } from "../../checkers/time-units.ts";
 import { type Event, isResponse, parseFaultEvent, parseSessionEvent } from "../../model/index.ts";
 import type { WriteOutage } from "../../results/index.ts";
 import { isOwnDeparture } from "./departures.ts";
@@ -24,6 +25,22 @@ interface Period {
   readonly untilNs: number;
 }
 
+/** Where the meter is within an outage. `sinceNs` is when the outage began. */
+type OutageState =
+  | { readonly kind: "none" }
+  | { readonly kind: "waiting"; readonly sinceNs: number }
+  /**
+   * A client has reconnected while no write was open. The outage ended there, unless the next write fails.
+   */
+  | { readonly kind: "reconnected"; readonly sinceNs: number; readonly reconnectedNs: number }
+  /** The first write after that reconnection has begun. */
+  | {
+      readonly kind: "retrying";
+      readonly sinceNs: number;
+      readonly reconnectedNs: number;
+      readonly retriedNs: number;
+    };
+
 /**
  * Measures outages in events that arrive one by one. Its memory does not grow with the history.
  *
@@ -35,14 +52,7 @@ export class OutageMeter {
   readonly #writingProcesses = new Set<number>();
   #hasWrites = false;
   #stoppedNs = Infinity;
-  /** The beginning of the current outage. */
-  #waitingSinceNs: number | undefined;
-  /**
-   * When a client reconnected while no write was open. The outage ended there, unless the next write fails.
-   */
-  #reconnectedNs: number | undefined;
-  /** When the first write after that reconnection began. */
-  #retriedNs: number | undefined;
+  #state: OutageState = { kind: "none" };
   #longest: Period = { fromNs: 0, untilNs: 0 };
   /** The ids of the faults that have taken effect and were not undone yet. */
   readonly #activeFaults = new Set<number>();
@@ -57,8 +67,11 @@ export class OutageMeter {
   add(event: Event): void {
     this.#addFaultEvent(event);
     if (event.time > this.#stoppedNs) return;
-    if (typeof event.process === "number" && writes.has(event.f)) this.#addWrite(event.process, event);
-    else this.#addSessionEvent(event);
+
+    const { process, f, type, time } = event;
+    if (typeof process !== "number" || !writes.has(f)) this.#addSessionEvent(event);
+    else if (type === "invoke") this.#beginWrite(process, time);
+    else this.#endWrite(process, event);
   }
 
   /** Undefined if no client tried to write. */
@@ -66,7 +79,7 @@ export class OutageMeter {
     if (!this.#hasWrites) return undefined;
     this.#measureUntil(nowNs);
     const { fromNs, untilNs } = this.#longest;
-    return { ms: Math.round((untilNs - fromNs) / 1e6), fromMs: Math.round(fromNs / 1e6) };
+    return { ms: Math.round((untilNs - fromNs) / nsPerMs), fromMs: Math.round(fromNs / nsPerMs) };
   }
 
   /**
@@ -77,7 +90,7 @@ export class OutageMeter {
     if (!this.#hasWrites || this.#activeFaults.size > 0) return undefined;
     if (this.#recovery === undefined || this.#recovery.healedNs >= nowNs) return undefined;
     this.#measureUntil(nowNs);
-    return Math.round(this.#recovery.longestNs / 1e6);
+    return Math.round(this.#recovery.longestNs / nsPerMs);
   }
 
   #addFaultEvent(event: Event): void {
@@ -90,50 +103,70 @@ export class OutageMeter {
     }
   }
 
-  #addWrite(process: number, event: Event): void {
-    const { type, time, error = "" } = event;
-    if (type === "invoke") {
-      this.#hasWrites = true;
-      this.#writingProcesses.add(process);
-      this.#waitingSinceNs ??= time;
-      if (this.#reconnectedNs !== undefined) this.#retriedNs ??= time;
+  #beginWrite(process: number, timeNs: number): void {
+    this.#hasWrites = true;
+    this.#writingProcesses.add(process);
+    const state = this.#state;
+    if (state.kind === "none") this.#state = { kind: "waiting", sinceNs: timeNs };
+    if (state.kind === "reconnected") this.#state = { ...state, kind: "retrying", retriedNs: timeNs };
+  }
+
+  #endWrite(process: number, event: Event): void {
+    this.#writingProcesses.delete(process);
+    if (!showsAvailability(event)) {
+      this.#continueOutage();
       return;
     }
-    this.#writingProcesses.delete(process);
-    if (type === "ok" || (isResponse(event) && committedErrors.has(error))) {
-      this.#measureUntil(time);
-      this.#waitingSinceNs = this.#writingProcesses.size > 0 ? time : undefined;
-    }
-    this.#forgetReconnection();
+    this.#measureUntil(event.time);
+    const isAnotherWriteOpen = this.#writingProcesses.size > 0;
+    this.#state = isAnotherWriteOpen ? { kind: "waiting", sinceNs: event.time } : { kind: "none" };
   }
 
   #addSessionEvent(event: Event): void {
     const session = parseSessionEvent(event);
-    if (session?.f === "connect" && this.#waitingSinceNs !== undefined && this.#writingProcesses.size === 0)
-      this.#reconnectedNs ??= event.time;
-    if (session?.f !== "disconnect" || isOwnDeparture(session.reason)) return;
-    const wasIdle = this.#reconnectedNs !== undefined && this.#retriedNs === undefined;
-    if (wasIdle) this.#measureUntil(event.time);
-    if (wasIdle || this.#waitingSinceNs === undefined) this.#waitingSinceNs = event.time;
-    this.#forgetReconnection();
+    if (session?.f === "connect") this.#connect(event.time);
+    if (session?.f === "disconnect" && !isOwnDeparture(session.reason)) this.#loseConnection(event.time);
   }
 
-  #forgetReconnection(): void {
-    this.#reconnectedNs = undefined;
-    this.#retriedNs = undefined;
+  #connect(timeNs: number): void {
+    if (this.#state.kind !== "waiting" || this.#writingProcesses.size > 0) return;
+    this.#state = { ...this.#state, kind: "reconnected", reconnectedNs: timeNs };
+  }
+
+  #loseConnection(timeNs: number): void {
+    if (this.#state.kind === "waiting" || this.#state.kind === "retrying") {
+      this.#continueOutage();
+      return;
+    }
+    // No client was waiting, so an earlier outage is over, and a new one begins.
+    this.#measureUntil(timeNs);
+    this.#state = { kind: "waiting", sinceNs: timeNs };
+  }
+
+  /** If there was a reconnection, it has not helped, so it does not end the outage. */
+  #continueOutage(): void {
+    if (this.#state.kind !== "none") this.#state = { kind: "waiting", sinceNs: this.#state.sinceNs };
   }
 
   /** Records the current outage up to now, without the idle time between a reconnection and its retry. */
   #measureUntil(nowNs: number): void {
-    if (this.#waitingSinceNs === undefined) return;
-    this.#record({ fromNs: this.#waitingSinceNs, untilNs: this.#reconnectedNs ?? nowNs });
-    if (this.#retriedNs !== undefined) this.#record({ fromNs: this.#retriedNs, untilNs: nowNs });
+    const state = this.#state;
+    if (state.kind === "none") return;
+    this.#record({ fromNs: state.sinceNs, untilNs: state.kind === "waiting" ? nowNs : state.reconnectedNs });
+    if (state.kind === "retrying") this.#record({ fromNs: state.retriedNs, untilNs: nowNs });
   }
 
   #record({ fromNs, untilNs }: Period): void {
     if (untilNs - fromNs > this.#longest.untilNs - this.#longest.fromNs) this.#longest = { fromNs, untilNs };
+
     const recovery = this.#recovery;
-    if (recovery !== undefined)
-      recovery.longestNs = Math.max(recovery.longestNs, untilNs - Math.max(fromNs, recovery.healedNs));
+    if (recovery === undefined) return;
+    const afterFaultsNs = untilNs - Math.max(fromNs, recovery.healedNs);
+    recovery.longestNs = Math.max(recovery.longestNs, afterFaultsNs);
   }
+}
+
+function showsAvailability(completion: Event): boolean {
+  if (completion.type === "ok") return true;
+  return isResponse(completion) && committedErrors.has(completion.error ?? "");
 }
