@@ -11,6 +11,8 @@ import {
   storedVerdict,
   worst,
 } from "../../checkers/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import { type Event, InputError, type ServerDisk, messageOf } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import {
@@ -89,8 +91,8 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
 
   progress.stage(`checking ${operations} operations`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
-  const fresh = [coverageVerdict(run, evidence, byCheck), ...[...byCheck.values()].flat()];
-  const kept = problem === undefined ? [] : keptVerdicts(manifest, fresh, problem);
+  const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
+  const oldVerdicts = problem === undefined ? [] : keptVerdicts(manifest, newVerdicts, problem);
 
   // Known defects are blamed only now, because a finding of one check can explain those of another.
   const causes = {
@@ -99,9 +101,9 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
     logs: present(evidence.serverLogs)?.logs,
     disks: disks?.disks,
   };
-  const verdicts = [...attribute(fresh, causes).map(storedVerdict), ...kept];
-
+  const verdicts = [...attribute(newVerdicts, causes).map(storedVerdict), ...oldVerdicts];
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
+
   const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
   const observations = evidence.application && observe(readEvents(events), election?.election);
   const exercised = logs && runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
@@ -109,13 +111,15 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...(observations && { observations }),
-    ...(exercised && { evidence: exercised }),
+    ...omitUndefined({ observations, evidence: exercised }),
     warnings: problem === undefined ? [] : [`the workload's own checks did not run again: ${problem}`],
   };
 }
 
-/** A run records all requests of its application, and on one clock. */
+/**
+ * The application's election, as the caller or else the run names it. A run records all requests of its
+ * application on one clock, so the check need not allow for missing requests or for clock errors.
+ */
 function electionOf({ spec }: RunManifest, options: CheckingOptions): ElectionOptions | undefined {
   const { election, guards } = options.election === undefined ? spec : options;
   if (typeof election !== "string") return undefined;
@@ -156,16 +160,19 @@ async function findWorkload(
   { directory, manifest: { spec, origin } }: StoredRun,
   preloaded: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
-  if (preloaded === undefined && isModule(spec.workload))
+  if (preloaded !== undefined) return { workload: preloaded };
+  if (isModule(spec.workload)) {
     return {
       problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
     };
+  }
+
   try {
-    if (preloaded === undefined && origin?.kind === "trace") {
+    if (origin?.kind === "trace") {
       const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
       return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
     }
-    return { workload: preloaded ?? (await loadWorkload(spec.workload)) };
+    return { workload: await loadWorkload(spec.workload) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { problem: error.message };
@@ -180,17 +187,21 @@ async function runChecks(
   events: readonly Event[],
   progress: Progress,
 ): Promise<VerdictsByCheck> {
-  const found = new Map<Check, readonly Verdict[]>();
+  const byCheck = new Map<Check, readonly Verdict[]>();
   for (const check of checks) {
-    const { name } = check;
-    progress.update(found.size / checks.length, name);
+    progress.update(byCheck.size / checks.length, check.name);
     try {
-      found.set(check, [await check.run(events)].flat());
+      byCheck.set(check, [await check.run(events)].flat());
     } catch (error) {
-      found.set(check, [{ name, verdict: "unknown", detail: `The checker failed: ${messageOf(error)}` }]);
+      const detail = `The checker failed: ${messageOf(error)}`;
+      byCheck.set(check, [{ name: check.name, verdict: "unknown", detail }]);
     }
   }
-  return found;
+  return byCheck;
+}
+
+function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
+  return [...byCheck.values()].flat();
 }
 
 /** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
@@ -217,8 +228,8 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     machineLimits,
     durationMs,
     search: manifest.search,
-    isViolated: [...byCheck.values()].flat().some(({ verdict }) => verdict === "violated"),
-    workedMs: stoppedNs / 1e6,
+    isViolated: allVerdicts(byCheck).some(({ verdict }) => verdict === "violated"),
+    workedMs: stoppedNs / nsPerMs,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
     own: primaryVerdicts(evidence, byCheck),

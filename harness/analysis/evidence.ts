@@ -28,7 +28,12 @@ import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
 import { Missing } from "./missing.ts";
 import { readServerLogs } from "./server-logs.ts";
 
-/** Everything that a check can need besides the history. `true` says that the history has this property. */
+/*
+ * Evidence is whatever a check needs besides the history's events. This file finds out which evidence a run
+ * or a history has, and check-table.ts chooses the checks by it.
+ */
+
+/** The kinds of evidence. Those of the type `true` are properties of the history, and carry no data. */
 export interface EvidenceKinds {
   /** The workload's own checks. */
   readonly workload: readonly Check[];
@@ -81,12 +86,13 @@ export function evidenceInHistory(
   workload: Workload | undefined,
 ): AvailableEvidence {
   const base = { events, workload: workload && findCheckers(workload, events).checks };
-  if (programOf(events) !== undefined) return base;
+  const isOfPrograms = programOf(events) !== undefined;
+  if (isOfPrograms) return base;
   if (workload?.needsLogs !== true) return { ...base, requests: true, inferableWrites: true };
+
   const commonLog = new Missing("The servers' transaction logs were not given.");
-  return workload.isForeign === true
-    ? { ...base, requests: true, application: true, commonLog }
-    : { ...base, requests: true, opaqueWrites: true, commonLog };
+  if (workload.isForeign === true) return { ...base, requests: true, application: true, commonLog };
+  return { ...base, requests: true, opaqueWrites: true, commonLog };
 }
 
 /** What a kind of cluster lets a run collect. Flags are `true` or absent, like the evidence itself. */
@@ -176,13 +182,16 @@ function commonLogOf(
   });
 }
 
+/** Undefined if the schedule directs the clients or programs, because they then do not write all the time. */
 function steadyWrites({
   manifest: { cluster, build },
   schedule,
   stoppedNs,
 }: StoredRun): AvailableEvidence["steadyWrites"] {
-  const isScenario = schedule.steps.some((step) => step.do === "program");
-  if (build === undefined || isScenario || scriptedClientsIn(schedule) > 0) return undefined;
+  const directsPrograms = schedule.steps.some((step) => step.do === "program");
+  const directsClients = scriptedClientsIn(schedule) > 0;
+  if (directsPrograms || directsClients) return undefined;
+  if (build === undefined) return undefined;
   return { voters: cluster.voters, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
 }
 
@@ -197,24 +206,31 @@ function recordedMessages(
 ): AvailableEvidence["messages"] {
   const { cluster, spec, messagesZeroMs: zeroMs } = manifest;
   if (zeroMs === undefined) return undefined;
-  const emptied = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied).map(({ server }) => server);
   const path = join(directory, runFiles.messages);
   if (!existsSync(path))
     return new Missing(`The run recorded the servers' messages, but ${runFiles.messages} is gone.`);
-  const firstId = Number(spec["firstId"] ?? 1);
-  const releases = new Set(logs.flatMap((log) => log.releases).flatMap((each) => knownRelease(each) ?? []));
-  // The model of ZooKeeper lacks this switch, which can be a setting or a flag of the JVM.
-  const forcesSnap = JSON.stringify(manifest.build ?? {}).includes("forceSnapshotSync");
+
+  const emptyingRepairs = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied);
   return {
     path,
     disks: join(directory, runFiles.disks),
     events,
-    emptied,
-    releases: forcesSnap ? [] : [...releases],
+    emptied: emptyingRepairs.map(({ server }) => server),
+    releases: modeledReleases(manifest, logs),
     voters: cluster.voters.length,
-    firstId,
+    firstId: Number(spec["firstId"] ?? 1),
     zeroMs,
   };
+}
+
+/** The releases that the servers have logged, as far as the model of ZooKeeper describes them. */
+function modeledReleases({ build }: RunManifest, logs: readonly ReadServerLog[]): readonly string[] {
+  // The model lacks this switch. It can be a setting or a flag of the JVM, so the whole build is searched.
+  const forcesSnap = JSON.stringify(build ?? {}).includes("forceSnapshotSync");
+  if (forcesSnap) return [];
+
+  const versions = logs.flatMap((log) => log.releases);
+  return [...new Set(versions.flatMap((version) => knownRelease(version) ?? []))];
 }
 
 /** The facts in a run's manifest that `attribute` needs. */

@@ -1,14 +1,7 @@
 import type { ServerEventKind } from "../../checkers/index.ts";
-import { faultsProcess } from "../../model/history/index.ts";
-import {
-  pairOperations,
-  parseSessionEvent,
-  parseWatchEvent,
-  type Event,
-  fieldsOf,
-  faultEvents,
-  parseFaultEvent,
-} from "../../model/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
+import { pairOperations, parseSessionEvent, type Event, faultEvents } from "../../model/index.ts";
 import {
   faultIntervals,
   faultLabel,
@@ -19,6 +12,7 @@ import {
 } from "../../results/index.ts";
 import { isOwnDeparture } from "../clients/departures.ts";
 import { type Schedule, faultsIn } from "../faults/schedule.ts";
+import { pendingAtFaults } from "./pending-at-faults.ts";
 
 /*
  * Collects evidence that each fault has disturbed the ensemble, because a run that passes under harmless
@@ -68,29 +62,31 @@ export function faultEvidence(
   const pending = pendingAtFaults(events);
   return faultsIn(schedule).map(({ id, family, plan }): FaultEvidence => {
     const window = windows.get(id);
-    return {
+    return omitUndefined({
       id,
       family,
       label: window?.interval.label ?? faultLabel({ family, plan }),
-      outcome: "not reached",
-      ...outcomes.get(id),
-      ...(window === undefined ? {} : { fromMs: Math.round(window.interval.startNs / 1e6) }),
+      outcome: outcomes.get(id)?.outcome ?? "not reached",
+      reason: outcomes.get(id)?.reason,
+      fromMs: window && Math.round(window.interval.startNs / nsPerMs),
       operationsInFlight: pending.get(id)?.operations ?? 0,
       watchesPending: pending.get(id)?.watches ?? 0,
       effects: Object.fromEntries(window?.effects ?? []),
-    };
+    });
   });
 }
 
 /** From the beginning of each fault until shortly after its end, or until the next fault begins. */
 function windowsOf(intervals: readonly FaultInterval[]): ReadonlyMap<number, Window> {
-  return new Map(
-    intervals.map((interval) => {
-      const next = intervals.filter(({ startNs }) => startNs >= interval.endNs).map(({ startNs }) => startNs);
-      const endNs = Math.min(interval.endNs + aftermathNs, ...next);
-      return [interval.id, { interval, endNs, effects: new Map<EffectName, number>() }];
-    }),
-  );
+  const windows = new Map<number, Window>();
+  for (const interval of intervals) {
+    const laterStartsNs = intervals
+      .map(({ startNs }) => startNs)
+      .filter((startNs) => startNs >= interval.endNs);
+    const endNs = Math.min(interval.endNs + aftermathNs, ...laterStartsNs);
+    windows.set(interval.id, { interval, endNs, effects: new Map() });
+  }
+  return windows;
 }
 
 function countEffect(windows: ReadonlyMap<number, Window>, name: EffectName, timeNs: number): void {
@@ -148,17 +144,15 @@ function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readon
   const baselineLatencies: number[] = [];
   const samples = [...windows.values()].map((window) => ({ ...window, latencies: [] as number[] }));
   for (const { process, invocation, completion } of pairOperations(events)) {
-    const isAnsweredRequest =
-      typeof process === "number" && completion !== undefined && completion.type !== "info";
-    if (!isAnsweredRequest) continue;
+    const isAnswered = completion !== undefined && completion.type !== "info";
+    if (typeof process !== "number" || !isAnswered) continue;
+
     const latencyNs = completion.time - invocation.time;
-    let overlapsFault = false;
-    for (const { interval, endNs, latencies } of samples) {
-      if (completion.time < interval.startNs || invocation.time > endNs) continue;
-      overlapsFault = true;
-      latencies.push(latencyNs);
-    }
-    if (!overlapsFault) baselineLatencies.push(latencyNs);
+    const overlapping = samples.filter(
+      ({ interval, endNs }) => completion.time >= interval.startNs && invocation.time <= endNs,
+    );
+    for (const { latencies } of overlapping) latencies.push(latencyNs);
+    if (overlapping.length === 0) baselineLatencies.push(latencyNs);
   }
 
   const baselineNs = tailLatency(baselineLatencies);
@@ -189,72 +183,8 @@ export function faultOutcomes(events: readonly Event[]): ReadonlyMap<number, Fau
     const why = error === undefined ? {} : { reason: error };
     if (action === "applied") outcomes.set(id, { outcome: "applied" });
     else if (action === "skipped" || action === "unfired") outcomes.set(id, { outcome: action, ...why });
-    // A fault that could not be undone must have been applied.
+    // If it has an outcome already, it was applied, and only its undo has failed.
     else if (action === "failed" && !outcomes.has(id)) outcomes.set(id, { outcome: "failed", ...why });
   }
   return outcomes;
-}
-
-/** The operations in progress when each fault was applied. */
-function pendingAtFaults(
-  events: readonly Event[],
-): ReadonlyMap<number, { readonly operations: number; readonly watches: number }> {
-  const pending = new Map<number, { operations: number; watches: number }>();
-  const open = new Map<number | string, Event>();
-  const watches = new PendingWatches();
-  for (const event of events) {
-    const { process, type } = event;
-    if (typeof process === "number") {
-      if (type === "invoke") open.set(process, event);
-      else {
-        const invocation = open.get(process);
-        open.delete(process);
-        if (invocation !== undefined) watches.onCompletion(invocation, event);
-      }
-    } else if (process === faultsProcess) {
-      const fault = parseFaultEvent(event);
-      if (fault?.action === "apply") pending.set(fault.id, { operations: open.size, watches: watches.size });
-    } else watches.onNotification(event);
-  }
-  return pending;
-}
-
-/**
- * One-shot watches that are set and were not triggered yet. They move with their session and end when it
- * expires.
- */
-class PendingWatches {
-  /** A watch is stored as its kind and its path: `data /a` or `children /a`. */
-  readonly #bySession = new Map<string, Set<string>>();
-
-  get size(): number {
-    let size = 0;
-    for (const paths of this.#bySession.values()) size += paths.size;
-    return size;
-  }
-
-  onCompletion(invocation: Event, completion: Event): void {
-    const { watch, path } = fieldsOf(invocation.value);
-    const { session } = completion;
-    if (session === undefined) return;
-    if (invocation.f === "closeSession" && completion.type === "ok") this.#bySession.delete(session);
-    if (watch !== true || typeof path !== "string") return;
-    const isSet = completion.type === "ok" || (invocation.f === "exists" && completion.error === "NoNode");
-    if (!isSet) return;
-    const paths = this.#bySession.get(session) ?? new Set();
-    this.#bySession.set(session, paths);
-    paths.add(`${invocation.f === "getChildren" ? "children" : "data"} ${path}`);
-  }
-
-  onNotification(event: Event): void {
-    const fired = parseWatchEvent(event);
-    if (fired !== undefined) {
-      const paths = this.#bySession.get(fired.session);
-      if (fired.type !== "NodeChildrenChanged") paths?.delete(`data ${fired.path}`);
-      if (fired.type === "NodeChildrenChanged" || fired.type === "NodeDeleted")
-        paths?.delete(`children ${fired.path}`);
-    }
-    const session = parseSessionEvent(event);
-    if (session?.f === "session-expired") this.#bySession.delete(session.session);
-  }
 }

@@ -1,4 +1,6 @@
+import { minBy, withPrevious } from "../../checkers/collections.ts";
 import { diskViolationsOf, runsOf, type Verdict } from "../../checkers/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import {
   type Event,
   type PictureItem,
@@ -31,9 +33,12 @@ interface ZxidRange {
 interface Column {
   readonly from: Zxid;
   to: Zxid;
-  /** For each server; undefined if it lacks the transactions without having lost them. */
-  readonly states: readonly ("on disk" | "lost" | undefined)[];
+  /** For each server, in the order of the disks. */
+  readonly states: readonly ColumnState[];
 }
+
+/** "absent" means that a server lacks the transactions without having lost them. */
+type ColumnState = "on disk" | "lost" | "absent";
 
 /** The zxids on one server's disk. */
 interface StoredZxids {
@@ -53,7 +58,7 @@ export function pictureOfLogs(
 ): MarkedPicture {
   const allColumns = splitIntoColumns(disks, events);
   const [violation] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
-  const firstLost = allColumns.find(({ states }) => states.includes("lost"));
+  const firstLost = allColumns.find(hasLoss);
   const violating = allColumns.find((column) => contains(column, Number(violation?.zxid)));
 
   const columns = columnsAround(allColumns, firstLost ?? violating);
@@ -61,17 +66,25 @@ export function pictureOfLogs(
   const label = isCut ? "part of log" : "log";
   const picture = disks.map((disk, server) => {
     const items = columns.flatMap((column): readonly PictureItem[] => {
-      const state = column.states[server];
-      return state === undefined ? [] : [{ text: formatColumn(column), state }];
+      const state = column.states[server]!;
+      return state === "absent" ? [] : [{ text: formatColumn(column), state }];
     });
     return drawServer(disk, label, items);
   });
 
-  if (firstLost === undefined && violation !== undefined && violating !== undefined)
-    return { picture, marked: [formatColumn(violating), ...blamedServers(violation.blame)] };
-  const lost = columns.filter(({ states }) => states.includes("lost"));
-  const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
-  return { picture, marked: [...lost.map(formatColumn), ...losers.map(({ name }) => name)] };
+  if (firstLost !== undefined) return { picture, marked: lossMarks(columns, disks) };
+  if (violation === undefined || violating === undefined) return { picture, marked: [] };
+  return { picture, marked: [formatColumn(violating), ...blamedServers(violation.blame)] };
+}
+
+function hasLoss({ states }: Column): boolean {
+  return states.includes("lost");
+}
+
+/** The texts to mark: the columns with lost writes, and the servers that have lost them. */
+function lossMarks(columns: readonly Column[], disks: readonly ServerDisk[]): readonly string[] {
+  const losers = disks.filter((_, server) => columns.some(({ states }) => states[server] === "lost"));
+  return [...columns.filter(hasLoss).map(formatColumn), ...losers.map(({ name }) => name)];
 }
 
 /** As many columns as fit, beginning one before `focus`. Without a focus, the last ones. */
@@ -91,7 +104,7 @@ function drawServer(disk: ServerDisk, label: string, items: readonly PictureItem
   const isAhead = acceptedEpoch !== undefined && acceptedEpoch.epoch !== currentEpoch?.epoch;
   return {
     name,
-    ...(currentEpoch && { epoch: currentEpoch.epoch }),
+    ...omitUndefined({ epoch: currentEpoch?.epoch }),
     facts: isAhead ? [`accepted epoch ${acceptedEpoch.epoch}`] : [],
     rows,
   };
@@ -134,8 +147,11 @@ function hasSkipped(server: StoredZxids, zxid: Zxid): boolean {
   const starts = server.logged.map(({ from }) => from);
   // Before its first log, a server may have purged both the logs and their snapshots.
   if (!starts.some((start) => start < zxid)) return false;
-  const [gapEnd] = starts.filter((start) => start > zxid).toSorted((a, b) => a - b);
-  return gapEnd !== undefined && !server.snapshots.some((snapshot) => zxid <= snapshot && snapshot < gapEnd);
+
+  const laterStarts = starts.filter((start) => start > zxid);
+  const gapEnd = minBy(laterStarts, (start) => start);
+  if (gapEnd === undefined) return false;
+  return !server.snapshots.some((snapshot) => zxid <= snapshot && snapshot < gapEnd);
 }
 
 /** The zxids at which some server's state may change, in ascending order. */
@@ -154,16 +170,16 @@ function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]
   const known = new Set(events.flatMap(writesKnownBy));
   const lost = new Set([...known].filter((zxid) => servers.some((server) => hasSkipped(server, zxid))));
 
-  const boundaries = columnBoundaries(servers, lost);
   const columns: Column[] = [];
-  for (const [at, from] of boundaries.slice(0, -1).entries()) {
-    const states = servers.map((server) => {
+  for (const { previous: from, current: nextBoundary } of withPrevious(columnBoundaries(servers, lost))) {
+    const states = servers.map((server): ColumnState => {
       if (hasLogged(server, from)) return "on disk";
-      return lost.has(from) && hasSkipped(server, from) ? "lost" : undefined;
+      return lost.has(from) && hasSkipped(server, from) ? "lost" : "absent";
     });
-    if (states.every((state) => state === undefined)) continue;
+    if (states.every((state) => state === "absent")) continue;
+
     const last = columns.at(-1);
-    const to = boundaries[at + 1]! - 1;
+    const to = nextBoundary - 1;
     if (last?.states.join() === states.join()) last.to = to;
     else columns.push({ from, to, states });
   }

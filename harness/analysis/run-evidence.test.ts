@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HistoryBuilder, type Event, type EventDraft, sessionEventDraft } from "../../model/index.ts";
 import { notApplied, withoutEffect, type RunEvidence } from "../../results/index.ts";
-import { evidenceLines } from "../commands/run/text.ts";
+import { evidenceLines } from "../commands/run/evidence-text.ts";
 import type { TimedFault } from "../faults/schedule.ts";
 import { readServerLogs } from "./server-logs.ts";
 import { runEvidence } from "./run-evidence.ts";

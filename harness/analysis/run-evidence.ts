@@ -1,4 +1,6 @@
 import type { ReadServerLog, ServerEvent, ServerEventKind, Verdict } from "../../checkers/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import { parseSessionEvent, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
@@ -26,27 +28,39 @@ export interface EvidenceInput {
  */
 export function runEvidence(input: EvidenceInput): RunEvidence {
   const { events, schedule, verdicts, logs, failpoints } = input;
-  const serverEvents = logs.length === 0 ? undefined : logs.flatMap((log) => log.events);
-  const total = (kind: ServerEventKind): number =>
-    (serverEvents ?? []).filter((event) => event.kind === kind).length;
-  const milestones = [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
-  const sessions = countSessions(events);
-  // The writes of programs are not seen.
+  const serverEvents = logs.flatMap((log) => log.events);
+  // The history lacks the writes of programs, so it cannot show when writes stopped succeeding.
   const outage = programOf(events) === undefined ? longestOutage(events, input.stoppedNs) : undefined;
   return {
-    elections: serverEvents === undefined ? null : total("leads"),
-    deposedLeaders: serverEvents === undefined ? null : total("is deposed"),
-    synchronizations:
-      serverEvents === undefined ? null : { DIFF: total("DIFF"), TRUNC: total("TRUNC"), SNAP: total("SNAP") },
-    ...sessions,
+    ...countLeaderEvents(logs),
+    ...countSessions(events),
     unanswered: events.filter(isUnanswered).length,
-    ...(outage && { longestOutage: outage }),
+    ...omitUndefined({ longestOutage: outage }),
     staleReads: countOf(verdicts, "staleness", "stale"),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
-    ...(logs.some((log) => log.milestones !== undefined) ? { milestones } : {}),
-    ...(failpoints && { failpoints }),
-    faults: faultEvidence(events, schedule, onHistoryClock(serverEvents ?? [], input)),
+    ...omitUndefined({ milestones: milestonesIn(logs), failpoints }),
+    faults: faultEvidence(events, schedule, onHistoryClock(serverEvents, input)),
   };
+}
+
+function countLeaderEvents(
+  logs: readonly ReadServerLog[],
+): Pick<RunEvidence, "elections" | "deposedLeaders" | "synchronizations"> {
+  if (logs.length === 0) return { elections: null, deposedLeaders: null, synchronizations: null };
+
+  const events = logs.flatMap((log) => log.events);
+  const count = (kind: ServerEventKind): number => events.filter((event) => event.kind === kind).length;
+  return {
+    elections: count("leads"),
+    deposedLeaders: count("is deposed"),
+    synchronizations: { DIFF: count("DIFF"), TRUNC: count("TRUNC"), SNAP: count("SNAP") },
+  };
+}
+
+/** The milestones that any server has reached; undefined if no log records milestones. */
+function milestonesIn(logs: readonly ReadServerLog[]): RunEvidence["milestones"] {
+  if (logs.every((log) => log.milestones === undefined)) return undefined;
+  return [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
 }
 
 /** A log that is this far off comes from a changed clock, and its times are ignored. */
@@ -56,12 +70,12 @@ function onHistoryClock(
   serverEvents: readonly ServerEvent[],
   { events, zeroMs }: EvidenceInput,
 ): PlacedServerEvent[] {
-  const endMs = (events.at(-1)?.time ?? 0) / 1e6;
+  const endMs = (events.at(-1)?.time ?? 0) / nsPerMs;
   return serverEvents.flatMap(({ kind, timeMs }) => {
     if (timeMs === undefined) return [];
     const ms = timeMs - zeroMs;
     const isPlausible = ms >= -clockSkewMaxMs && ms <= endMs + clockSkewMaxMs;
-    return isPlausible ? [{ kind, timeNs: ms * 1e6 }] : [];
+    return isPlausible ? [{ kind, timeNs: ms * nsPerMs }] : [];
   });
 }
 
@@ -82,12 +96,9 @@ function countSessions(
     }
     if (isInvoluntaryEnd(event)) disconnections++;
   }
-  return {
-    disconnections,
-    movedSessions,
-    expiredSessions: expired.size,
-    ...(programOf(events) === undefined ? {} : { hasPrograms: true }),
-  };
+
+  const counts = { disconnections, movedSessions, expiredSessions: expired.size };
+  return programOf(events) === undefined ? counts : { ...counts, hasPrograms: true };
 }
 
 /** A checker's count; null if the checker was not used or had no cases. */

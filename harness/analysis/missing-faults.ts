@@ -1,0 +1,137 @@
+import { plural } from "../../model/index.ts";
+import type { RunManifest } from "../../results/index.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
+import { type Schedule, stepFamily } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
+import { duration } from "../terminal/progress.ts";
+import type { FaultResult } from "./fault-effects.ts";
+
+/*
+ * A schedule has *timed* faults, each of a *family* such as "partition", and *steps*, which are taken one
+ * after the other.
+ */
+
+/** Which faults a run was asked for, and what may have kept it from them. */
+export interface FaultRequest {
+  readonly schedule: Schedule;
+  readonly requestedFaults: RunManifest["requestedFaults"];
+  readonly machineLimits?: RunManifest["machineLimits"];
+  readonly durationMs: number;
+  readonly interrupted: boolean;
+}
+
+/** A timed fault or a step. It has no result if the run never reached it. */
+interface ScheduleEntry {
+  readonly result: FaultResult | undefined;
+}
+
+type TimedEntry = ScheduleEntry & { readonly family: string };
+type StepEntry = ScheduleEntry & { readonly step: ScheduleStep };
+
+/** A sentence for each requested fault or step that never took effect. */
+export function missingFaults(
+  run: FaultRequest,
+  resultsById: ReadonlyMap<number, FaultResult>,
+): readonly string[] {
+  // An id is a position in the schedule, with the timed faults first.
+  const timed = run.schedule.faults.map(({ family }, id) => ({ family, result: resultsById.get(id) }));
+  const steps = run.schedule.steps.map((step, index) => ({
+    step,
+    result: resultsById.get(timed.length + index),
+  }));
+
+  // A step that failed is the more precise reason, so the families are examined only if there is none.
+  let reasons = missingSteps(steps, timed);
+  if (reasons.length === 0) reasons = missingFamilies(run, timed, { hasReachedFault: resultsById.size > 0 });
+  return [...reasons, ...missingFailpoints(timed)];
+}
+
+function isApplied({ result }: ScheduleEntry): boolean {
+  return result?.outcome === "applied";
+}
+
+/**
+ * The steps that were taken but never fired, such as a `drop` whose message never came. The list ends with
+ * the first step that was not taken at all.
+ */
+function missingSteps(steps: readonly StepEntry[], timed: readonly TimedEntry[]): readonly string[] {
+  const faultSteps = steps.filter(({ step }) => kindOfStep(step) !== undefined);
+  const hasAppliedFault = timed.some(isApplied) || faultSteps.some(isApplied);
+
+  const reasons: string[] = [];
+  for (const [index, entry] of steps.entries()) {
+    if (isApplied(entry)) continue;
+    const subject = `Step ${index + 1} of the schedule, '${formatStep(entry.step)}',`;
+    const wasTaken = entry.result?.outcome === "unfired";
+    if (!wasTaken) return [...reasons, `${subject} was not taken: ${explainNoEffect([entry])}`];
+
+    const mayStayUnfired = hasAppliedFault && isBarrier(entry.step);
+    if (!mayStayUnfired) reasons.push(`${subject} never took effect: ${explainNoEffect([entry])}`);
+  }
+  return reasons;
+}
+
+/**
+ * Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is
+ * sent.
+ */
+function isBarrier(step: ScheduleStep): boolean {
+  return step.do === "hold" && step.instead === undefined;
+}
+
+/** Each requested family must take effect at least once. With "any", one fault of any family is enough. */
+function missingFamilies(
+  run: FaultRequest,
+  timed: readonly TimedEntry[],
+  { hasReachedFault }: { readonly hasReachedFault: boolean },
+): readonly string[] {
+  const { requestedFaults, interrupted } = run;
+  const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
+  if (run.schedule.steps.length > 0) appliedFamilies.add(stepFamily);
+
+  const wanted = requestedFaults === "any" ? [] : requestedFaults;
+  const missing = wanted.filter((family) => !appliedFamilies.has(family));
+  const isSatisfied = requestedFaults === "any" ? appliedFamilies.size > 0 : missing.length === 0;
+  if (isSatisfied) return [];
+
+  const hasBegun = appliedFamilies.size > 0 || hasReachedFault;
+  if (interrupted && !hasBegun) return ["The run was interrupted before its first fault: repeat it."];
+  if (timed.length === 0) return [explainEmptySchedule(run, wanted)];
+  if (requestedFaults === "any") return [`No fault took effect: ${explainNoEffect(timed)}`];
+
+  return missing.map((family) => {
+    const entries = timed.filter((entry) => entry.family === family);
+    if (entries.length === 0) return `${family} was requested but did not fit into the run: increase --time.`;
+    return `${family} was requested but never took effect: ${explainNoEffect(entries)}`;
+  });
+}
+
+function explainEmptySchedule(
+  { machineLimits, durationMs }: FaultRequest,
+  wanted: readonly string[],
+): string {
+  if (machineLimits !== undefined)
+    return "None of the requested faults works on this machine: see zabcheck faults.";
+  if (wanted.includes(failpointFamily.name))
+    return "No thread of the servers reported a failpoint: Byteman may not work with their JVM. Try another --image.";
+  return `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`;
+}
+
+/** A schedule may hold only because no thread came to one of its failpoints. */
+function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
+  const failpoints = timed.filter(({ family }) => family === failpointFamily.name);
+  const missed = failpoints.filter((entry) => !isApplied(entry));
+  // If all were missed, that is a matter for `missingFamilies`.
+  if (missed.length === 0 || missed.length === failpoints.length) return [];
+  return [
+    `${missed.length} of ${plural(failpoints.length, "failpoint")} never took effect: ${explainNoEffect(missed)}`,
+  ];
+}
+
+/** The reason why the first of these faults had no effect. */
+function explainNoEffect(entries: readonly ScheduleEntry[]): string {
+  const reason = entries.map(({ result }) => result?.reason).find((each) => each !== undefined);
+  if (reason === undefined) return "the run ended first. Increase --time.";
+  return `${reason}. Try another --seed, or other faults.`;
+}
