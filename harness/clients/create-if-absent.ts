@@ -1,5 +1,5 @@
 import { OperationError } from "../../model/index.ts";
-import type { Session } from "./session.ts";
+import type { Session, Performed } from "./session.ts";
 
 const attemptsMax = 20;
 
@@ -15,4 +15,9 @@ export async function createIfAbsent(session: Session, path: string, data: strin
     `${path} could not be created`,
     "see the servers' logs in the run's directory",
   );
+}
+
+/** True if the outcome of a create shows that the znode exists, whoever has created it. */
+export function existsAfter(creation: Performed): boolean {
+  return creation.type === "ok" || (creation.type === "fail" && creation.error === "NodeExists");
 }

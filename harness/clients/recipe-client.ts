@@ -1,23 +1,14 @@
-import {
-  OperationError,
-  type CreateMode,
-  type SubRequest,
-  type Value,
-  type WatchEvent,
-  type ZnodeRequest,
-  type ZnodeResult,
-} from "../../model/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { OperationError, type Value, type WatchEvent } from "../../model/index.ts";
 import {
   type Claim,
   claimDraft,
   clientSessionDraft,
   type Decisions,
-  type RecipeResponse,
-  type RecipeError,
   type RecipeEvent,
   type RecipeRequest,
-  type RecipeResult,
 } from "../../model/recipes/index.ts";
+import { responseOf, znodeRequest } from "./recipe-requests.ts";
 import type { Performed, Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
 
@@ -62,9 +53,8 @@ export class RecipeClient<State extends Value, Command extends string> {
   #state: State;
   /** The request that the last decision has asked for. `run` sends it. */
   #request: RecipeRequest | null = null;
-  #isInFlight = false;
-  /** True if the session's end was noticed while a request is in flight. */
-  #expiredInFlight = false;
+  /** Set while a request is in flight. An expiry during that time is reported after the request has ended. */
+  #flight: { hasExpired: boolean } | undefined;
   /** Ends the wait for an event. */
   #wake: () => void = () => {};
   /** True if the client disconnects itself. Then the end of its connection is not an event. */
@@ -80,7 +70,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#state = options.decisions.start;
     this.session = worker.session({
       pausesAtExpiry: true,
-      ...(options.process === undefined ? {} : { process: options.process }),
+      ...omitUndefined({ process: options.process }),
       onWatch: (event) => {
         if (this.#isLeaving) return;
         this.#pendingEvents.push(event);
@@ -88,11 +78,11 @@ export class RecipeClient<State extends Value, Command extends string> {
       },
       onDisconnected: () => {
         // If a request is in flight, its outcome reports the loss.
-        if (!this.#isInFlight && !this.#isLeaving) this.#dispatch({ type: "disconnected" });
+        if (this.#flight === undefined && !this.#isLeaving) this.#dispatch({ type: "disconnected" });
       },
       onExpired: () => {
         this.#pendingEvents = [];
-        if (this.#isInFlight) this.#expiredInFlight = true;
+        if (this.#flight !== undefined) this.#flight.hasExpired = true;
         else if (!this.#isLeaving) this.#dispatch({ type: "expired" });
       },
     });
@@ -107,8 +97,8 @@ export class RecipeClient<State extends Value, Command extends string> {
     return this.#request === null ? this.#options.decisions.commands(this.#state) : [];
   }
 
-  /** Gives a command, which must be in `commands`. The tag must be unique among all clients, like a GUID. */
-  command(command: Command, tag: string): void {
+  /** Gives a command, which must be in `commands`. If it needs a tag, that must be unique, like a GUID. */
+  command(command: Command, tag: string = ""): void {
     if (!this.commands.includes(command))
       throw new RangeError(`${command} in the state ${JSON.stringify(this.#state)}`);
     this.#dispatch({ type: "command", command, tag });
@@ -130,8 +120,8 @@ export class RecipeClient<State extends Value, Command extends string> {
         await this.#send(this.#request);
       } else {
         // Watches are set again, and missed changes are reported, only after it has connected.
-        if (this.session.id !== undefined && this.session.connectedTo === undefined)
-          await this.session.connect();
+        const hasLostConnection = this.session.id !== undefined && this.session.connectedTo === undefined;
+        if (hasLostConnection) await this.session.connect();
         await this.#awaitEventOr(context.sleep(sliceMs));
       }
     }
@@ -188,17 +178,18 @@ export class RecipeClient<State extends Value, Command extends string> {
    * connection.
    */
   async #send(request: RecipeRequest): Promise<void> {
-    this.#isInFlight = true;
-    this.#expiredInFlight = false;
+    const flight = { hasExpired: false };
+    this.#flight = flight;
     let performed: Performed;
     try {
       performed = await this.session.perform(znodeRequest(request), {
         synced: "sync" in request && request.sync,
       });
     } finally {
-      this.#isInFlight = false;
+      this.#flight = undefined;
     }
-    if (this.#expiredInFlight) return this.#dispatch({ type: "expired" });
+
+    if (flight.hasExpired) return this.#dispatch({ type: "expired" });
     if (performed.type === "none") return;
     const response = responseOf(performed);
     if (response !== undefined) return this.#dispatch({ type: "response", request, response });
@@ -225,7 +216,7 @@ export class RecipeClient<State extends Value, Command extends string> {
    * it.
    */
   #deliverWatchEvents(): void {
-    if (this.#request !== null || this.#isInFlight) return;
+    if (this.#request !== null || this.#flight !== undefined) return;
     const event = this.#pendingEvents.shift();
     if (event === undefined) return;
     const { type, path } = event;
@@ -239,54 +230,6 @@ type OneShot = Extract<RecipeEvent, { type: "event" }>["event"]["type"];
 /** Recipes set only one-shot watches, and remove none. */
 function isOneShot(type: WatchEvent["type"]): type is OneShot {
   return type !== "DataWatchRemoved" && type !== "ChildWatchRemoved" && type !== "PersistentWatchRemoved";
-}
-
-type SubRecipeRequest = Extract<RecipeRequest, { op: "multi" }>["operations"][number];
-
-/** A recipe's request as a session sends it. */
-export function znodeRequest(request: RecipeRequest): ZnodeRequest {
-  switch (request.op) {
-    case "multi":
-      return { op: "multi", operations: request.operations.map(subRequest) };
-    case "exists":
-    case "getData":
-    case "getChildren": {
-      const { op, path, watch } = request;
-      return { op, path, ...(watch ? { watch } : {}) };
-    }
-    default:
-      return subRequest(request);
-  }
-}
-
-function subRequest(request: SubRecipeRequest): SubRequest {
-  if (request.op !== "create") return request;
-  const { path, data, ephemeral, sequential } = request;
-  const mode: CreateMode = `${ephemeral ? "ephemeral" : "persistent"}${sequential ? "-sequential" : ""}`;
-  return { op: "create", path, data, mode };
-}
-
-const errors: ReadonlySet<string> = new Set<RecipeError>(["NoNode", "NodeExists", "BadVersion", "NotEmpty"]);
-
-/**
- * The response in the form that recipes use; undefined if there was none, or one that recipes do not expect.
- */
-function responseOf(performed: Performed): RecipeResponse | undefined {
-  if (performed.type === "ok") return resultOf(performed.response.result);
-  if (performed.type !== "fail" || !errors.has(performed.error)) return undefined;
-  return { error: performed.error as RecipeError };
-}
-
-/** A server's result in the form that recipes use. */
-export function resultOf({ path = "", data, stat, children = [] }: ZnodeResult): RecipeResult {
-  return {
-    error: null,
-    path,
-    data: data ?? "",
-    version: stat?.version ?? -1,
-    czxid: stat?.czxid ?? 0,
-    children,
-  };
 }
 
 function refused(request: RecipeRequest, error: string): OperationError {

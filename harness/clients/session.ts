@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import type {
   ClusterClient,
   ConnectResult,
@@ -22,7 +23,9 @@ import {
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
 import { departures } from "./departures.ts";
+import { ProcessLanes, mainLane } from "./process-lanes.ts";
 import type { RunContext } from "./run-context.ts";
+import { sendRequest, withUncertainAsUnknown } from "./send-request.ts";
 
 /**
  * How an operation ended for its caller. `none` means that nothing was sent, because no connection was
@@ -70,34 +73,18 @@ const retryMs: readonly [min: number, max: number] = [20, 120];
  */
 const backOff = { afterAttempts: 10, factor: 4 };
 
-/**
- * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example
- * because a leader was removed.
- */
-const uncertainErrors: ReadonlySet<string> = new Set([
-  "ConnectionLoss",
-  "OperationTimeout",
-  "RequestTimeout",
-]);
-
 type HandshakeFailure = Extract<ConnectResult, { connected: false }>["failure"];
-
-/** The lane of `perform`. Only pipelined requests use others. */
-const mainLane = 0;
 
 interface Connection {
   readonly client: ClusterClient;
   /** False once its end was recorded. Later messages are ignored. */
-  live: boolean;
+  isOpen: boolean;
 }
 
 /**
  * A client's session across its connections. It records each operation before it is sent and after it is
  * answered. After a disconnection, the session moves to another server with its credentials. It authenticates
  * and sets its watches again, like ZooKeeper's own client.
- *
- * A process of the history has one open operation at most. So each request in flight takes its own lane, and
- * each lane has its own process number.
  *
  *     no session --handshake--> connected --#endConnection--> disconnected --handshake--> connected ...
  *
@@ -107,8 +94,7 @@ interface Connection {
 export class Session {
   readonly #context: RunContext;
   readonly #options: SessionOptions;
-  /** The current process of each lane. */
-  readonly #processes: [number, ...number[]];
+  readonly #lanes: ProcessLanes;
   #connection: Connection | undefined;
   #credentials: SessionCredentials | undefined;
   #lastServer: ServerName | undefined;
@@ -122,13 +108,13 @@ export class Session {
   constructor(context: RunContext, options: SessionOptions) {
     this.#context = context;
     this.#options = options;
-    this.#processes = [options.process];
+    this.#lanes = new ProcessLanes(context, options.process);
     this.#pinnedServer = options.only;
   }
 
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
   get process(): number {
-    return this.#processes[mainLane];
+    return this.#lanes.processOf(mainLane);
   }
 
   /** In hex; undefined before the first connection and after an expiry. */
@@ -165,23 +151,21 @@ export class Session {
   async pipeline(requests: readonly ClientRequest[]): Promise<readonly Performed[]> {
     const connection = await this.#ensureConnected();
     if (connection === undefined) return requests.map(() => ({ type: "none" }));
-    while (this.#processes.length < requests.length) this.#renewProcess(this.#processes.length);
-    return Promise.all(requests.map((request, lane) => this.#performOn(connection, request, {}, lane)));
+    while (this.#lanes.count < requests.length) this.#lanes.add();
+    return Promise.all(requests.map((request, lane) => this.#performOn(connection, request, { lane })));
   }
 
   /** Performs one operation only if there is a connection. */
   async performConnected(request: ClientRequest): Promise<Performed> {
     const connection = this.#connection;
-    return connection === undefined ? { type: "none" } : this.#performOn(connection, request, {});
+    return connection === undefined ? { type: "none" } : this.#performOn(connection, request);
   }
 
   /** Like `performConnected`, while earlier operations may be in flight. */
   async post(request: ClientRequest): Promise<Performed> {
     const connection = this.#connection;
-    const lane = this.#processes.length;
     if (connection === undefined) return { type: "none" };
-    this.#renewProcess(lane);
-    return this.#performOn(connection, request, {}, lane);
+    return this.#performOn(connection, request, { lane: this.#lanes.add() });
   }
 
   /**
@@ -204,9 +188,9 @@ export class Session {
     const { random } = this.#options;
     this.move();
     if (this.#credentials === undefined) return;
+
     const { session, password } = this.#credentials;
-    const at = random.below(password.length);
-    const wrong = `${password.slice(0, at)}${password[at] === "0" ? "1" : "0"}${password.slice(at + 1)}`;
+    const wrong = withOneWrongDigit(password, random);
     const server = random.pick(cluster.servers);
     const result = await cluster.connect({
       server,
@@ -214,17 +198,11 @@ export class Session {
       connectTimeoutMs: handshakeMs,
       resume: { ...this.#credentials, password: wrong },
     });
+    // A server rejects a wrong password by saying that the session has expired. Other failures show nothing.
     if (result.connected) result.client.disconnect();
     else if (result.failure !== "expired") return;
-    this.#context.record(
-      sessionEventDraft({
-        f: "wrong-password",
-        session,
-        process: this.process,
-        server,
-        accepted: result.connected,
-      }),
-    );
+    const attempt = { session, process: this.process, server, accepted: result.connected };
+    this.#context.record(sessionEventDraft({ f: "wrong-password", ...attempt }));
   }
 
   /** Connects only to this server from now on. */
@@ -240,7 +218,7 @@ export class Session {
   crash(): void {
     this.#disconnect(departures.crash);
     this.#forget();
-    this.#renewProcess(mainLane);
+    this.#lanes.renew(mainLane);
   }
 
   /** Closes the session if there is a connection, then the connection. */
@@ -254,19 +232,21 @@ export class Session {
   async #performOn(
     connection: Connection,
     request: ClientRequest,
-    options: InvocationOptions,
-    lane: number = mainLane,
+    { lane = mainLane, ...options }: InvocationOptions & { readonly lane?: number } = {},
   ): Promise<Performed> {
-    const process = this.#processes[lane]!;
+    const process = this.#lanes.processOf(lane);
     const { client } = connection;
     const where = { server: client.server, session: client.credentials.session };
     const redacted = withoutPasswords(request);
     this.#context.record({ ...znodeInvocation(process, redacted, options), ...where });
-    let outcome = withUncertainAsUnknown(await send(client, request, options));
+
+    let outcome = withUncertainAsUnknown(await sendRequest(client, request, options));
     // A failed request may have made a local session global, and its close a transaction. Only the servers'
     // logs show that, so the close is recorded as unknown.
-    if (request.op === "closeSession" && this.#isLocal && outcome.outcome === "answered")
+    const closesLocalSession = request.op === "closeSession" && this.#isLocal;
+    if (closesLocalSession && outcome.outcome === "answered")
       outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
+
     const completion = znodeCompletion(process, redacted, outcome, where, options);
     this.#context.record(completion);
     return this.#handleOutcome(connection, request, outcome, lane);
@@ -280,7 +260,7 @@ export class Session {
     lane: number,
   ): Performed {
     if (outcome.outcome === "unknown") {
-      this.#renewProcess(lane);
+      this.#lanes.renew(lane);
       this.#endConnection(connection, outcome.reason);
       return { type: "info", reason: outcome.reason };
     }
@@ -301,10 +281,6 @@ export class Session {
     return { type: "fail", error: response.error };
   }
 
-  #renewProcess(lane: number): void {
-    this.#processes[lane] = this.#context.successor(Math.max(...this.#processes));
-  }
-
   async #ensureConnected(): Promise<Connection | undefined> {
     if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
       throw new OperationError(
@@ -312,10 +288,12 @@ export class Session {
         "a client is still working long after the run's end",
         "let it stop when worker.pace() returns false",
       );
+
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
       if (this.#connection?.client.connected === true) return this.#connection;
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
+
       const resume = this.#credentials;
       // Only its own server knows a local session, and forgets it when it loses its leader.
       const isLost = resume !== undefined && this.#isLocal;
@@ -349,16 +327,15 @@ export class Session {
     // Events can arrive before `connect` resolves. They wait, so that the history has the connect first.
     const earlyEvents: WatchEvent[] = [];
     this.#lastServer = server;
-    // The client offers to accept a read-only server, to test that such a server refuses a global session.
-    const probesReadOnly =
-      resume !== undefined && this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
+    const probesReadOnly = resume !== undefined && this.#canProbeReadOnly;
+    const acceptsReadOnly = this.#options.readOnly === true || probesReadOnly;
+
     const result = await this.#context.cluster.connect({
       server,
       sessionTimeoutMs,
       connectTimeoutMs,
       requestTimeoutMs,
-      ...(resume === undefined ? {} : { resume }),
-      ...(this.#options.readOnly === true || probesReadOnly ? { readOnly: true } : {}),
+      ...omitUndefined({ resume, readOnly: acceptsReadOnly ? true : undefined }),
       onEvent: (event) => {
         if (connection === undefined) earlyEvents.push(event);
         else this.#watchFired(connection, event);
@@ -368,22 +345,13 @@ export class Session {
       },
     });
     if (!result.connected) {
-      const mayHaveArrived = result.failure === "timeout" || result.failure === "closed";
-      if (resume !== undefined && mayHaveArrived)
-        this.#context.record(
-          sessionEventDraft({ f: "connect-failed", session: resume.session, process: this.process, server }),
-        );
+      if (resume !== undefined) this.#recordFailedResume(resume, server, result.failure);
       return result.failure;
     }
 
     if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
     const { client } = result;
-    // If an overlapping handshake has succeeded meanwhile, its connection ends here.
-    this.move();
-    connection = { client, live: true };
-    this.#connection = connection;
-    this.#context.connections.add(this.#hangUp);
-    this.#credentials = client.credentials;
+    connection = this.#adoptConnection(client);
     const withoutLeader = probesReadOnly && client.isReadOnly === true;
     this.#recordConnect(client, resume, withoutLeader);
     if (withoutLeader) {
@@ -392,6 +360,26 @@ export class Session {
     }
     for (const event of earlyEvents) this.#watchFired(connection, event);
     return "connected";
+  }
+
+  /** A resuming client then offers to accept a read-only server, to test that it refuses a global session. */
+  get #canProbeReadOnly(): boolean {
+    return this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
+  }
+
+  /** Only a handshake that may have reached the server matters to the checks. */
+  #recordFailedResume({ session }: SessionCredentials, server: ServerName, failure: HandshakeFailure): void {
+    if (failure !== "timeout" && failure !== "closed") return;
+    this.#context.record(sessionEventDraft({ f: "connect-failed", session, process: this.process, server }));
+  }
+
+  #adoptConnection(client: ClusterClient): Connection {
+    // If an overlapping handshake has succeeded meanwhile, its connection ends here.
+    this.move();
+    this.#connection = { client, isOpen: true };
+    this.#context.connections.add(this.#hangUp);
+    this.#credentials = client.credentials;
+    return this.#connection;
   }
 
   #recordConnect(
@@ -430,18 +418,20 @@ export class Session {
   /** Authenticates a new connection and sets the watches again. Returns false if one of these fails. */
   async #restore(connection: Connection, resume: SessionCredentials | undefined): Promise<boolean> {
     const { digest } = this.#options;
-    const requests = [
-      digest === undefined ? undefined : ({ op: "addAuth", scheme: "digest", auth: digest } as const),
-      resume === undefined ? undefined : this.#watches.setWatches(resume.lastZxidSeen),
-    ];
-    for (const request of requests)
-      if (request !== undefined && (await this.#performOn(connection, request, {})).type !== "ok")
-        return false;
+    const requests: ClientRequest[] = [];
+    if (digest !== undefined) requests.push({ op: "addAuth", scheme: "digest", auth: digest });
+    const setWatches = resume && this.#watches.setWatches(resume.lastZxidSeen);
+    if (setWatches !== undefined) requests.push(setWatches);
+
+    for (const request of requests) {
+      const performed = await this.#performOn(connection, request);
+      if (performed.type !== "ok") return false;
+    }
     return true;
   }
 
   #watchFired(connection: Connection, event: WatchEvent): void {
-    if (!connection.live) return;
+    if (!connection.isOpen) return;
     const { server, credentials } = connection.client;
     const { session } = credentials;
     this.#context.record(watchEventDraft(event, { session, server, process: this.process }));
@@ -456,7 +446,7 @@ export class Session {
     }
     this.#disconnect("the session expired");
     this.#forget();
-    this.#renewProcess(mainLane);
+    this.#lanes.renew(mainLane);
     this.#options.onExpired?.();
   }
 
@@ -466,8 +456,8 @@ export class Session {
 
   /** Records the end of a connection once, and closes it. */
   #endConnection(connection: Connection, reason: string, breach?: ProtocolBreach): void {
-    if (!connection.live) return;
-    connection.live = false;
+    if (!connection.isOpen) return;
+    connection.isOpen = false;
     const { client } = connection;
     const { session } = client.credentials;
     if (this.#connection === connection) {
@@ -475,16 +465,9 @@ export class Session {
       this.#context.connections.delete(this.#hangUp);
       this.#credentials = client.credentials;
     }
-    this.#context.record(
-      sessionEventDraft({
-        f: "disconnect",
-        session,
-        process: this.process,
-        server: client.server,
-        reason,
-        ...(breach === undefined ? {} : { breach }),
-      }),
-    );
+
+    const details = omitUndefined({ session, process: this.process, server: client.server, reason, breach });
+    this.#context.record(sessionEventDraft({ f: "disconnect", ...details }));
     client.disconnect();
     this.#options.onDisconnected?.();
   }
@@ -495,24 +478,8 @@ export class Session {
   }
 }
 
-/**
- * A synced read is a sync and a read on one connection. If the sync fails, the whole operation fails in the
- * same way.
- */
-async function send(
-  client: ClusterClient,
-  request: ClientRequest,
-  options: InvocationOptions,
-): Promise<RequestOutcome> {
-  if (options.synced === true && "path" in request) {
-    const synced = await client.request({ op: "sync", path: request.path });
-    if (synced.outcome !== "answered" || synced.response.error !== null) return synced;
-  }
-  return client.request(request);
-}
-
-function withUncertainAsUnknown(outcome: RequestOutcome): RequestOutcome {
-  if (outcome.outcome !== "answered" || outcome.response.error === null) return outcome;
-  const { error } = outcome.response;
-  return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;
+function withOneWrongDigit(password: string, random: Random): string {
+  const index = random.below(password.length);
+  const wrongDigit = password[index] === "0" ? "1" : "0";
+  return password.slice(0, index) + wrongDigit + password.slice(index + 1);
 }
