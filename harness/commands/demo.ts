@@ -9,6 +9,7 @@ import {
   type Trace,
 } from "../../checkers/exploration/index.ts";
 import { worst, type Outcome, type Verdict } from "../../checkers/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { plural } from "../../model/index.ts";
 import { leaderElectionModel } from "../../model/recipes/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
@@ -17,10 +18,11 @@ import { prepareRun } from "../run/prepare.ts";
 import { runTrace } from "../run/run-trace.ts";
 import { performRun, type RunEnvironment, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
-import { briefVerdictLines, marked, namesLine } from "../terminal/brief-verdicts.ts";
+import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 import { exitWith, print, printJson, parseSeed, resultsOption } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { counted, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
+import { marked, namesLine } from "../terminal/marked-lines.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
 import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/summary.ts";
 import { allVerdictLines } from "../terminal/verdicts.ts";
@@ -95,38 +97,50 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
       if (interruption.aborted) break;
     }
     return interruption.aborted;
-  }, progress.note);
+  }, progress.note).finally(() => progress.done());
 
-  // The remaining parts are unknown.
-  const missing: readonly Outcome[] = endedEarly ? ["unknown"] : [];
-  const verdict = worst([...missing, ...parts.map((part) => part.verdict)]);
-  const seconds = (performance.now() - start) / 1000;
-  if (flags.json === true) {
-    const partSummaries = parts.map(({ name, verdict: each, directory }) => ({
-      name,
-      verdict: each,
-      ...(directory === undefined ? {} : { directory }),
-    }));
-    printJson({ verdict, checks: parts.flatMap(({ checks }) => checks), parts: partSummaries, seconds });
-  } else {
-    const expected = parts.filter((part) => part.verdict === "holds").length;
-    const ending = endedEarly ? "; ended early" : "";
-    if (flags.quiet !== true) print("");
-    print(
-      `${verdict}: ${expected} of ${plural(parts.length, "part")} ended as expected, in ${seconds.toFixed(0)} s${ending}`,
-    );
-    // What went wrong matters more than the bug that was seeded.
-    const kept = parts.filter(({ directory }) => directory !== undefined);
-    const shown = kept.find((part) => part.verdict !== "holds") ?? kept[0];
-    if (shown !== undefined && flags.quiet !== true)
-      print(fileLine("open", `${shown.directory}/report.html`));
-  }
+  // The parts that did not run count as unknown.
+  const outcomes = parts.map((part) => part.verdict);
+  if (endedEarly) outcomes.push("unknown");
+  const result = { parts, verdict: worst(outcomes), seconds: (performance.now() - start) / 1000, endedEarly };
+  if (flags.json === true) printResultAsJson(result);
+  else printResult(result, flags);
 
-  const counting = [
-    ...missing,
-    ...parts.flatMap((part) => [part.verdict, ...part.checks.map((check) => check.verdict)]),
-  ];
-  exitWith(worst(counted(counting, flags.knownDefects)));
+  const checkOutcomes = parts.flatMap(({ checks }) => checks).map(({ verdict }) => verdict);
+  exitWith(worst(counted([...outcomes, ...checkOutcomes], flags.knownDefects)));
+}
+
+interface DemoResult {
+  readonly parts: readonly Part[];
+  readonly verdict: Outcome;
+  readonly seconds: number;
+  readonly endedEarly: boolean;
+}
+
+function printResultAsJson({ parts, verdict, seconds }: DemoResult): void {
+  printJson({
+    verdict,
+    checks: parts.flatMap(({ checks }) => checks),
+    parts: parts.map((part) =>
+      omitUndefined({ name: part.name, verdict: part.verdict, directory: part.directory }),
+    ),
+    seconds,
+  });
+}
+
+function printResult({ parts, verdict, seconds, endedEarly }: DemoResult, { quiet }: DemoFlags): void {
+  const expected = parts.filter((part) => part.verdict === "holds").length;
+  const ending = endedEarly ? "; ended early" : "";
+  const share = `${expected} of ${plural(parts.length, "part")}`;
+  const verdictLine = `${verdict}: ${share} ended as expected, in ${seconds.toFixed(0)} s${ending}`;
+  if (quiet === true) return print(verdictLine);
+
+  print("");
+  print(verdictLine);
+  // Only one report is offered, so a run with an unexpected result takes precedence.
+  const runs = parts.filter(({ directory }) => directory !== undefined);
+  const offeredRun = runs.find((part) => part.verdict !== "holds") ?? runs[0];
+  if (offeredRun !== undefined) print(fileLine("open", `${offeredRun.directory}/report.html`));
 }
 
 function printPart(number: number, { name, lines, details }: Part, { verbose }: DemoFlags): void {
@@ -152,12 +166,10 @@ async function exploreElection(progress: Progress): Promise<Part & { readonly tr
   const { counterexample, verdicts } = await explore(model, { symmetry: true });
   assert(counterexample !== null, "the variant has no counterexample");
   const { states, taken } = decodePath(counterexample);
-  const steps = taken.flatMap((step, at) =>
-    wrap(
-      `${String(at + 1).padStart(8)}. `,
-      model.presentation!.explanation!(states[at]!, states[at + 1]!, step)!,
-    ),
-  );
+  const steps = taken.flatMap((step, index) => {
+    const sentence = model.presentation!.explanation!(states[index]!, states[index + 1]!, step)!;
+    return wrap(`${String(index + 1).padStart(8)}. `, sentence);
+  });
   return {
     name: "a model of an election with a mistake: a candidate leads as soon as the one before it leaves",
     verdict: "holds",
@@ -251,19 +263,18 @@ async function runWithSeededBug(demo: Demo): Promise<Part> {
     rate: 100,
   };
   const { manifest, directory } = await perform("register", options, demo);
-  const first = manifest.verdicts.find(({ verdict }) => verdict === "violated");
-  const verdictIfMissed = interruption.aborted ? "unknown" : "violated";
-  return {
+  const violated = manifest.verdicts.find(({ verdict }) => verdict === "violated");
+  const part = {
     name: `an embedded ensemble with a seeded bug: ${variant}`,
-    verdict: first === undefined ? verdictIfMissed : "holds",
     checks: [],
-    lines:
-      first === undefined
-        ? marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`)
-        : marked("found", `as it should be: ${first.detail}`),
     details: manifest.verdicts,
     directory,
   };
+  if (violated !== undefined)
+    return { ...part, verdict: "holds", lines: marked("found", `as it should be: ${violated.detail}`) };
+
+  const lines = marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`);
+  return { ...part, verdict: interruption.aborted ? "unknown" : "violated", lines };
 }
 
 /** One line if everything holds, and one for what was not tested. */

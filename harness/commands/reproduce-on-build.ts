@@ -12,7 +12,7 @@ import {
 import { exitWith, print, printJson, printNote } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
-import { commandLines, fileLine, wrap } from "../terminal/summary.ts";
+import { commandLines, fileLine, wrap, paragraph } from "../terminal/summary.ts";
 
 /** The options of `zabcheck reproduce` that apply to a user's build. */
 export interface BuildFlags {
@@ -83,8 +83,8 @@ function resultLines({
       `${name} is violated${causedBy === undefined ? "" : ` by ${causedBy}`}: ${detail}`,
   );
   return [
-    ...wrap("", `${defect} is ${presence}. ${reason}`),
-    ...[...symptom, ...others].flatMap((each) => wrap("  ", each, 3)),
+    ...paragraph(`${defect} is ${presence}. ${reason}`),
+    ...[...symptom, ...others].flatMap((each) => wrap("  ", each, { linesMax: 3 })),
     fileLine("report", `${directory}/report.html`),
   ];
 }

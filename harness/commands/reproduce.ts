@@ -15,7 +15,7 @@ import { exitWith, integerBetween, printJson, resultsOption, print } from "../te
 import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
-import { fileLine, wrap, wrapList } from "../terminal/summary.ts";
+import { fileLine, wrap, wrapList, paragraph } from "../terminal/summary.ts";
 import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
 import { addRunFlags } from "./run/flags.ts";
 
@@ -108,7 +108,10 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
         trackRecord,
         onResult(sentence, symptom) {
           if (isJson) return;
-          for (const line of [...wrap("", sentence), ...symptom.flatMap((each) => wrap("  ", each, 3))])
+          for (const line of [
+            ...paragraph(sentence),
+            ...symptom.flatMap((each) => wrap("  ", each, { linesMax: 3 })),
+          ])
             print(line);
         },
       }),
@@ -140,7 +143,7 @@ function reproductionAsJson(chosen: NamedReproduction): object {
     summary: defect.summary,
     affected,
     unaffected,
-    ...variantOf(reproduction, false),
+    ...variantOf(reproduction),
     trackRecord: talliesOf(chosen),
   };
 }

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { worst } from "../../checkers/index.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
 import { scheduleOfRun } from "../faults/schedule.ts";
@@ -155,47 +156,37 @@ const marginMs = 1000;
 function cutAtViolation(original: Candidate, { verdicts }: RunManifest): Candidate | undefined {
   const times = verdicts.flatMap(({ violation }) => {
     const event = violation?.earliest ?? violation?.events.at(-1);
-    return event === undefined ? [] : [event.time / 1e6];
+    return event === undefined ? [] : [event.time / nsPerMs];
   });
   if (times.length === 0) return undefined;
   const durationMs = Math.ceil(Math.min(...times) + marginMs);
   return durationMs < original.durationMs ? effective({ ...original, durationMs }) : undefined;
 }
 
-interface Shrunk {
+interface ShrinkResult {
+  /** The smallest run that failed; undefined if not even the original failed again. */
   readonly found: Found | undefined;
   readonly runs: number;
   readonly ending: Ending;
 }
 
-async function report(
-  { found, runs, ending }: Shrunk,
-  context: {
-    readonly directory: string;
-    readonly property: string;
-    readonly before: Candidate;
-    readonly json: boolean;
-  },
-): Promise<void> {
-  const { directory, property, before, json } = context;
+/** What was to be shrunk. */
+interface ShrinkTask {
+  readonly directory: string;
+  readonly property: string;
+  readonly before: Candidate;
+  readonly json: boolean;
+}
+
+async function report(result: ShrinkResult, task: ShrinkTask): Promise<void> {
+  const { found, runs, ending } = result;
+  const { property, before, json } = task;
   const verdicts = found?.directory.manifest.verdicts ?? [];
   const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
   const page = found === undefined ? undefined : await renderRun(found.directory.path);
+
   if (json) {
-    printJson({
-      verdict: outcome,
-      checks: verdicts,
-      shrink: {
-        of: directory,
-        property,
-        runs,
-        ending,
-        before: figuresOf(before),
-        after: found === undefined ? null : figuresOf(found.candidate),
-        directory: found?.directory.path ?? null,
-        history: found === undefined ? null : found.directory.file("history"),
-      },
-    });
+    printJson({ verdict: outcome, checks: verdicts, shrink: resultAsJson(result, task) });
   } else if (found === undefined) {
     const why = ending === "it did not fail again" ? "" : `; ${ending}`;
     print(`unknown: ${property} did not fail again in ${plural(runs, "run")}${why}`);
@@ -210,6 +201,20 @@ async function report(
     print(`again:  ${commandOf("replay", shortPath(found.directory.path))}`);
   }
   exitWith(outcome);
+}
+
+function resultAsJson(
+  { found, runs, ending }: ShrinkResult,
+  { directory, property, before }: ShrinkTask,
+): object {
+  const common = { of: directory, property, runs, ending, before: figuresOf(before) };
+  if (found === undefined) return { ...common, after: null, directory: null, history: null };
+  return {
+    ...common,
+    after: figuresOf(found.candidate),
+    directory: found.directory.path,
+    history: found.directory.file("history"),
+  };
 }
 
 function figuresOf(candidate: Candidate): object {

@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { SortedCursor, minBy } from "../../../checkers/collections.ts";
 import { endPipes, isPipe, unpackedChunksOf } from "../../../checkers/readers/index.ts";
 import {
   CaptureReader,
@@ -21,11 +22,19 @@ interface InputOptions {
   readonly servers: readonly string[] | undefined;
 }
 
-/** The files of each capture, in order. One capture has one clock. */
-export async function capturesIn(files: readonly string[]): Promise<readonly (readonly string[])[]> {
+/** The files that one capture was rotated into, in order. All their packets have times of the same clock. */
+type CaptureFiles = readonly string[];
+
+/** Groups files by capture. A pipe can be read only once, so it is not inspected, and stands alone. */
+export async function capturesIn(files: readonly string[]): Promise<readonly CaptureFiles[]> {
   if (files.length === 1) return [files];
+
+  // The same warnings come again when the files are read for their events.
+  const ignoredWarnings: string[] = [];
   const spans: CaptureSpan[] = [];
-  for (const file of files) if (!isPipe(file)) spans.push(await spanOf(file, readChunks(file, [])));
+  for (const file of files) {
+    if (!isPipe(file)) spans.push(await spanOf(file, readChunks(file, ignoredWarnings)));
+  }
   return [...joinRotated(spans), ...files.filter(isPipe).map((pipe) => [pipe])];
 }
 
@@ -45,6 +54,17 @@ async function* readChunks(file: string, warnings: string[]): AsyncGenerator<Uin
   }
 }
 
+/** A capture during the merge. */
+interface MergeSource {
+  readonly batches: AsyncGenerator<readonly CapturedEvent[], undefined>;
+  /** The rest of its current batch. */
+  events: SortedCursor<CapturedEvent>;
+}
+
+function cursorOver(batch: readonly CapturedEvent[]): SortedCursor<CapturedEvent> {
+  return new SortedCursor(batch, ({ timeUs }) => timeUs);
+}
+
 /** Merges captures into one history, by the times of their packets. */
 export class CaptureInput {
   readonly account: TrafficAccount = new TrafficAccount();
@@ -54,14 +74,11 @@ export class CaptureInput {
   readonly #sources: readonly { readonly files: readonly string[]; readonly reader: CaptureReader }[];
   readonly #onEvent: (event: Event) => void;
   #index = 0;
+  /** The time of the first event, which becomes the history's time 0. */
   #zeroUs: number | undefined;
   #isStopped = false;
 
-  constructor(
-    captures: readonly (readonly string[])[],
-    options: InputOptions,
-    onEvent: (event: Event) => void,
-  ) {
+  constructor(captures: readonly CaptureFiles[], options: InputOptions, onEvent: (event: Event) => void) {
     const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
     const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
     this.#sources = captures.map((files, first) => {
@@ -74,34 +91,36 @@ export class CaptureInput {
 
   /** Passes on all events, up to the end of the input or to `stop`. */
   async read(): Promise<void> {
-    const sources = this.#sources.map(({ files, reader }) => ({
+    let sources = this.#sources.map(({ files, reader }): MergeSource => ({
       batches: this.#readBatches(files, reader),
-      // Newest first, so that `pop` returns the next event.
-      waiting: [] as CapturedEvent[],
+      events: cursorOver([]),
     }));
     // An event can be passed on only when every capture has one waiting to compare it with.
     while (sources.length > 0) {
-      const empty = sources.find(({ waiting }) => waiting.length === 0);
-      if (empty === undefined) {
-        const next = sources.reduce((a, b) => (b.waiting.at(-1)!.timeUs < a.waiting.at(-1)!.timeUs ? b : a));
-        this.#emit(next.waiting.pop()!);
+      const drained = sources.find(({ events }) => events.isDone);
+      if (drained === undefined) {
+        const earliest = minBy(sources, ({ events }) => events.nextKey)!;
+        this.#emit(earliest.events.take());
         continue;
       }
-      const { value } = await empty.batches.next();
-      if (value === undefined) sources.splice(sources.indexOf(empty), 1);
-      else empty.waiting = value.toReversed();
+
+      const batch = await drained.batches.next();
+      if (batch.done) sources = sources.filter((source) => source !== drained);
+      else drained.events = cursorOver(batch.value);
     }
     this.warnings.push(...this.account.warnings);
   }
 
   /**
-   * Passes on the newest events without waiting for more packets. Several captures have to wait for each
-   * other.
+   * Passes on the newest events without waiting for more packets. With several captures it does nothing,
+   * because another capture may still bring earlier events.
    */
   flush(): void {
-    if (this.#sources.length === 1) for (const each of this.#sources[0]!.reader.flush()) this.#emit(each);
+    if (this.#sources.length !== 1) return;
+    for (const event of this.#sources[0]!.reader.flush()) this.#emit(event);
   }
 
+  /** Ends the input early. Files are cut short; pipes are ended, and what they have delivered is read. */
   stop(): void {
     this.#isStopped = true;
     endPipes();

@@ -4,6 +4,7 @@ import {
   linearizable,
   linearizableInParallel,
 } from "../../../checkers/linearizability/index.ts";
+import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
 import {
   casRegister,
@@ -57,31 +58,50 @@ export async function checkObject(
     locate: (event: Event): string => history.locate(event),
   };
 
-  const makeRegister = registers[name];
-  if (makeRegister !== undefined && givenInitial !== undefined && mayReadNullAtFirst(history, givenInitial)) {
-    const verdict = linearizable(history.events, withNullAtFirst(makeRegister(givenInitial)), options);
-    const initial = { isAssumed: false, value: givenInitial, isNullAtFirst: true };
-    return { verdicts: [withFailedWrite(verdict, history.events)], initial, warnings };
-  }
-  if (makeRegister !== undefined && givenInitial === undefined && history.isExcerpt) {
-    const verdict = checkRegisterExcerpt(history, makeRegister(null), options);
-    return { verdicts: [verdict], initial: { isAssumed: false }, warnings };
-  }
+  const registerAnalysis = checkRegisterWithUnclearStart(history, name, givenInitial, options);
+  if (registerAnalysis !== undefined) return { ...registerAnalysis, warnings };
 
   // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot
   // use it.
-  const found =
+  const plainVerdict =
     name === "zookeeper-register"
       ? linearizable(history.events, specification, options)
       : await linearizableInParallel(history.events, specification, { name, initial: givenInitial }, options);
-  const verdict = withFailedWrite(found, history.events);
-  const assumed = namedSpecifications.find((each) => each.name === name)?.initial?.assumed;
-  const value = givenInitial ?? assumed;
+  const verdict = withFailedWrite(plainVerdict, history.events);
   return {
     verdicts: [downgradeIfUncertain(verdict, history, name, givenInitial)],
     warnings,
-    ...(value === undefined ? {} : { initial: { value, isAssumed: givenInitial === undefined } }),
+    ...omitUndefined({ initial: initialValueOf(name, givenInitial) }),
   };
+}
+
+/** Checks a register whose first reads may return more than one value. Undefined for any other history. */
+function checkRegisterWithUnclearStart(
+  history: FileHistory,
+  name: string,
+  givenInitial: Json | undefined,
+  options: LinearizabilityOptions,
+): HistoryAnalysis | undefined {
+  const makeRegister = registers[name];
+  if (makeRegister === undefined) return undefined;
+
+  if (givenInitial !== undefined && mayReadNullAtFirst(history, givenInitial)) {
+    const verdict = linearizable(history.events, withNullAtFirst(makeRegister(givenInitial)), options);
+    const initial = { isAssumed: false, value: givenInitial, isNullAtFirst: true };
+    return { verdicts: [withFailedWrite(verdict, history.events)], initial };
+  }
+  if (givenInitial === undefined && history.isExcerpt) {
+    const verdict = checkRegisterExcerpt(history, makeRegister(null), options);
+    return { verdicts: [verdict], initial: { isAssumed: false } };
+  }
+  return undefined;
+}
+
+/** The initial value that the check has used: the user's, or else the one that the specification assumes. */
+function initialValueOf(name: string, givenInitial: Json | undefined): InitialValue | undefined {
+  const assumed = namedSpecifications.find((each) => each.name === name)?.initial?.assumed;
+  const value = givenInitial ?? assumed;
+  return value === undefined ? undefined : { value, isAssumed: givenInitial === undefined };
 }
 
 /**
@@ -98,7 +118,9 @@ function downgradeIfUncertain(
   // For a semaphore, the given value is the number of permits, not who holds them.
   const isStateKnown = initial !== undefined && name !== "semaphore";
   // An id that is issued twice is wrong regardless of what was issued earlier.
-  if (history.isExcerpt && !isStateKnown && name !== "unique-ids") return downgradeForExcerpt(verdict);
+  const dependsOnUnknownState = !isStateKnown && name !== "unique-ids";
+  if (history.isExcerpt && dependsOnUnknownState) return downgradeForExcerpt(verdict);
+
   return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
 }
 
@@ -131,9 +153,12 @@ function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
 /** In Jepsen's histories, a register may read as null until its first write, whatever its initial value. */
 function mayReadNullAtFirst({ format, events }: FileHistory, initial: Json): boolean {
   const isJepsen = format === "jepsen-edn" || format === "jepsen-log";
-  const readsNull = events.some(
-    ({ type, f, value }) =>
-      type === "ok" && f === "read" && (value === null || (Array.isArray(value) && value[1] === null)),
-  );
-  return isJepsen && initial !== null && readsNull;
+  if (!isJepsen || initial === null) return false;
+  return events.some(isReadOfNull);
+}
+
+function isReadOfNull({ type, f, value }: Event): boolean {
+  if (type !== "ok" || f !== "read") return false;
+  // In a history with keys, the value is [key, value].
+  return (Array.isArray(value) ? value[1] : value) === null;
 }

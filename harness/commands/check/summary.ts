@@ -5,9 +5,9 @@ import { cut, formatEvent } from "../../../results/text/index.ts";
 import {
   briefObservationLines,
   briefVerdictLines,
-  marked,
   suggestedElection,
 } from "../../terminal/brief-verdicts.ts";
+import { marked } from "../../terminal/marked-lines.ts";
 import {
   columnsMax,
   commandLines,
@@ -15,7 +15,7 @@ import {
   fileLine,
   shortPath,
   type TerminalSummary,
-  wrap,
+  paragraph,
 } from "../../terminal/summary.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 import type { FileOutcome } from "./file-outcome.ts";
@@ -25,40 +25,52 @@ import { workloadOfRun } from "./run-beside.ts";
 
 /** What `zabcheck check` prints at its end. `words` are its arguments, from "check" on. */
 export function checkTerminalSummary(
-  checked: readonly FileOutcome[],
+  outcomes: readonly FileOutcome[],
   flags: CheckFlags,
   words: readonly string[],
 ): TerminalSummary {
-  const outcome = worst(checked.map(({ verdict }) => verdict));
-  const eachFile = (linesOf: (result: FileOutcome) => readonly string[]): readonly string[] =>
-    checked.flatMap((result) => {
-      const wasChecked = result.error === undefined;
-      const lines = wasChecked ? linesOf(result) : [];
-      if (checked.length === 1) return lines;
-      return [`${result.file}: ${wasChecked ? result.verdict : "not checked"}`, ...lines];
-    });
-  const holding = checked.filter(({ verdict }) => verdict === "holds").length;
-  const [only] = checked.length === 1 ? checked : [];
+  const outcome = worst(outcomes.map(({ verdict }) => verdict));
+  const holding = outcomes.filter(({ verdict }) => verdict === "holds").length;
+  const onlyFile = outcomes.length === 1 ? outcomes[0] : undefined;
 
   return {
-    brief: () =>
-      eachFile((result) => [
-        ...factLines(result).flatMap((line) => wrap("", line)),
-        ...result.warnings.flatMap((warning) => marked("warning", warning, Infinity)),
-        ...briefObservationLines(result.observations),
-        ...briefVerdictLines(result.checks, lastEvents),
-      ]),
-    full: () =>
-      eachFile((result) => [
-        ...factLines(result),
-        ...result.warnings.map((warning) => `warning   ${warning}`),
-        ...observationLines(result.observations),
-        ...allVerdictLines(result.checks),
-      ]),
+    brief: () => linesOfFiles(outcomes, briefLines),
+    full: () => linesOfFiles(outcomes, fullLines),
     outcome,
-    about: only === undefined ? `${holding} of ${checked.length} files hold` : describeScope(only),
-    next: nextSteps(only, flags, words),
+    about: onlyFile === undefined ? `${holding} of ${outcomes.length} files hold` : describeScope(onlyFile),
+    next: nextSteps(onlyFile, flags, words),
   };
+}
+
+/** With several files, each gets a heading. */
+function linesOfFiles(
+  outcomes: readonly FileOutcome[],
+  linesOf: (result: FileOutcome) => readonly string[],
+): readonly string[] {
+  return outcomes.flatMap((result) => {
+    const wasChecked = result.error === undefined;
+    const lines = wasChecked ? linesOf(result) : [];
+    if (outcomes.length === 1) return lines;
+    return [`${result.file}: ${wasChecked ? result.verdict : "not checked"}`, ...lines];
+  });
+}
+
+function briefLines(result: FileOutcome): readonly string[] {
+  return [
+    ...factLines(result).flatMap((line) => paragraph(line)),
+    ...result.warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity })),
+    ...briefObservationLines(result.observations),
+    ...briefVerdictLines(result.checks, lastEvents),
+  ];
+}
+
+function fullLines(result: FileOutcome): readonly string[] {
+  return [
+    ...factLines(result),
+    ...result.warnings.map((warning) => `warning   ${warning}`),
+    ...observationLines(result.observations),
+    ...allVerdictLines(result.checks),
+  ];
 }
 
 /** A pass must not read as if it included an election that nobody checked. */
@@ -67,41 +79,45 @@ function describeScope({ file, verdict, observations }: FileOutcome): string {
   return shortPath(file) + (hasUncheckedElection ? " (ZooKeeper only; the election was not checked)" : "");
 }
 
-/** `only` is undefined if several files were checked. */
+/** `onlyFile` is undefined if several files were checked. */
 function nextSteps(
-  only: FileOutcome | undefined,
+  onlyFile: FileOutcome | undefined,
   flags: CheckFlags,
   words: readonly string[],
 ): readonly string[] {
   const lines: string[] = [];
-  const canAddLogs = only?.format === "pcap" && flags.logs === undefined && flags.hashPaths === undefined;
-  if (canAddLogs && only.verdict !== "violated")
+  const isUnrefutedCapture = onlyFile?.format === "pcap" && onlyFile.verdict !== "violated";
+  const canAddLogs = flags.logs === undefined && flags.hashPaths === undefined;
+  if (isUnrefutedCapture && canAddLogs)
     lines.push("hint:   a capture alone misses many faults; add --logs with a copy of a server's data");
   if (flags.report !== undefined) lines.push(fileLine("report", flags.report));
-  const options = suggestOptions(only, flags);
+  const options = suggestOptions(onlyFile, flags);
   if (options.length > 0) lines.push(...commandLines(commandOf(...words, ...options)));
   return lines;
 }
 
 /** The options with which the same command would show more. */
-function suggestOptions(only: FileOutcome | undefined, flags: CheckFlags): readonly string[] {
-  if (only?.verdict === "violated" && flags.report === undefined) return ["--report", "report.html"];
-  const canAddElection =
-    (flags.election ?? flags.hashPaths ?? flags.save) === undefined && !flags.given.has("--window");
-  const election = canAddElection ? suggestedElection(only?.observations) : undefined;
-  return election ?? (flags.verbose === true ? [] : ["--verbose"]);
+function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): readonly string[] {
+  if (onlyFile?.verdict === "violated" && flags.report === undefined) return ["--report", "report.html"];
+
+  const conflictingFlags = [flags.election, flags.hashPaths, flags.save];
+  const canAddElection = conflictingFlags.every((flag) => flag === undefined) && !flags.given.has("--window");
+  const electionOptions = suggestedElection(onlyFile?.observations);
+  if (canAddElection && electionOptions !== undefined) return electionOptions;
+
+  return flags.verbose === true ? [] : ["--verbose"];
 }
 
 function factLines({ file, read, format, operations, seconds, initial }: FileOutcome): readonly string[] {
+  const lines: string[] = [];
+  if (read !== undefined) lines.push(`read ${shortPath(read)}`);
   const isPartOfRun = read === undefined && workloadOfRun(dirname(file)) !== undefined;
-  return [
-    ...(read === undefined ? [] : [`read ${shortPath(read)}`]),
-    ...(isPartOfRun
-      ? ["this checks only the history; for the whole run:", commandOf("check", dirname(file))]
-      : []),
-    `${plural(operations, "operation")}, checked in ${seconds.toFixed(3)} s`,
-    ...(initial === undefined || format === undefined ? [] : [initialLine(initial, format)]),
-  ];
+  if (isPartOfRun)
+    lines.push("this checks only the history; for the whole run:", commandOf("check", dirname(file)));
+
+  lines.push(`${plural(operations, "operation")}, checked in ${seconds.toFixed(3)} s`);
+  if (initial !== undefined && format !== undefined) lines.push(initialLine(initial, format));
+  return lines;
 }
 
 const shownEventsMax = 4;

@@ -1,4 +1,5 @@
 import { attribute } from "../../../checkers/attribution/index.ts";
+import { maxBy } from "../../../checkers/collections.ts";
 import { type Observation, observe } from "../../../checkers/index.ts";
 import { type Verdict, byWeight, storedVerdict } from "../../../checkers/verdict.ts";
 import {
@@ -46,9 +47,9 @@ export class WindowCheck {
   readonly #window: HistoryWindow;
   readonly #servers = new ServerGroups();
   /** By the name of a check. */
-  readonly #worst = new Map<string, Verdict>();
+  readonly #worstVerdicts = new Map<string, Verdict>();
   /** By check: the last event of a violation that was announced. */
-  readonly #announced = new Map<string, number>();
+  readonly #announcedEnds = new Map<string, number>();
   /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
   #closedWindows = 0;
@@ -80,6 +81,7 @@ export class WindowCheck {
     const last = this.#closeWindow();
     const events = this.#violatingEvents ?? this.#window.events;
     const steps = events === this.#window.events ? last : readEvents(events);
+
     const warnings = [...notChecked(file, steps.others)];
     if (this.#violatingEvents !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
     const { operations, watches } = this.#window.forgotten;
@@ -88,8 +90,9 @@ export class WindowCheck {
         `checked in ${this.#closedWindows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
           "watches that could still fire. Each verdict has the counts of one window. A larger --window forgets less",
       );
+
     return {
-      checks: [...this.#worst.values()],
+      checks: [...this.#worstVerdicts.values()],
       warnings,
       events,
       observations: observe(steps, this.#options.election),
@@ -102,9 +105,9 @@ export class WindowCheck {
     this.#closedWindows++;
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
     for (const verdict of verdicts) {
-      const before = this.#worst.get(verdict.name);
-      if (before === undefined || rankOf(verdict) < rankOf(before))
-        this.#worst.set(verdict.name, storedVerdict(verdict));
+      const before = this.#worstVerdicts.get(verdict.name);
+      if (before === undefined || outweighs(verdict, before))
+        this.#worstVerdicts.set(verdict.name, storedVerdict(verdict));
     }
     return steps;
   }
@@ -113,7 +116,7 @@ export class WindowCheck {
    * Checks the window, announces new violations, and puts off the next preview by the time that this took.
    */
   #evaluate(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
-    const began = performance.now();
+    const startMs = performance.now();
     const { events } = this.#window;
     const steps = readEvents(events);
     this.#servers.add(steps);
@@ -122,9 +125,9 @@ export class WindowCheck {
     if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
     for (const verdict of verdicts.filter(isViolated)) this.#announce(verdict);
 
-    const tookMs = performance.now() - began;
+    const tookMs = performance.now() - startMs;
     this.seconds += tookMs / 1000;
-    this.#nextPreviewMs = began + tookMs / previewTimeShare;
+    this.#nextPreviewMs = startMs + tookMs / previewTimeShare;
     this.#hasNewEvents = false;
     return { steps, verdicts };
   }
@@ -136,11 +139,15 @@ export class WindowCheck {
   /** Previews and overlapping windows find a violation again. It is new only if it ends at a later event. */
   #announce({ name, findings = [] }: Verdict): void {
     const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
-    const before = this.#announced.get(name) ?? -1;
-    const unannounced = findings.filter((each) => each.severity === "violation" && endOf(each) > before);
-    const newestEnd = unannounced.reduce((last, finding) => Math.max(last, endOf(finding)), before);
-    this.#announced.set(name, newestEnd);
-    if (unannounced.length > 0) this.#options.onViolation?.(name, unannounced[0]!);
+    const announcedEnd = this.#announcedEnds.get(name);
+    const unannounced = findings
+      .filter(({ severity }) => severity === "violation")
+      .filter((finding) => announcedEnd === undefined || endOf(finding) > announcedEnd);
+    const newest = maxBy(unannounced, endOf);
+    if (newest === undefined) return;
+
+    this.#announcedEnds.set(name, endOf(newest));
+    this.#options.onViolation?.(name, unannounced[0]!);
   }
 
   get #mayBeSeveralEnsembles(): boolean {
@@ -155,8 +162,13 @@ export class WindowCheck {
   /** True if unrelated servers number their writes independently, and each group is consistent in itself. */
   #holdsOnlyPerGroup(verdicts: readonly Verdict[]): boolean {
     const { logs, election } = this.#options;
-    if (!this.#mayBeSeveralEnsembles || logs !== undefined || election !== undefined) return false;
-    if (!verdicts.some((each) => each.name === "writes-linearizable" && isViolated(each))) return false;
+    const assumesOneEnsemble = logs !== undefined || election !== undefined;
+    if (assumesOneEnsemble || !this.#mayBeSeveralEnsembles) return false;
+    const haveWritesConflicted = verdicts.some(
+      (each) => each.name === "writes-linearizable" && isViolated(each),
+    );
+    if (!haveWritesConflicted) return false;
+
     return this.#servers.groups.every((group) => {
       const groupEvents = this.#window.events.filter(
         ({ server }) => server === undefined || group.includes(server),
@@ -178,11 +190,13 @@ export class WindowCheck {
   }
 }
 
-/**
- * Of a check's verdicts, the one with the lowest rank is reported: the worst among the windows that exercised
- * the check.
- */
-function rankOf({ verdict, vacuous, coverage, findings = [] }: Verdict): number {
-  const isUntested = vacuous === true || (coverage?.examined === 0 && findings.length === 0);
-  return byWeight.indexOf(verdict) + (isUntested ? byWeight.length : 0);
+/** A check reports its worst verdict among the windows that exercised it. */
+function outweighs(one: Verdict, other: Verdict): boolean {
+  if (isExercised(one) !== isExercised(other)) return isExercised(one);
+  return byWeight.indexOf(one.verdict) < byWeight.indexOf(other.verdict);
+}
+
+function isExercised({ vacuous, coverage, findings = [] }: Verdict): boolean {
+  if (vacuous === true) return false;
+  return coverage?.examined !== 0 || findings.length > 0;
 }

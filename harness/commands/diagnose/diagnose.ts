@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
 import { type Diagnosis, readHistory, worst, diagnose } from "../../../checkers/index.ts";
+import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import { InputError } from "../../../model/errors.ts";
 import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
@@ -96,20 +97,15 @@ async function diagnoseCommand(
 ): Promise<void> {
   const givenOptions = new GivenOptions(command);
   if (parsedFlags.quiet === true) givenOptions.refuse(["--timeline"], "--quiet");
-  const [firstPath = ""] = paths;
-  // The directory of a run has the disks of all its servers, and its history.
-  const run =
-    paths.length === 1 && isRun(firstPath, parsedFlags.results)
-      ? findRun(firstPath, parsedFlags.results)
-      : undefined;
-  const inputs = run === undefined ? paths : [join(run, runFiles.servers)];
-  const flags = run === undefined ? parsedFlags : { history: join(run, runFiles.history), ...parsedFlags };
+
+  const { inputs, flags } = expandRun(paths, parsedFlags);
   const manifest = manifestOfRun(inputs);
   if (manifest?.cluster.kind === "embedded")
     throw new InputError(
-      `${firstPath}: the servers of this run were simulated, so they left no snapshots or logs to diagnose`,
+      `${paths[0]}: the servers of this run were simulated, so they left no snapshots or logs to diagnose`,
       "use zabcheck check on the run, or repeat it with --cluster docker",
     );
+
   const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
@@ -133,9 +129,22 @@ async function diagnoseCommand(
   }
 }
 
+/** If the only path names a run, it stands for the files of the run's servers, and for its history. */
+function expandRun(
+  paths: readonly string[],
+  flags: DiagnoseFlags,
+): { readonly inputs: readonly string[]; readonly flags: DiagnoseFlags } {
+  const onlyPath = paths.length === 1 ? paths[0] : undefined;
+  if (onlyPath === undefined || !isRun(onlyPath, flags.results)) return { inputs: paths, flags };
+
+  const run = findRun(onlyPath, flags.results);
+  return { inputs: [join(run, runFiles.servers)], flags: { history: join(run, runFiles.history), ...flags } };
+}
+
 interface DiagnosisContext {
   readonly givenOptions: GivenOptions;
   readonly manifest: RunManifest | undefined;
+  /** A temporary folder, which is deleted when the command ends. */
   readonly scratch: string;
   readonly progress: Progress;
 }
@@ -156,13 +165,15 @@ async function diagnoseFiles(
     explains: () => hasFaults,
   });
   refuseUnused(files, flags, givenOptions);
-  const voters = flags.voters ?? manifest?.cluster.voters;
+
   const restores =
     flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
+
   progress.stage("comparing the servers");
+  const voters = flags.voters ?? manifest?.cluster.voters;
+  const damaged = history && damagedOnPurpose(history);
   const diagnosis = diagnose(files.servers, {
-    ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
-    ...(voters === undefined ? {} : { voters }),
+    ...omitUndefined({ history, damaged, voters }),
     release: flags.release,
     restores,
     hasFaults,
@@ -210,13 +221,13 @@ function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: Diagnose
   printSummary(summary, { ...flags, verbose });
 }
 
-/** Undefined unless the directories belong to a run. */
+/** Undefined unless one of the directories is a run's folder of servers, or lies directly in it. */
 function manifestOfRun(directories: readonly string[]): RunManifest | undefined {
-  const run = directories
-    .map((path) => resolve(path))
-    .flatMap((path) => [path, dirname(path)])
-    .find(
-      (path) => basename(path) === runFiles.servers && existsSync(join(dirname(path), runFiles.manifest)),
-    );
-  return run === undefined ? undefined : readRunManifest(dirname(run));
+  const candidates = directories.flatMap((path) => [resolve(path), dirname(resolve(path))]);
+  const serversFolder = candidates.find(isServersFolderOfRun);
+  return serversFolder === undefined ? undefined : readRunManifest(dirname(serversFolder));
+}
+
+function isServersFolderOfRun(path: string): boolean {
+  return basename(path) === runFiles.servers && existsSync(join(dirname(path), runFiles.manifest));
 }

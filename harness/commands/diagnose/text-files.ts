@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { appendTo } from "../../../checkers/collections.ts";
 import {
   type ServerLogOptions,
   parseEntryHead,
@@ -29,11 +30,13 @@ export interface UnreadFile {
 export const notRegular = "it is not a regular file";
 
 /** A file without a log entry in this many characters is not a log. */
-const beginningCharacters = 1 << 18;
+const beginningCharacters = 256 * 1024;
 
 /** One file of a server's rotated log. */
 interface LogPart {
   readonly path: string;
+  /** Identifies the server by where its files lie. The parts with the same place form one log. */
+  readonly place: string;
   /** The container whose lines to take, if the file mixes several. */
   readonly source: string | undefined;
   /** The time of its first entry. */
@@ -53,20 +56,13 @@ export async function readTexts(
     try {
       if (!statSync(path).isFile()) throw new Error(notRegular);
       const { sources, beginning } = await sourcesIn(path);
-      for (const [container, timeMs] of sources) {
-        const source = sources.size === 1 ? undefined : container;
-        const place = source === undefined ? placeOfText(path) : `${placeOfServer(dirname(path))}/${source}`;
-        partsByPlace.set(place, [...(partsByPlace.get(place) ?? []), { path, source, timeMs }]);
+      if (sources.size > 0) {
+        for (const part of logPartsIn(path, sources)) appendTo(partsByPlace, part.place, part);
+      } else if (beginning === "") {
+        unread.push({ file: path, reason: "it is empty", couldMatter: false });
+      } else if (!tryAddStatus(servers, path, beginning)) {
+        unread.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
       }
-      if (sources.size > 0) continue;
-
-      const status = parseSavedStatus(beginning);
-      if (status !== undefined) {
-        const server = servers.findOrAdd(placeOfText(path), status.id);
-        server.status = { ...server.status, ...status };
-        server.files.push(path);
-      } else if (beginning === "") unread.push({ file: path, reason: "it is empty", couldMatter: false });
-      else unread.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
     } catch (error) {
       unread.push({ file: path, reason: messageOf(error), couldMatter });
     }
@@ -83,6 +79,26 @@ export async function readTexts(
   return unread;
 }
 
+/** One part for each container whose lines the file mixes, or else one for the whole file. */
+function logPartsIn(path: string, sources: ScannedText["sources"]): readonly LogPart[] {
+  return [...sources].map(([container, timeMs]) => {
+    const source = sources.size === 1 ? undefined : container;
+    const place = source === undefined ? placeOfText(path) : `${placeOfServer(dirname(path))}/${source}`;
+    return { path, place, source, timeMs };
+  });
+}
+
+/** Adds a saved response to srvr, mntr or conf to its server. Returns false if the text is none. */
+function tryAddStatus(servers: CollectedServers, path: string, text: string): boolean {
+  const status = parseSavedStatus(text);
+  if (status === undefined) return false;
+
+  const server = servers.findOrAdd(placeOfText(path), status.id);
+  server.status = { ...server.status, ...status };
+  server.files.push(path);
+  return true;
+}
+
 /** True for `zk1.out`; false for `gc.log` and `zookeeper_audit.log`. */
 function isNamedLikeServerLog(path: string): boolean {
   const name = basename(path);
@@ -91,9 +107,11 @@ function isNamedLikeServerLog(path: string): boolean {
 }
 
 async function* concatenateParts(parts: readonly LogPart[]): AsyncGenerator<string> {
-  for (const { path, source } of parts)
-    for await (const line of readLines(path))
+  for (const { path, source } of parts) {
+    for await (const line of readLines(path)) {
       if (source === undefined || unwrap(line).source === source) yield line;
+    }
+  }
 }
 
 interface ScannedText {
@@ -112,7 +130,9 @@ async function sourcesIn(path: string): Promise<ScannedText> {
     const head = sources.has(source) ? undefined : parseEntryHead(lines[0] ?? "");
     if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
     if (sources.size === 0) beginning += `${line}\n`;
-    if (sources.has(undefined) || beginning.length > beginningCharacters) break;
+
+    const isPlainLog = sources.has(undefined);
+    if (isPlainLog || beginning.length > beginningCharacters) break;
   }
   return { sources, beginning: beginning.trim() };
 }

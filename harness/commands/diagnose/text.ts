@@ -2,8 +2,9 @@ import { basename, dirname } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
 import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
-import { briefVerdictLines, namesLine } from "../../terminal/brief-verdicts.ts";
-import { wrap } from "../../terminal/summary.ts";
+import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
+import { namesLine } from "../../terminal/marked-lines.ts";
+import { wrap, paragraph } from "../../terminal/summary.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
@@ -15,7 +16,7 @@ const startCells = { yes: "disk loads", no: "NO", unknown: "unknown" };
 export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
   const { summary, remedies, checks } = diagnosis;
   return [
-    ...wrap("", summary),
+    ...paragraph(summary),
     "",
     ...table(serverTable(diagnosis)),
     "",

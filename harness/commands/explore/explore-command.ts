@@ -8,11 +8,12 @@ import {
 import { worst } from "../../../checkers/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import type { ExplorationLog } from "../../../results/index.ts";
-import { exitWith, print, printJson, throwsWrongUsage } from "../../terminal/command-line.ts";
+import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { printSummary } from "../../terminal/summary.ts";
+import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";

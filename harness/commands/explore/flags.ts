@@ -6,12 +6,12 @@ import {
   parseSeed,
   parseSizeBytes,
   resultsOption,
-  throwsWrongUsage,
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity, type Verbosity, wrap } from "../../terminal/summary.ts";
+import { throwsWrongUsage } from "../../terminal/wrong-usage.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */

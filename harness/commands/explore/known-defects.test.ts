@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
 import type { Parameters } from "../../../model/index.ts";
 import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
-import { type DefectChoice, chooseDefect, defectLines } from "./known-defects.ts";
+import { defectLines } from "./defect-lines.ts";
+import { type DefectChoice, chooseDefect } from "./known-defects.ts";
 
 const choose = (given: Parameters, flags: { defect?: string; simulate?: boolean } = {}): DefectChoice =>
   chooseDefect(zookeeperModel, given, flags)!;
@@ -51,11 +52,9 @@ test("a result names the defects that it has not shown", () => {
   const choice = choose({ release: "3.9.3", crashes: 0 });
   const told = (issues: readonly string[] | undefined): string => {
     const counterexample = issues === undefined ? null : { issues };
-    return defectLines(
-      choice,
-      { parameters: choice.parameters, counterexample } as ExplorationResult,
-      false,
-    ).join("\n");
+    return defectLines(choice, { parameters: choice.parameters, counterexample } as ExplorationResult).join(
+      "\n",
+    );
   };
   expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}lost writes: 4925, kept-ack/);
   expect(told(undefined)).toMatch(/without --defect.*optimized-watches/s);

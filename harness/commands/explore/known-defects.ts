@@ -1,4 +1,4 @@
-import { type ExplorationResult, withDefects } from "../../../checkers/exploration/index.ts";
+import { withDefects } from "../../../checkers/exploration/index.ts";
 import {
   type DefectExploration,
   InputError,
@@ -9,13 +9,11 @@ import {
   defaultRelease,
   hasDefect,
   impacts,
-  plural,
   serverDefectNamed,
   serverDefects,
   shortId,
 } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { commandLines, wrap, wrapList } from "../../terminal/summary.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 
@@ -62,14 +60,13 @@ export function chooseDefect(
 ): DefectChoice | undefined {
   if (!hasKnownDefects(definition)) return undefined;
   const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
-  const needsOlderRelease = asked !== undefined && !hasDefect(defaultRelease, asked);
-  const release = String(
-    given["release"] ?? (needsOlderRelease ? asked.explorations![0]!.release : defaultRelease),
-  );
+  const release = String(given["release"] ?? defaultReleaseFor(asked));
+
   const isFixAdded = (defect: ServerDefect): boolean => isListed(defect, given["with"]);
   const isFixRemoved = (defect: ServerDefect): boolean => isListed(defect, given["without"]);
+  const isInRelease = (defect: ServerDefect): boolean => hasDefect(release, defect) && !isFixAdded(defect);
   const present = serverDefects
-    .filter((defect) => isFixRemoved(defect) || (hasDefect(release, defect) && !isFixAdded(defect)))
+    .filter((defect) => isInRelease(defect) || isFixRemoved(defect))
     .toSorted((one, other) => compareDefects(one, other, release));
 
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
@@ -77,11 +74,18 @@ export function chooseDefect(
   if (!hasOwnGoal(given, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
   if (chosen === undefined) return { parameters: given, present };
 
-  // Repair all defects except the chosen one, those beside it, and those that the user has put back.
+  // Repair all defects except the chosen one, those that its exploration keeps `beside` it, and those that
+  // the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
   const fixes = fixesExcept(kept, definition, release, given);
   return { parameters: { ...bounds, ...given, release, with: fixes }, present, chosen };
+}
+
+/** A defect that the default release has fixed is explored on the release of its first exploration. */
+function defaultReleaseFor(asked: ServerDefect | undefined): string {
+  if (asked === undefined || hasDefect(defaultRelease, asked)) return defaultRelease;
+  return asked.explorations![0]!.release;
 }
 
 /** True if the user has given bounds, or a question to answer. */
@@ -147,66 +151,20 @@ function explorationOn({ explorations = [] }: ServerDefect, release: string): De
  * write, then to the one with the fewest states.
  */
 function compareDefects(one: ServerDefect, other: ServerDefect, release: string): number {
-  const rank = (defect: ServerDefect): readonly number[] => {
-    const exploration = defect.explorations === undefined ? undefined : explorationOn(defect, release);
-    return [
-      impacts.indexOf(defect.impact),
-      Number(defect.fixedIn.length === 0),
-      Number(exploration?.breaks !== "AcknowledgedIsKept"),
-      exploration?.states ?? Number.MAX_SAFE_INTEGER,
-    ];
+  const a = rankOf(one, release);
+  const b = rankOf(other, release);
+  if (a.impact !== b.impact) return a.impact - b.impact;
+  if (a.hasFix !== b.hasFix) return a.hasFix ? -1 : 1;
+  if (a.losesWrite !== b.losesWrite) return a.losesWrite ? -1 : 1;
+  return a.states - b.states;
+}
+
+function rankOf(defect: ServerDefect, release: string) {
+  const exploration = defect.explorations === undefined ? undefined : explorationOn(defect, release);
+  return {
+    impact: impacts.indexOf(defect.impact),
+    hasFix: defect.fixedIn.length > 0,
+    losesWrite: exploration?.breaks === "AcknowledgedIsKept",
+    states: exploration?.states ?? Number.MAX_SAFE_INTEGER,
   };
-  const first = rank(one);
-  const second = rank(other);
-  return first.map((each, i) => each - second[i]!).find((difference) => difference !== 0) ?? 0;
-}
-
-/** The defects of the servers that this exploration has not shown. */
-function otherDefects({ present }: DefectChoice, result: ExplorationResult): readonly ServerDefect[] {
-  const shown = (result.counterexamples ?? [result.counterexample]).flatMap((each) => each?.issues ?? []);
-  return present.filter(({ id }) => !shown.includes(id));
-}
-
-/** Says what was chosen, and names the other defects, the worst first, with the command that shows them. */
-export function defectLines(
-  choice: DefectChoice,
-  result: ExplorationResult,
-  isBrief: boolean,
-): readonly string[] {
-  const release = String(result.parameters["release"]);
-  const others = otherDefects(choice, result);
-  const namesOf = (defects: readonly ServerDefect[]): string =>
-    defects.map(({ id }) => shortId(id)).join(", ");
-  const inModel = others.filter(({ explorations }) => explorations !== undefined);
-  const outside = others.filter((defect) => !inModel.includes(defect));
-  const command = (head: string): readonly string[] => {
-    const [worst] = inModel;
-    if (worst === undefined) return [];
-    return commandLines(
-      `zabcheck explore zookeeper --release ${release} --defect ${shortId(worst.id)}`,
-      head,
-    );
-  };
-  // A counterexample fills the screen. A pass must name all that it did not look for.
-  if (isBrief && result.counterexample !== null && inModel.length > 0)
-    return command(`${plural(others.length, "more defect")}, such as: `);
-
-  const lead =
-    result.counterexample === null
-      ? "These known defects lie outside what was explored, by impact:"
-      : `${release} has more known defects, by impact:`;
-  const lines = ["", ...wrap("", describeChoice(choice) + (others.length === 0 ? "" : lead))];
-  for (const impact of impacts) {
-    const defects = inModel.filter((defect) => defect.impact === impact);
-    if (defects.length > 0) lines.push(...wrapList(`  ${impact}: `, namesOf(defects)));
-  }
-  if (outside.length > 0)
-    lines.push(...wrapList("  without --defect (see zabcheck defects): ", namesOf(outside)));
-  return [...lines, ...command("  for each, as in: ")];
-}
-
-function describeChoice({ chosen, present }: DefectChoice): string {
-  if (chosen === undefined) return "";
-  const remark = present.includes(chosen) ? "" : ", which these servers do not have";
-  return `These are the bounds of ${chosen.id}${remark}. All other defects were repaired. `;
 }

@@ -7,10 +7,12 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
+import { groupBy } from "../../../checkers/group-by.ts";
 import { groupByCause } from "../../../checkers/same-cause.ts";
 import { worst, type Outcome, type Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
-import { briefVerdictLines, marked, namesLine } from "../../terminal/brief-verdicts.ts";
+import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
+import { marked, namesLine } from "../../terminal/marked-lines.ts";
 import {
   commandLines,
   commandOf,
@@ -19,10 +21,12 @@ import {
   type TerminalSummary,
   wrap,
   wrapList,
+  paragraph,
 } from "../../terminal/summary.ts";
+import { briefDefectLines, defectLines } from "./defect-lines.ts";
 import type { ShownExploration } from "./histories.ts";
 import { joinSteps } from "./joined-steps.ts";
-import { type DefectChoice, defectLines } from "./known-defects.ts";
+import type { DefectChoice } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
 /** Longer remarks are cut, so that the summary fits on a screen. */
@@ -50,26 +54,30 @@ export interface ExplorationView {
 export function explorationTerminalSummary(view: ExplorationView): TerminalSummary {
   const { explored, shown, written, directory, choice } = view;
   const { result } = explored;
+  const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
+  const briefDefects = choice === undefined ? [] : briefDefectLines(choice, result);
+  const allDefects = choice === undefined ? [] : defectLines(choice, result);
+  const reportLines = directory === null ? [] : [fileLine("report", `${directory}/report.html`)];
+  return {
+    brief: () => [...briefLines(view), ...briefDefects, ...written],
+    full: () => [...linesOf(explored, shown, directory), ...allDefects, ...written],
+    outcome,
+    about: describeOutcome(result, outcome),
+    next: [...reportLines, ...commandLines(nextCommand(view))],
+  };
+}
+
+function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   const { counterexample, distinct, seconds, ending } = result;
   const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
-  const defects = (isBrief: boolean): readonly string[] =>
-    choice === undefined ? [] : defectLines(choice, result, isBrief);
-  const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
+  if (counterexample !== null) {
+    const steps = plural(counterexample.steps.length, "step");
+    return `${describeKind(counterexample)}; ${steps}; explored ${states}`;
+  }
+
   const isHarmless = result.variant !== null && outcome === "holds";
   const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
-  return {
-    brief: () => [...briefLines(view), ...defects(true), ...written],
-    full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
-    outcome,
-    about:
-      counterexample === null
-        ? `${subject} within these bounds; explored ${states}`
-        : `${describeKind(counterexample)}; ${plural(counterexample.steps.length, "step")}; explored ${states}`,
-    next: [
-      ...(directory === null ? [] : [fileLine("report", `${directory}/report.html`)]),
-      ...commandLines(nextCommand(view)),
-    ],
-  };
+  return `${subject} within these bounds; explored ${states}`;
 }
 
 function nextCommand({ explored, directory, words }: ExplorationView): string {
@@ -86,12 +94,13 @@ function briefLines(view: ExplorationView): readonly string[] {
   // A pass holds only within its bounds, so all are shown. A counterexample stands anyway, and gets one line.
   const head = `${result.model}: `;
   const bounds = boundsOf(view);
-  const lines = paths.length === 0 ? [...wrapList(head, bounds)] : [...wrap(head, bounds, 1)];
-  if (variant !== undefined) lines.push(...wrap(`variant ${result.variant}: `, variant, remarkLinesMax));
+  const lines = paths.length === 0 ? [...wrapList(head, bounds)] : [...wrap(head, bounds, { linesMax: 1 })];
+  if (variant !== undefined)
+    lines.push(...wrap(`variant ${result.variant}: `, variant, { linesMax: remarkLinesMax }));
 
   for (const [index, path] of paths.entries()) {
     if (index > 0) lines.push("");
-    if (paths.length > 1 || path.kind === "witness") lines.push(...wrap("", pathHeading(path, result.mode)));
+    if (paths.length > 1 || path.kind === "witness") lines.push(...paragraph(pathHeading(path, result.mode)));
     for (const line of briefPath(path, view)) lines.push(line);
   }
   if (paths.length === 0) lines.push(...coverageLines(view));
@@ -99,11 +108,10 @@ function briefLines(view: ExplorationView): readonly string[] {
 }
 
 function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
-  const reasons = new Set(notChecked.map(({ reason }) => reason));
-  return [...reasons].flatMap((reason) => {
-    const properties = notChecked.filter((property) => property.reason === reason);
-    return namesLine("skipped", `${reason}: `, properties);
-  });
+  const propertiesByReason = groupBy(notChecked, ({ reason }) => reason);
+  return [...propertiesByReason].flatMap(([reason, properties]) =>
+    namesLine("skipped", `${reason}: `, properties),
+  );
 }
 
 function verdictLines(view: ExplorationView): readonly string[] {
@@ -124,7 +132,7 @@ function expressionLines(name: string, { model, explored, shown }: ExplorationVi
   if (path === undefined || hasSentences) return [];
   return whyLines(shown.whyOf(path)).flatMap((line) => {
     const indent = /^ */.exec(line)![0];
-    return wrap(`     ${indent}`, line, remarkLinesMax);
+    return wrap(`     ${indent}`, line, { linesMax: remarkLinesMax });
   });
 }
 
@@ -145,9 +153,9 @@ function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult)
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
 function boundsOf({ definition, explored: { result }, choice }: ExplorationView): string {
   // A bound of 0 limits a pass, but says nothing about a counterexample.
-  const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
+  const offValues: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
   const parameters = Object.entries(result.parameters).filter(([name, value]) => {
-    const isOffByDefault = off.includes(value) && definition.parameters[name]?.default === value;
+    const isOffByDefault = offValues.includes(value) && definition.parameters[name]?.default === value;
     // The parameter `with` is then a long list of defects, for which `defectLines` stands in.
     const isShownElsewhere = name === "with" && choice?.chosen !== undefined;
     return !isOffByDefault && !isShownElsewhere;
@@ -164,16 +172,15 @@ function shortenVerdict(verdict: Verdict, { model, explored: { result } }: Explo
   const detail = verdict.brief ?? verdict.detail;
   if (violation === undefined) return { ...verdict, detail };
   const path = counterexamplesOf(result).find(({ property }) => property === name);
-  const found = path && findingOf(model, path);
-  const sentence = found?.isGeneric === true ? undefined : found?.sentence;
+  const finding = path && findingOf(model, path);
+  const sentence = finding?.isGeneric === true ? undefined : finding?.sentence;
   const summary = sentence ?? verdict.brief ?? violation.summary;
-  const { meaning: _, ...withoutMeaning } = verdict;
-  return {
-    // The description of a known defect takes the place of the property's meaning.
-    ...((verdict.issues ?? []).length > 0 ? withoutMeaning : verdict),
-    detail,
-    violation: { ...violation, summary },
-  };
+  const shortened = { ...verdict, detail, violation: { ...violation, summary } };
+
+  // The description of a known defect takes the place of the property's meaning.
+  const hasKnownDefect = (verdict.issues ?? []).length > 0;
+  if (hasKnownDefect) delete shortened.meaning;
+  return shortened;
 }
 
 /** What the search never met. After a violation that says little, because the search has ended early. */
@@ -192,17 +199,20 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: Explorat
   const words = shown.wordsOf(path);
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
-  const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
-  // `joinSteps` joins consecutive steps of one actor. It counts steps from 1.
-  const actorOf = (step: number): string | undefined => {
-    const index = step - 1;
-    // An explanation is a full sentence, and a step without words has its changes beside it.
-    const needsOwnLine =
-      wantsValues || details.steps[index]?.explanation !== null || sentences[index] === null;
+  const rows = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
+
+  // `joinSteps` joins consecutive steps of one actor, so a step without an actor gets its own line.
+  const actorOf = (stepNumber: number): string | undefined => {
+    const index = stepNumber - 1;
+    const isFullSentence = details.steps[index]?.explanation !== null;
+    const showsChanges = wantsValues || sentences[index] === null;
+    if (isFullSentence || showsChanges) return undefined;
     // The first parameter of a step is taken as its actor.
-    return needsOwnLine ? undefined : JSON.stringify(path.steps[index]!.parameters[0]);
+    return JSON.stringify(path.steps[index]!.parameters[0]);
   };
-  // The changes that stand in for a missing sentence can fill a screen.
-  const linesMax = wantsValues || sentences.every((each) => each !== null) ? Infinity : remarkLinesMax;
-  return joinSteps(all, actorOf).flatMap(([head, text]) => wrap(head, text, linesMax));
+
+  // The changes that stand in for a missing sentence can fill a screen, so they are cut unless asked for.
+  const hasUnwantedChanges = !wantsValues && sentences.includes(null);
+  const linesMax = hasUnwantedChanges ? remarkLinesMax : Infinity;
+  return joinSteps(rows, actorOf).flatMap(([head, text]) => wrap(head, text, { linesMax }));
 }

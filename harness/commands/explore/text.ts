@@ -8,6 +8,7 @@ import {
   type ShownExpressions,
   type StepDetails,
 } from "../../../checkers/exploration/index.ts";
+import { groupBy } from "../../../checkers/group-by.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
@@ -75,54 +76,53 @@ function witnessLines(
 ): readonly string[] {
   const others = witnesses.filter(({ name }) => !isMeasuring(measures, name));
   const extent = ending === "complete" && view.length === 0 ? "" : " in what was explored";
-  return [
-    ...others.map(({ name, meaning, seen }) =>
-      seen
-        ? `coverage  reached: ${name}`
-        : `coverage  not reached: ${name}${extent}${meaning === undefined ? "" : `: ${meaning}`}`,
-    ),
-    ...measures.map((measure) => `measured  ${measure.name}: ${measure.greatest} at most${extent}`),
-  ];
+  const coverageLines = others.map(({ name, meaning, seen }) => {
+    if (seen) return `coverage  reached: ${name}`;
+    const line = `coverage  not reached: ${name}${extent}`;
+    return meaning === undefined ? line : `${line}: ${meaning}`;
+  });
+  const measureLines = measures.map(
+    ({ name, greatest }) => `measured  ${name}: ${greatest} at most${extent}`,
+  );
+  return [...coverageLines, ...measureLines];
 }
 
 /** Properties that are undecided for the same reason share a line. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
-  const open = verdicts.filter(({ verdict }) => verdict === "unknown");
-  const shared = groupNamesBy(open, ({ detail }) => detail).filter(([, names]) => names.length > 1);
-  const alone = verdicts.filter((each) => !shared.some(([, names]) => names.includes(each.name)));
+  const undecided = verdicts.filter(({ verdict }) => verdict === "unknown");
+  const groups = [...groupBy(undecided, ({ detail }) => detail).values()].filter((group) => group.length > 1);
+  const grouped = new Set(groups.flat());
   return [
-    ...allVerdictLines(alone),
-    ...shared.map(([detail, names]) => `unknown   ${detail}: ${names.join(", ")}`),
+    ...allVerdictLines(verdicts.filter((verdict) => !grouped.has(verdict))),
+    ...groups.map((group) => `unknown   ${group[0]!.detail}: ${listNames(group)}`),
   ];
 }
 
 function notCheckedLines({ notChecked }: ExplorationResult): readonly string[] {
-  return groupNamesBy(notChecked, ({ reason }) => reason).map(
-    ([reason, names]) => `not checked  ${names.join(", ")}: ${reason}`,
+  const propertiesByReason = groupBy(notChecked, ({ reason }) => reason);
+  return [...propertiesByReason].map(
+    ([reason, properties]) => `not checked  ${listNames(properties)}: ${reason}`,
   );
 }
 
-function groupNamesBy<T extends { readonly name: string }>(
-  all: readonly T[],
-  keyOf: (each: T) => string,
-): (readonly [string, string[]])[] {
-  return [...new Set(all.map(keyOf))].map((key) => [
-    key,
-    all.filter((each) => keyOf(each) === key).map(({ name }) => name),
-  ]);
+function listNames(properties: readonly { readonly name: string }[]): string {
+  return properties.map(({ name }) => name).join(", ");
 }
+
+const countColumns = 14;
 
 function actionLines({ actions, ending }: ExplorationResult): string[] {
   const idleNote = ending === "complete" ? "  never enabled" : "  not enabled so far";
   const width = Math.max("action".length, ...actions.map(({ name }) => name.length));
-  return [
-    `${"action".padEnd(width)} ${"generated".padStart(14)} ${"new".padStart(14)}`,
-    ...actions.map(
-      ({ name, generated, distinct }) =>
-        `${name.padEnd(width)} ${formatCount(generated).padStart(14)} ${formatCount(distinct).padStart(14)}` +
-        (generated > 0 ? "" : idleNote),
-    ),
-  ];
+  const row = (name: string, generated: string, distinct: string): string =>
+    `${name.padEnd(width)} ${generated.padStart(countColumns)} ${distinct.padStart(countColumns)}`;
+
+  const lines = [row("action", "generated", "new")];
+  for (const { name, generated, distinct } of actions) {
+    const line = row(name, formatCount(generated), formatCount(distinct));
+    lines.push(generated > 0 ? line : line + idleNote);
+  }
+  return lines;
 }
 
 /** "Agreement is broken: a shortest path there, of 12 steps" */
@@ -154,15 +154,15 @@ export function whyLines(why: Why | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
   const width = Math.max(0, ...values.map(([expression]) => expression.length));
-  const places = [
-    property === null ? [] : [`the property: ${property}`],
-    action === null ? [] : [`the last step: ${action}`],
-  ].flat();
-  return [
-    ...(part === null ? [] : [`     false: ${part}`]),
-    ...values.map(([expression, value]) => `       ${expression.padEnd(width)}  ${value}`),
-    ...(places.length === 0 ? [] : [`     ${places.join("; ")}`]),
-  ];
+  const lines: string[] = [];
+  if (part !== null) lines.push(`     false: ${part}`);
+  for (const [expression, value] of values) lines.push(`       ${expression.padEnd(width)}  ${value}`);
+
+  const locations: string[] = [];
+  if (property !== null) locations.push(`the property: ${property}`);
+  if (action !== null) locations.push(`the last step: ${action}`);
+  if (locations.length > 0) lines.push(`     ${locations.join("; ")}`);
+  return lines;
 }
 
 /**

@@ -4,7 +4,7 @@ import {
   whyFalse,
   type Counterexample,
 } from "../../../checkers/exploration/index.ts";
-import type { Model, Now, Value } from "../../../model/index.ts";
+import type { Model, Value } from "../../../model/index.ts";
 
 /**
  * What is false in a property at the end of a counterexample, and where the property and the last action are
@@ -24,31 +24,51 @@ type Condition = (...given: readonly unknown[]) => unknown;
 
 /** Undefined if there is no function to ask, as for a deadlock. */
 export function whyBroken(model: Model<unknown>, counterexample: Counterexample): Why | undefined {
-  const { property, kind, initial, steps } = counterexample;
-  const last = steps.at(-1);
-  const now = decodeValue(last?.state ?? initial) as Now<unknown>;
-  const before = decodeValue(steps.at(-2)?.state ?? initial) as Now<unknown>;
-  const taken = { action: last?.action ?? "", parameters: (last?.parameters ?? []).map(decodeValue) };
-  const argumentsFor = (parameters: readonly Value[]): readonly unknown[] =>
-    kind === "step" ? [before, now, ...parameters, taken] : [now, ...parameters];
-
-  const temporal = model.temporalProperties?.find(({ name }) => kind === "temporal" && name === property);
-  if (temporal !== undefined)
-    return { part: null, values: [], property: placeOfFunction(temporal.to) ?? null, action: null };
-
+  const { property, kind, steps } = counterexample;
+  if (kind === "temporal") return locateTemporalProperty(model, property);
   if (kind !== "step" && kind !== "invariant") return undefined;
+
   const properties = kind === "step" ? model.stepProperties : model.invariants;
   const broken = properties?.find(({ name }) => name === property);
   if (broken === undefined) return undefined;
 
+  // A property has one instance for each combination of its parameters. The first false one is explained.
   const holds = broken.holds as Condition;
-  const parameters = broken.parameters.find((each) => holds(...argumentsFor(each)) === false);
-  const stateCount = kind === "step" ? 2 : 1;
-  const found = parameters === undefined ? undefined : whyFalse(holds, argumentsFor(parameters), stateCount);
+  const { states, trailing } = finalArguments(counterexample);
+  const failingArguments = broken.parameters
+    .map((parameters) => [...states, ...parameters, ...trailing])
+    .find((instance) => holds(...instance) === false);
+  const explanation = failingArguments && whyFalse(holds, failingArguments, states.length);
+
+  const lastAction = model.actions.find(({ name }) => name === steps.at(-1)?.action);
   return {
-    part: found?.part ?? null,
-    values: found?.values ?? [],
+    part: explanation?.part ?? null,
+    values: explanation?.values ?? [],
     property: placeOfFunction(holds) ?? null,
-    action: placeOfFunction(model.actions.find(({ name }) => name === last?.action)?.effect) ?? null,
+    action: placeOfFunction(lastAction?.effect) ?? null,
   };
+}
+
+/** No single state breaks a temporal property, so only the place of its definition is given. */
+function locateTemporalProperty(model: Model<unknown>, property: string): Why | undefined {
+  const temporal = model.temporalProperties?.find(({ name }) => name === property);
+  if (temporal === undefined) return undefined;
+  return { part: null, values: [], property: placeOfFunction(temporal.to) ?? null, action: null };
+}
+
+/**
+ * The arguments before and after a property's parameters, at the end of the counterexample. An invariant
+ * takes `(now, ...parameters)`, and a step property `(before, now, ...parameters, taken)`.
+ */
+function finalArguments({ kind, initial, steps }: Counterexample): {
+  readonly states: readonly Value[];
+  readonly trailing: readonly unknown[];
+} {
+  const last = steps.at(-1);
+  const now = decodeValue(last?.state ?? initial);
+  if (kind === "invariant") return { states: [now], trailing: [] };
+
+  const before = decodeValue(steps.at(-2)?.state ?? initial);
+  const taken = { action: last?.action ?? "", parameters: (last?.parameters ?? []).map(decodeValue) };
+  return { states: [before, now], trailing: [taken] };
 }

@@ -13,6 +13,7 @@ import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
 import { performingCommand } from "../../defects/translation/run-options.ts";
+import type { Translation } from "../../defects/translation/translation.ts";
 import { formatStep } from "../../faults/step-text.ts";
 import { commandLines, commandOf } from "../../terminal/summary.ts";
 import type { Flags } from "./flags.ts";
@@ -37,23 +38,20 @@ export async function writeFiles(
   if (flags.history !== undefined)
     lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
   if (flags.trace !== undefined) {
-    const [walk] = flags.simulate === true ? drawWalks(model, flags, 1) : [];
+    const walk = flags.simulate === true ? drawOneWalk(model, flags) : undefined;
     const path = counterexample ?? walk;
-    lines.push(
-      path === undefined
-        ? `no trace was written to ${flags.trace}: nothing is broken`
-        : writeTrace(found, await withItsGuarantees(model), path, flags.trace),
-    );
+    if (path === undefined) lines.push(`no trace was written to ${flags.trace}: nothing is broken`);
+    else lines.push(writeTrace(found, await withItsGuarantees(model), path, flags.trace));
   }
   if (flags.writeSchedule !== undefined) lines.push(...(await writeSchedule(result, flags.writeSchedule)));
-  if (flags.dot !== undefined) {
-    const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
-    write(flags.dot, text);
-    lines.push(
-      `graph: ${flags.dot}, ${complete ? "all" : "the first"} ${states.toLocaleString("en")} states`,
-    );
-  }
+  if (flags.dot !== undefined) lines.push(writeGraph(model, result, flags.dot));
   return lines;
+}
+
+function writeGraph(model: Model<unknown>, { counterexample }: ExplorationResult, file: string): string {
+  const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
+  write(file, text);
+  return `graph: ${file}, ${complete ? "all" : "the first"} ${states.toLocaleString("en")} states`;
 }
 
 /** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */
@@ -73,14 +71,22 @@ async function writeShownHistory(
   if ((model.pathHistory ?? model.recipe) === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
 
-  const path = counterexample ?? drawWalks(model, flags, 1)[0]!;
-  const { states, taken } = decodePath(path);
-  if (model.pathHistory === undefined) {
-    const { modelHistory } = await import("../../traces/perform.ts");
-    const script = scriptOf(model.recipe as Recipe, states, taken);
-    writeHistory(file, await modelHistory(script), { as: script.recipe.role ? model.name : "zookeeper" });
-  } else writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
+  const path = counterexample ?? drawOneWalk(model, flags)!;
+  await writePathHistory(model, path, file);
   return [`history: ${file}, of ${path.property}`, ...check];
+}
+
+/** A model either derives the history of a path itself, or has a recipe whose clients can take the path. */
+async function writePathHistory(model: Model<unknown>, path: Counterexample, file: string): Promise<void> {
+  const { states, taken } = decodePath(path);
+  if (model.pathHistory !== undefined) {
+    writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
+    return;
+  }
+
+  const { modelHistory } = await import("../../traces/perform.ts");
+  const script = scriptOf(model.recipe as Recipe, states, taken);
+  writeHistory(file, await modelHistory(script), { as: script.recipe.role ? model.name : "zookeeper" });
 }
 
 /** Throws InputError for a model whose steps no real server takes. */
@@ -94,19 +100,27 @@ async function writeSchedule(result: ExplorationResult, path: string): Promise<r
   if (counterexample === null) return [`no schedule was written to ${path}: nothing is broken`];
 
   const translation = translate(parameters, counterexample);
-  const obstacle =
-    "obstacle" in translation ? `stock servers cannot do this, as ${translation.obstacle}` : undefined;
-  let schedule = "steps" in translation ? translation : undefined;
+  const release = String(parameters["release"]);
+  if ("steps" in translation) return writeSteps(translation, release, path);
+
   // A random walk may contain steps that stock servers cannot take, while another path to its defect does
   // not.
-  if (mode === "simulation") schedule ??= await scheduleNear(result, counterexample);
-  if (schedule === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
-
-  const { steps, options } = schedule;
-  write(path, JSON.stringify(steps.map(formatStep), null, 2));
-  const release = String(parameters["release"]);
+  const alternative = mode === "simulation" ? await scheduleNear(result, counterexample) : undefined;
+  const obstacle = `stock servers cannot do this, as ${translation.obstacle}`;
+  if (alternative === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
   return [
-    ...(obstacle === undefined ? [] : [`${obstacle}; the schedule takes another path to the same defect`]),
+    `${obstacle}; the schedule takes another path to the same defect`,
+    ...writeSteps(alternative, release, path),
+  ];
+}
+
+function writeSteps(
+  { steps, options }: Extract<Translation, { steps: unknown }>,
+  release: string,
+  path: string,
+): readonly string[] {
+  write(path, JSON.stringify(steps.map(formatStep), null, 2));
+  return [
     `schedule: ${path}, ${steps.length} steps`,
     ...commandLines(performingCommand(release, path, options), "perform it: "),
   ];
@@ -144,6 +158,11 @@ function drawWalks(model: Model<unknown>, { seed, depth }: Flags, count: number)
   return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });
 }
 
+function drawOneWalk(model: Model<unknown>, flags: Flags): Counterexample | undefined {
+  return drawWalks(model, flags, 1)[0];
+}
+
+/** Writes "x.json" in our format and "x.itf.json" in Apalache's. If `file` is the latter, only that one. */
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {
   const trace = traceOf(model, found.module, path);
   const itf = file.replace(/(\.itf)?(\.json)?$/, ".itf.json");

@@ -2,11 +2,12 @@ import { plural } from "../../../model/index.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { runTrace } from "../../run/run-trace.ts";
 import type { RunOptions } from "../../run/spec.ts";
-import { briefVerdictLines, marked } from "../../terminal/brief-verdicts.ts";
+import { briefVerdictLines } from "../../terminal/brief-verdicts.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
+import { marked } from "../../terminal/marked-lines.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { fileLine, printSummary, wrap } from "../../terminal/summary.ts";
+import { fileLine, printSummary, paragraph } from "../../terminal/summary.ts";
 import { sameHistory } from "../../traces/same-history.ts";
 import { readTrace } from "../../traces/trace-workload.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
@@ -28,7 +29,7 @@ export async function replayOnCluster(path: string, servers: RunOptions, flags: 
   const same = verdicts.find(({ name }) => name === sameHistory)!;
   const steps = plural(trace.counterexample.steps.length, "step");
   const brief = (): readonly string[] => [
-    ...wrap("", `The model's clients replayed ${steps} on ${plural(cluster.servers.length, "server")}.`),
+    ...paragraph(`The model's clients replayed ${steps} on ${plural(cluster.servers.length, "server")}.`),
     "",
     ...marked(same.verdict, `${same.name}  ${same.detail}`),
     ...briefVerdictLines(verdicts.filter((verdict) => verdict !== same)),

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import { formatRunSpec, parseRunSpec, wordsOfRun } from "../../run/parse-spec.ts";
+import { formatRunSpec, parseRunSpec } from "../../run/parse-spec.ts";
+import { wordsOfRun } from "../../run/spec-flags.ts";
 import { addRunFlags } from "./flags.ts";
 
 const givenOptions = fc.record(

@@ -1,0 +1,62 @@
+import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
+import { type ServerDefect, impacts, plural, shortId } from "../../../model/index.ts";
+import { commandLines, paragraph, wrapList } from "../../terminal/summary.ts";
+import type { DefectChoice } from "./known-defects.ts";
+
+/**
+ * A counterexample fills the screen, so one line follows it. A pass must name all that it did not look for.
+ */
+export function briefDefectLines(choice: DefectChoice, result: ExplorationResult): readonly string[] {
+  const others = otherDefects(choice, result);
+  const worst = others.find(isInModel);
+  if (result.counterexample === null || worst === undefined) return defectLines(choice, result);
+  return commandLines(commandFor(worst, result), `${plural(others.length, "more defect")}, such as: `);
+}
+
+/** Says what was chosen, and names the other defects, the worst first, with the command that shows them. */
+export function defectLines(choice: DefectChoice, result: ExplorationResult): readonly string[] {
+  const release = String(result.parameters["release"]);
+  const others = otherDefects(choice, result);
+  const lead =
+    result.counterexample === null
+      ? "These known defects lie outside what was explored, by impact:"
+      : `${release} has more known defects, by impact:`;
+  const lines = ["", ...paragraph(describeChoice(choice) + (others.length === 0 ? "" : lead))];
+
+  const inModel = others.filter(isInModel);
+  for (const impact of impacts) {
+    const defects = inModel.filter((defect) => defect.impact === impact);
+    if (defects.length > 0) lines.push(...wrapList(`  ${impact}: `, namesOf(defects)));
+  }
+  const outside = others.filter((defect) => !isInModel(defect));
+  if (outside.length > 0)
+    lines.push(...wrapList("  without --defect (see zabcheck defects): ", namesOf(outside)));
+
+  const [worst] = inModel;
+  if (worst !== undefined) lines.push(...commandLines(commandFor(worst, result), "  for each, as in: "));
+  return lines;
+}
+
+/** The defects of the servers that this exploration has not shown. */
+function otherDefects({ present }: DefectChoice, result: ExplorationResult): readonly ServerDefect[] {
+  const shown = (result.counterexamples ?? [result.counterexample]).flatMap((each) => each?.issues ?? []);
+  return present.filter(({ id }) => !shown.includes(id));
+}
+
+function isInModel({ explorations }: ServerDefect): boolean {
+  return explorations !== undefined;
+}
+
+function commandFor({ id }: ServerDefect, { parameters }: ExplorationResult): string {
+  return `zabcheck explore zookeeper --release ${String(parameters["release"])} --defect ${shortId(id)}`;
+}
+
+function namesOf(defects: readonly ServerDefect[]): string {
+  return defects.map(({ id }) => shortId(id)).join(", ");
+}
+
+function describeChoice({ chosen, present }: DefectChoice): string {
+  if (chosen === undefined) return "";
+  const remark = present.includes(chosen) ? "" : ", which these servers do not have";
+  return `These are the bounds of ${chosen.id}${remark}. All other defects were repaired. `;
+}
