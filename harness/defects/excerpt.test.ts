@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type MessageEvent, makeZxid } from "../../model/index.ts";
-import { rangesOf, timelineOf } from "./excerpt.ts";
+import { timelineOf } from "./excerpt.ts";
+import { rangesOf } from "./final-disk.ts";
 
 const letters = new Map([
   ["s3", "L"],

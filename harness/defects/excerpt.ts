@@ -1,19 +1,19 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { readHistory } from "../../checkers/index.ts";
+import { endOfTime } from "../../checkers/time-units.ts";
 import { readMessageRecord, readServerDisks } from "../../clusters/index.ts";
 import {
   type Event,
   type MessageEvent,
-  type ServerDisk,
-  type Zxid,
   counterOf,
   faultEvents,
   formatZxid,
   serverName,
 } from "../../model/index.ts";
-import { type FinalDisk, type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
+import { type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
+import { finalDisk } from "./final-disk.ts";
 
 /*
  * Condenses a run that has reproduced a defect into what a bug report needs: each server's disk at the end,
@@ -35,16 +35,16 @@ export async function excerptOf(
   on: string,
   symptom: readonly string[],
 ): Promise<RunExcerpt> {
-  const { messagesZeroMs = 0, stoppedNs = Infinity, cluster } = manifest;
-  const folder = join(directory, runFiles.servers);
+  const { messagesZeroMs = 0, stoppedNs = endOfTime, cluster } = manifest;
   const messages = readMessages(directory, messagesZeroMs);
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
-  const beginMs = 1000 * (steps[0]?.seconds ?? Infinity);
-  const letters = assignLetters(
-    cluster.servers,
-    messages.filter(({ timeMs }) => timeMs < beginMs),
-  );
+
+  const beginMs = steps[0] === undefined ? endOfTime : 1000 * steps[0].seconds;
+  const beforeSteps = messages.filter(({ timeMs }) => timeMs < beginMs);
   const during = messages.filter(({ timeMs }) => timeMs >= beginMs && timeMs <= stoppedNs / 1e6);
+  const letters = assignLetters(cluster.servers, beforeSteps);
+
+  const folder = join(directory, runFiles.servers);
   const disks = existsSync(folder)
     ? readServerDisks(readdirSync(folder).map((name) => join(folder, name)))
     : [];
@@ -92,10 +92,10 @@ function assignLetters(
   if (leader === undefined) return new Map();
   const name = serverName(leader.from);
   const others = servers.filter((server) => server !== name);
-  return new Map([
-    [name, "L"],
-    ...others.map((each, i) => [each, String.fromCodePoint("A".codePointAt(0)! + i)] as const),
-  ]);
+  const letters = new Map([[name, "L"]]);
+  for (const [index, server] of others.entries())
+    letters.set(server, String.fromCodePoint("A".codePointAt(0)! + index));
+  return letters;
 }
 
 /**
@@ -107,9 +107,9 @@ export function timelineOf(
   letters: ReadonlyMap<string, string>,
 ): readonly ExcerptEntry[] {
   const nameOf = (server: number): string => letters.get(serverName(server)) ?? serverName(server);
-  const quorumMessages = messages.filter(
-    ({ port, type }) => port === quorumPort && type !== undefined && type !== "PING",
-  );
+  const quorumMessages = messages
+    .filter(({ port }) => port === quorumPort)
+    .filter(({ type }) => type !== undefined && type !== "PING");
   const shown = quorumMessages.length <= messagesMax ? quorumMessages : withoutOrdinaryWrites(quorumMessages);
   const entries = shown.map((message): ExcerptEntry => ({
     seconds: message.timeMs / 1000,
@@ -148,42 +148,16 @@ function mergeByLink(entries: readonly ExcerptEntry[]): readonly ExcerptEntry[] 
 
 /** True for the messages of ordinary writes. */
 function isBroadcast({ type, zxid = "0" }: MessageEvent): boolean {
+  // The ACK of NEWLEADER has a zxid such as 2:0, which is no transaction.
   const isOfNewLeader = type === "ACK" && counterOf(Number.parseInt(zxid, 16)) === 0;
   const types = ["REQUEST", "PROPOSAL", "ACK", "COMMIT", "INFORM", "SYNC"];
   return types.includes(type ?? "") && !isOfNewLeader;
 }
 
 function describeMessage({ type, action, zxid }: MessageEvent): string {
-  // A message without a zxid has -1 in its place.
-  const number =
-    zxid === undefined || /^f{16}$/.test(zxid) ? "" : ` ${formatZxid(Number.parseInt(zxid, 16))}`;
-  const fate = action === "pass" ? "" : ` (${action === "hold" ? "held" : action})`;
-  return `${type}${number}${fate}`;
-}
-
-function finalDisk(disk: ServerDisk, letter: string | undefined): FinalDisk {
-  const { name, logs, snapshots, acceptedEpoch, currentEpoch } = disk;
-  return {
-    server: letter === undefined ? name : `${letter} (${name})`,
-    log: rangesOf(logs.flatMap(({ records }) => records.map(({ transaction }) => transaction.header.zxid))),
-    snapshots: snapshots
-      .map(({ zxid, invalid }) => `${formatZxid(zxid)}${invalid === undefined ? "" : " (invalid)"}`)
-      .join(", "),
-    epochs: `accepted ${acceptedEpoch?.epoch ?? "none"}, current ${currentEpoch?.epoch ?? "none"}`,
-  };
-}
-
-/** "1:1 to 1:7, 1:9, 2:1 to 2:3". Exported for tests. */
-export function rangesOf(zxids: readonly Zxid[]): string {
-  const ranges: { readonly first: Zxid; last: Zxid }[] = [];
-  for (const zxid of zxids) {
-    const range = ranges.at(-1);
-    if (range?.last === zxid - 1) range.last = zxid;
-    else ranges.push({ first: zxid, last: zxid });
-  }
-  return ranges
-    .map(({ first, last }) =>
-      first === last ? formatZxid(first) : `${formatZxid(first)} to ${formatZxid(last)}`,
-    )
-    .join(", ");
+  // A message without a zxid has -1 in its place, which is 16 times "f" in hex.
+  const hasZxid = zxid !== undefined && !/^f{16}$/.test(zxid);
+  const text = hasZxid ? `${type} ${formatZxid(Number.parseInt(zxid, 16))}` : `${type}`;
+  if (action === "pass") return text;
+  return `${text} (${action === "hold" ? "held" : action})`;
 }

@@ -1,7 +1,8 @@
 import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { serverDefect, serverDefects } from "../../model/index.ts";
-import { type SideResult, findingPage, findings, headlineOfSides, isFinding } from "./report.ts";
+import { type SideResult, headlineOfSides } from "./headline.ts";
+import { findingPage, findings, isFinding } from "./report.ts";
 import { findReproduction } from "./reproductions.ts";
 import { rowOf } from "./table.ts";
 

@@ -1,4 +1,5 @@
 import { describeFix } from "../../checkers/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { type Defect, type ServerDefect, asIssue, isServerDefect } from "../../model/index.ts";
 import {
   type DefectReport,
@@ -6,14 +7,10 @@ import {
   type RunExcerpt,
   defectMarkdown,
 } from "../../results/index.ts";
-import * as written from "./findings/index.ts";
+import * as findingsByName from "./findings/index.ts";
+import { headlineOfSides } from "./headline.ts";
 import { describeRanges } from "./ranges.ts";
-import {
-  type NamedReproduction,
-  describeDecisive,
-  findReproduction,
-  reproductions,
-} from "./reproductions.ts";
+import { type NamedReproduction, findReproduction, reproductions } from "./reproductions.ts";
 import type { DefectRow } from "./table.ts";
 import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
 
@@ -24,42 +21,7 @@ import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
  * out.
  */
 
-export const findings: readonly DefectFinding[] = Object.values(written);
-
-/** How the runs on one side of a comparison went: with the defect, with its fix, or as a control. */
-export interface SideResult {
-  /** The release or the setting. */
-  readonly on: string;
-  /** True for runs without the decisive steps. */
-  readonly isControl: boolean;
-  readonly runs: number;
-  /** Runs with the symptom. */
-  readonly shown: number;
-  /** Runs that prove nothing. */
-  readonly unfinished: number;
-}
-
-/** "Reproduced on 3.9.3, not on 3.9.4." A side counts as "not" only if a run of it got to its end. */
-export function headlineOfSides({ reproduction }: NamedReproduction, sides: readonly SideResult[]): string {
-  const where = (group: readonly SideResult[], conjunction: string): string =>
-    group
-      .map(({ on, isControl }) => (isControl ? `without ${describeDecisive(reproduction)}` : `on ${on}`))
-      .join(conjunction);
-  const shown = sides.filter((side) => side.shown > 0);
-  const open = sides.filter((side) => side.shown === 0 && side.unfinished === side.runs);
-  const clean = sides.filter((side) => !shown.includes(side) && !open.includes(side));
-  // A control run says nothing if the defect did not show with the decisive step either.
-  const isMoot = shown.length === 0 && clean.some(({ isControl }) => !isControl);
-  const absent = clean.filter(({ isControl }) => !(isControl && isMoot));
-
-  const clauses: string[] = [];
-  if (shown.length > 0) clauses.push(`reproduced ${where(shown, " and ")}`);
-  if (absent.length > 0)
-    clauses.push(`not ${shown.length === 0 ? "reproduced " : ""}${where(absent, " or ")}`);
-  if (open.length > 0) clauses.push(`undecided ${where(open, " and ")}`);
-  const sentence = clauses.length === 0 ? "no run has ended" : clauses.join(", ");
-  return `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`;
-}
+export const findings: readonly DefectFinding[] = Object.values(findingsByName);
 
 /** What was seen, now or according to the track record. */
 export interface ReproductionSeen extends Pick<DefectReport, "headline" | "command" | "measured"> {
@@ -74,7 +36,7 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
   const finding = findings.find(({ id }) => id === defect.id);
   const steps = markedSteps(reproduction, seen);
   const facts = [...defectFacts(defect, reproduction.impact, finding), ...setupFacts(reproduction, steps)];
-  return {
+  return omitUndefined({
     id: defect.id,
     headline,
     summary: defect.summary,
@@ -82,9 +44,9 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
     command,
     measured,
     steps: steps.map(({ text, isDecisive }) => (isDecisive ? `${text}  (decisive)` : text)),
-    ...(finding === undefined ? {} : { finding }),
-    ...(excerpt === undefined ? {} : { excerpt }),
-  };
+    finding,
+    excerpt,
+  });
 }
 
 interface MarkedStep {
@@ -129,24 +91,30 @@ function defectFacts(
   finding: DefectFinding | undefined,
 ): DefectReport["facts"] {
   if (!isServerDefect(defect)) return [["Product", defect.product]];
-  const link = hasIssue(defect) ? `<https://issues.apache.org/jira/browse/${defect.id}>` : undefined;
-  const issues =
-    [link, defect.reportedAs].filter((each) => each !== undefined).join(" ") ||
-    "no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker.";
-  const hasRemedy = defect.fixedIn.length === 0 && (defect.proposal ?? finding) !== undefined;
-  return [
+
+  const facts: [label: string, text: string][] = [
     ["Impact", impact ?? defect.impact],
     ["Needs", defect.needs],
     ["Releases", `${describeFix(asIssue(defect))}; ${describeRanges(defect)}`],
     ["Method", `\`${defect.method}\``],
-    ["Issue", `${issues} ${finding?.related ?? ""}`.trim()],
-    ...(defect.harmless === undefined ? [] : [["Harmless", defect.harmless] as const]),
-    ...(hasRemedy ? [["Remedy", describeRemedy(defect)] as const] : []),
-    [
-      "Settings",
-      "a tick of 200 ms, and 30 s for `initLimit` and `syncLimit`, unless the options or an image have others",
-    ],
+    ["Issue", `${describeIssues(defect)} ${finding?.related ?? ""}`.trim()],
   ];
+  if (defect.harmless !== undefined) facts.push(["Harmless", defect.harmless]);
+  const hasRemedy = defect.proposal !== undefined || finding !== undefined;
+  if (hasRemedy && defect.fixedIn.length === 0) facts.push(["Remedy", describeRemedy(defect)]);
+  facts.push([
+    "Settings",
+    "a tick of 200 ms, and 30 s for `initLimit` and `syncLimit`, unless the options or an image have others",
+  ]);
+  return facts;
+}
+
+function describeIssues(defect: ServerDefect): string {
+  const references: string[] = [];
+  if (hasIssue(defect)) references.push(`<https://issues.apache.org/jira/browse/${defect.id}>`);
+  if (defect.reportedAs !== undefined) references.push(defect.reportedAs);
+  if (references.length > 0) return references.join(" ");
+  return "no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker.";
 }
 
 /** The proposed fix, and whether it was tried on servers. */
@@ -161,9 +129,8 @@ function hasIssue({ id }: Defect): boolean {
 
 /** True if `docs/findings` has a file for this defect: it is reproduced, open, and has our own name. */
 export function isFinding({ confirmed, fixedIn }: DefectRow): boolean {
-  return (
-    confirmed !== undefined && fixedIn.length === 0 && !hasIssue(findReproduction(confirmed.name).defect)
-  );
+  if (confirmed === undefined || fixedIn.length > 0) return false;
+  return !hasIssue(findReproduction(confirmed.name).defect);
 }
 
 /** The file in `docs/findings`, from the track record of this reproduction and the defect's others. */

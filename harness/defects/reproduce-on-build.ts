@@ -44,7 +44,7 @@ export async function reproduceOnBuild(
   const { name, defect, reproduction } = chosen;
   const startedAt = new Date().toISOString();
   const { steps, model } = await stepsOf(chosen, progress);
-  const variant = variantOf(reproduction, false);
+  const variant = variantOf(reproduction);
   const { workload, options } = await specOfReproduction(
     variant,
     reproduction.affected[0],

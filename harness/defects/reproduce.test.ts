@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
-import { prepareClients } from "../run/prepare.ts";
+import { prepareClients } from "../run/prepare-clients.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import { checkResult } from "./reproduce.ts";
 import { findReproduction, reproductions, specOfReproduction, variantOf } from "./reproductions.ts";
+import { checkResult } from "./side-verdict.ts";
 
 test.each(reproductions.filter(({ reproduction }) => reproduction.compares === undefined))(
   "$name is a valid run on releases that are as its record says",
@@ -17,7 +17,7 @@ test.each(reproductions.filter(({ reproduction }) => reproduction.compares === u
         release,
         affected.includes(release),
       ]);
-      for (const variant of [variantOf(reproduction, false), variantOf(reproduction, true)]) {
+      for (const variant of [variantOf(reproduction), variantOf(reproduction, { isControl: true })]) {
         const steps = typeof variant.steps === "string" ? undefined : variant.steps;
         // The image of an application would need an Engine.
         const { application, ...run } = variant.run ?? {};
@@ -43,11 +43,14 @@ test("the control run lacks the decisive steps and options, and nothing else", (
     },
     steps: ["kill A", { decisive: ["power-cut B"], otherwise: ["kill B"] }, { decisive: ["kill A"] }, "end"],
   };
-  expect(variantOf(reproduction, false)).toEqual({
+  expect(variantOf(reproduction)).toEqual({
     run: { rate: 5, jvm: ["-Dx"] },
     steps: ["kill A", "power-cut B", "kill A", "end"],
   });
-  expect(variantOf(reproduction, true)).toEqual({ run: { rate: 5 }, steps: ["kill A", "kill B", "end"] });
+  expect(variantOf(reproduction, { isControl: true })).toEqual({
+    run: { rate: 5 },
+    steps: ["kill A", "kill B", "end"],
+  });
 });
 
 test.each([

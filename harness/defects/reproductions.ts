@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { explore } from "../../checkers/exploration/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import type { ProgressListener } from "../../clusters/index.ts";
 import {
   type Defect,
@@ -42,17 +43,20 @@ export interface NamedReproduction {
   readonly reproduction: Reproduction;
 }
 
-/** ZooKeeper's own first. */
+const otherProductsDefects = defects.filter((defect) => !isServerDefect(defect));
+
+/** All reproductions. Those of ZooKeeper's servers come first. */
 export const reproductions: readonly NamedReproduction[] = [
   ...serverDefects,
-  ...defects.filter((defect) => !isServerDefect(defect)),
-].flatMap((defect) =>
-  (defect.reproductions ?? []).map((reproduction) => ({
-    name: `${shortId(defect.id)}${reproduction.name === undefined ? "" : `-${reproduction.name}`}`,
-    defect,
-    reproduction,
-  })),
-);
+  ...otherProductsDefects,
+].flatMap(reproductionsOf);
+
+function reproductionsOf(defect: Defect): readonly NamedReproduction[] {
+  return (defect.reproductions ?? []).map((reproduction) => {
+    const suffix = reproduction.name === undefined ? "" : `-${reproduction.name}`;
+    return { name: shortId(defect.id) + suffix, defect, reproduction };
+  });
+}
 
 /** Throws InputError for an unknown name, and for a defect that has no reproduction. */
 export function findReproduction(name: string): NamedReproduction {
@@ -116,18 +120,15 @@ export interface Variant extends Pick<Reproduction, "compares" | "run"> {
 /** The run that shows the defect, or its control run. */
 export function variantOf(
   { compares, run, application, decisiveOptions, steps }: Reproduction,
-  isControl: boolean,
+  { isControl = false }: { readonly isControl?: boolean } = {},
 ): Variant {
-  const taken = stepsOfVariant(steps, isControl);
-  return {
-    ...(compares === undefined ? {} : { compares }),
-    run: {
-      ...run,
-      ...(application === undefined ? {} : { workload: "app", application }),
-      ...(isControl ? {} : decisiveOptions),
-    },
-    ...(taken === undefined ? {} : { steps: taken }),
-  };
+  const applicationOptions = application === undefined ? {} : { workload: "app", application };
+  const controlOptions = { ...run, ...applicationOptions };
+  return omitUndefined({
+    compares,
+    run: isControl ? controlOptions : { ...controlOptions, ...decisiveOptions },
+    steps: stepsOfVariant(steps, isControl),
+  });
 }
 
 function stepsOfVariant(steps: Reproduction["steps"], isControl: boolean): Variant["steps"] {
@@ -182,7 +183,7 @@ export async function specOfReproduction(
 
   return {
     workload: String(workload),
-    options: { ...defaults, ...given, ...app, ...(steps === undefined ? {} : { schedule: steps }) },
+    options: { ...defaults, ...given, ...app, ...omitUndefined({ schedule: steps }) },
   };
 }
 
@@ -198,8 +199,9 @@ export async function stepsOf(
   progress: Progress,
   isControl: boolean = false,
 ): Promise<ReproductionSteps> {
-  const { steps } = variantOf(reproduction, isControl);
+  const { steps } = variantOf(reproduction, { isControl });
   if (steps !== "from the model") return { steps };
+
   const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
   assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
   progress.stage(`exploring the servers of ${exploration.release}`);
@@ -207,6 +209,8 @@ export async function stepsOf(
     parameters: parametersOfExploration(defect.id, exploration),
     symmetry: true,
   });
+  progress.done();
+
   const translation =
     counterexample === null ? { obstacle: "nothing is broken" } : translate(parameters, counterexample);
   if ("steps" in translation)

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { sumBy } from "../../checkers/collections.ts";
 import type { Verdict } from "../../checkers/index.ts";
 import { describeFinding } from "../../checkers/sentences/index.ts";
 import {
@@ -27,26 +28,35 @@ export function symptomIn(
   id: string,
   { shows, quotes }: Pick<Reproduction, "shows" | "quotes">,
 ): readonly string[] | undefined {
-  const found = [shows].flat().map((sign) => signIn(run, id, sign));
-  if (!found.every((each) => each !== undefined)) return undefined;
+  const sentences = [shows].flat().map((sign) => signIn(run, id, sign));
+  if (!sentences.every((sentence) => sentence !== undefined)) return undefined;
+
   // A quote only illustrates the symptom, so it may be missing.
-  const quoted = quotes && signIn(run, id, { logs: quotes });
-  return [...new Set(quoted === undefined ? found : [...found, quoted])];
+  const quote = quotes && signIn(run, id, { logs: quotes });
+  if (quote !== undefined) sentences.push(quote);
+  return [...new Set(sentences)];
 }
 
+/**
+ * A sign is one part of a symptom: a line in a log, a violated property, a count or a finding. Returns the
+ * sentence in which the run shows it, if it does.
+ */
 function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): string | undefined {
   if ("logs" in sign) return lineIn(join(directory, runFiles.servers), sign.logs);
   if ("violates" in sign)
     return verdicts.find(({ name, verdict }) => verdict === "violated" && name === sign.violates)?.detail;
   if ("counts" in sign)
-    return verdicts.find(
-      ({ counts = {} }) => sign.counts.reduce((sum, each) => sum + (counts[each] ?? 0), 0) >= sign.atLeast,
-    )?.detail;
+    return verdicts.find((verdict) => sumOfCounts(verdict, sign.counts) >= sign.atLeast)?.detail;
+
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
   const found = findings.find((finding) =>
     "finds" in sign ? fits(finding, sign) : isBlamedOn(finding, id, sign.causes),
   );
   return found && describeFinding(found);
+}
+
+function sumOfCounts({ counts = {} }: Verdict, names: readonly string[]): number {
+  return sumBy(names, (name) => counts[name] ?? 0);
 }
 
 function isBlamedOn({ causes = [], severity }: Finding, id: string, mildest: Finding["severity"]): boolean {
@@ -56,27 +66,27 @@ function isBlamedOn({ causes = [], severity }: Finding, id: string, mildest: Fin
 
 function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {
   const { finds, serversMin = 0 } = sign;
-  return (
-    severity === "violation" &&
-    finds.includes(kind) &&
-    (sign.path === undefined || sign.path === path) &&
-    (sign.counter === undefined || sign.counter === counterOf(zxid)) &&
-    // The minimum applies only if the finding can name all servers at fault.
-    ("oneOf" in blame || blame.all.length >= serversMin)
-  );
+  if (severity !== "violation" || !finds.includes(kind)) return false;
+  if (sign.path !== undefined && sign.path !== path) return false;
+  if (sign.counter !== undefined && sign.counter !== counterOf(zxid)) return false;
+  // The minimum applies only if the finding can name all servers at fault.
+  return "oneOf" in blame || blame.all.length >= serversMin;
 }
 
 const quotedCharactersMax = 240;
 
 /** Quotes the first line that matches, from the match on. */
 function lineIn(folder: string, pattern: RegExp): string | undefined {
-  for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
+  if (!existsSync(folder)) return undefined;
+  for (const server of readdirSync(folder).toSorted()) {
     const path = join(folder, server, "server.log");
     if (!existsSync(path)) continue;
     const lines = readFileSync(path, "utf8").split("\n");
     const line = lines.find((each) => pattern.test(each));
-    if (line !== undefined)
-      return `${server} logged: ${line.slice(line.search(pattern)).slice(0, quotedCharactersMax).trim()}`;
+    if (line === undefined) continue;
+
+    const fromMatch = line.slice(line.search(pattern));
+    return `${server} logged: ${fromMatch.slice(0, quotedCharactersMax).trim()}`;
   }
   return undefined;
 }

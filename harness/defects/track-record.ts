@@ -89,7 +89,7 @@ export function readTrackRecord(name: string, from: string = packagePath(folder)
 
 /** A short hash of everything that decides what a run does and when it counts. */
 export function recipeOf(reproduction: Reproduction, isControl: boolean): string {
-  const { steps, run } = variantOf(reproduction, isControl);
+  const { steps, run } = variantOf(reproduction, { isControl });
   const text = JSON.stringify([steps, run, reproduction.shows], (_, value: unknown) =>
     value instanceof RegExp ? value.source : value,
   );

@@ -1,6 +1,7 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
-import { elections, serversIn, type PathTransition, performablePath, Obstacle } from "./transitions.ts";
+import { performablePath } from "./performable-path.ts";
+import { elections, serversIn, type PathTransition, Obstacle } from "./transitions.ts";
 
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;

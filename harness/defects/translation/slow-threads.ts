@@ -20,10 +20,12 @@ const queues: { readonly [action: string]: (peer: Peer) => number } = {
 };
 
 /**
- * Stops a thread at its breakpoint when it gets work that the model's thread does only later.
+ * Makes the threads of real servers as slow as those in a path of the model. In the model, a thread is an
+ * action of the same name, and it may leave its work undone for many steps. A real thread would do the work
+ * at once, so the schedule stops it at a breakpoint until the path takes that action.
  *
- * Differs: a real thread that continues does all of its work at once, and so does every other thread of its
- * server.
+ * The imitation is not exact: a real thread that continues does all of its work at once, and so does every
+ * other thread of its server.
  */
 export class SlowThreads {
   readonly #letters: Letters;
@@ -45,8 +47,10 @@ export class SlowThreads {
     { action, before, after, servers: [server] }: PathTransition,
     next: PathTransition | undefined,
   ): readonly ScheduleStep[] {
+    if (server === undefined || this.#waiting.has(server)) return [];
     // The threads of a follower that synchronizes do not exist yet.
-    if (server === undefined || action === "SyncWithLeader" || this.#waiting.has(server)) return [];
+    if (action === "SyncWithLeader") return [];
+
     const getsWork = (thread: string): boolean => {
       const workOf = queues[thread]!;
       return workOf(before.peer[server]) === 0 && workOf(after.peer[server]) > 0;
@@ -64,7 +68,9 @@ export class SlowThreads {
   /** Lets the server's thread continue, if it waits to take one of these actions. By default, any. */
   resume(server: Server, ...actions: readonly string[]): readonly ScheduleStep[] {
     const waiting = this.#waiting.get(server);
-    if (waiting === undefined || (actions.length > 0 && !actions.includes(waiting))) return [];
+    if (waiting === undefined) return [];
+    if (actions.length > 0 && !actions.includes(waiting)) return [];
+
     this.#waiting.delete(server);
     return [step.continueOn(this.#letters.get(server)!)];
   }

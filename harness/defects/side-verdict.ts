@@ -1,0 +1,70 @@
+import type { Verdict } from "../../checkers/verdict.ts";
+import { inWords } from "../../model/index.ts";
+import { headlineOfSides } from "./headline.ts";
+import { type NamedReproduction, describeDecisive } from "./reproductions.ts";
+import type { ReproductionResult, ReproductionSide } from "./run-side.ts";
+
+/** The share of runs that must show the defect. Real servers do not behave the same every time. */
+const shareMin = 0.9;
+
+/**
+ * Whether the runs on one release behaved as expected: they show the defect if it is affected, and nothing
+ * otherwise. So "holds" can mean that runs have failed.
+ */
+export function checkResult(
+  chosen: NamedReproduction,
+  result: ReproductionResult,
+  runsAsked?: number,
+): Verdict {
+  const { isAffected, runs, shown, unfinished } = result;
+  const check = describeExpectation(chosen, result);
+  const detail = describeResult(chosen, result);
+  const counts = { runs, shown };
+  if (unfinished.length === runs) return { ...check, verdict: "unknown", detail, counts };
+
+  // By default the runs end at the first one that shows the defect, so one is enough.
+  const shownMin = runsAsked === undefined ? 1 : Math.ceil(shareMin * runsAsked);
+  const isAsExpected = isAffected ? shown >= shownMin : shown === 0;
+  if (isAsExpected) return { ...check, verdict: "holds", detail, counts };
+  const violation = { summary: detail, isInDetail: true, events: [] };
+  return { ...check, verdict: "violated", detail, counts, violation };
+}
+
+function describeExpectation(
+  { defect: { id }, reproduction }: NamedReproduction,
+  { on, isAffected, isControl }: ReproductionSide,
+): Pick<Verdict, "name" | "meaning"> {
+  if (isAffected) return { name: `shows-on-${on}`, meaning: `The runs show ${id} on ${on}.` };
+  if (isControl)
+    return {
+      name: `control-on-${on}`,
+      meaning: `The runs show nothing without ${describeDecisive(reproduction)}.`,
+    };
+  return { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
+}
+
+/** "3.9.3, which has the defect: 1 of 1 runs showed ZOOKEEPER-4712." */
+export function describeResult(
+  { defect, reproduction }: NamedReproduction,
+  { on, isAffected, isControl, runs, shown, unfinished, otherViolations = [] }: ReproductionResult,
+): string {
+  const presence = isAffected ? "which has the defect" : "which does not have it";
+  const expected = isControl ? `without ${describeDecisive(reproduction)}` : presence;
+  const missed =
+    unfinished.length === 0 ? "." : `; ${unfinished.length} did not finish the schedule: ${unfinished[0]}`;
+  const others =
+    otherViolations.length === 0 ? "" : ` Runs without its symptom violated ${inWords(otherViolations)}.`;
+  return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}${others}`;
+}
+
+/** A run that broke a guarantee in another way shows neither the defect nor its absence. */
+export function headlineOfResults(chosen: NamedReproduction, results: readonly ReproductionResult[]): string {
+  const sides = results.map((result) => {
+    const isInconclusive = result.isAffected
+      ? result.shown === 0 && (result.otherViolations ?? []).length > 0
+      : result.shown > 0;
+    if (isInconclusive) return { ...result, shown: 0, unfinished: result.runs };
+    return { ...result, unfinished: result.unfinished.length };
+  });
+  return headlineOfSides(chosen, sides);
+}

@@ -1,0 +1,182 @@
+import { decodeValue, type Counterexample } from "../../../checkers/exploration/index.ts";
+import {
+  isIdentity,
+  evaluateInvariant,
+  take,
+  type Model,
+  type Parameters,
+  type Server,
+  type Value,
+} from "../../../model/index.ts";
+import { zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import { type PathTransition, endsUnlogged, isLooking, serversIn, waitsForQuorum } from "./transitions.ts";
+
+/*
+ * The model can take steps that no schedule can force on a stock server. This file rewrites a counterexample
+ * into a path that can be forced, mostly by adding crashes. It replays each rewritten path in the model, and
+ * keeps the rewrite only if the path still violates the property.
+ */
+
+type Step = Pick<PathTransition, "action" | "parameters">;
+
+/**
+ * The steps of a counterexample, changed so that stock servers can take them, as long as the property is
+ * still broken. `canBeElected` tells whether real servers would have the winners of a path's elections.
+ */
+export function performablePath(
+  parameters: Parameters,
+  { initial, steps, property }: Counterexample,
+  canBeElected: (transitions: readonly PathTransition[]) => boolean,
+): readonly PathTransition[] {
+  // The added crashes must not exceed the model's bound, so it is raised as far as possible.
+  const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
+  const model = zookeeperModel.build({ ...parameters, crashes: maximum });
+  // `with` names the fixes that the exploration has assumed. Stock servers have none of them.
+  const stock = zookeeperModel.build({ ...parameters, with: "", crashes: maximum });
+
+  const initialState = decodeValue(initial) as unknown as ZooKeeperState;
+  const originalPath = steps.map(({ action, parameters: list }): Step => ({
+    action,
+    parameters: list.map(decodeValue),
+  }));
+  const replayIfViolating = (path: readonly Step[], code = model): readonly PathTransition[] | undefined => {
+    const transitions = replayPath(code, initialState, path);
+    if (transitions === undefined) return undefined;
+    const lastState = transitions.at(-1)?.after ?? initialState;
+    return isBroken(code, property, lastState) ? transitions : undefined;
+  };
+
+  // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an
+  // earlier term can then lead elsewhere. One more restart, as late as possible, clears that.
+  const violatesInBoth = (path: readonly Step[]): boolean =>
+    [stock, model].every((code) => replayIfViolating(path, code) !== undefined);
+  const candidates = [originalPath, ...withOneRestart(originalPath, serversIn(initialState))];
+  const path = candidates.find(violatesInBoth) ?? originalPath;
+  const transitions = applyRewrites(replayPath(model, initialState, path)!, replayIfViolating);
+
+  // In the model, either of two equal servers may win an election. Real servers choose the higher id.
+  if (transitions.length === 0 || canBeElected(transitions)) return transitions;
+  const alternatives = withSwappedWinners(transitions).map((swapped) => replayIfViolating(swapped));
+  return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? transitions;
+}
+
+/** Undefined if a step cannot be taken. */
+function replayPath(
+  { actions }: Model<unknown>,
+  initialState: ZooKeeperState,
+  steps: readonly Step[],
+): readonly PathTransition[] | undefined {
+  const transitions: PathTransition[] = [];
+  let before = initialState;
+  for (const { action, parameters } of steps) {
+    const definition = actions.find(({ name }) => name === action)!;
+    const after = take(definition, before, parameters) as ZooKeeperState | undefined;
+    if (after === undefined) return undefined;
+    const servers = parameters.filter((value): value is Server => isIdentity(value));
+    transitions.push({ action, servers, parameters, before, after });
+    before = after;
+  }
+  return transitions;
+}
+
+function isBroken(model: Model<unknown>, property: string, state: ZooKeeperState): boolean {
+  const invariant = model.invariants?.find(({ name }) => name === property);
+  return invariant !== undefined && evaluateInvariant(invariant, state) === false;
+}
+
+/** Every way to insert one crash into the path, the latest first. */
+function withOneRestart(path: readonly Step[], servers: readonly Server[]): readonly (readonly Step[])[] {
+  const paths = [...path.keys()].flatMap((index) =>
+    servers.map((server) => path.toSpliced(index, 0, crashOf(server))),
+  );
+  return paths.reverse();
+}
+
+function crashOf(server: Server): Step {
+  return { action: "Crash", parameters: [server] };
+}
+
+/** One step, with the rest of its path. */
+interface StepInPath {
+  readonly earlier: readonly PathTransition[];
+  readonly step: PathTransition;
+  readonly later: readonly PathTransition[];
+}
+
+/**
+ * Tries each rewrite at each step, and keeps those after which the path still violates the property. A
+ * rewrite returns the replacement for a step, or undefined if stock servers can take the step as it is.
+ */
+function applyRewrites(
+  original: readonly PathTransition[],
+  replayIfViolating: (path: readonly Step[]) => readonly PathTransition[] | undefined,
+): readonly PathTransition[] {
+  let transitions = original;
+  for (const rewrite of [killAbandonedLeader, restartBeforeSynchronization]) {
+    // The path can grow during this loop.
+    for (let index = 0; index < transitions.length; index++) {
+      const earlier = transitions.slice(0, index);
+      const later = transitions.slice(index + 1);
+      const replacement = rewrite({ earlier, step: transitions[index]!, later });
+      if (replacement === undefined) continue;
+      transitions = replayIfViolating([...earlier, ...replacement, ...later]) ?? transitions;
+    }
+  }
+  return transitions;
+}
+
+/** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
+function killAbandonedLeader({ step }: StepInPath): readonly Step[] | undefined {
+  const { action, servers, before, after } = step;
+  const abandoned = serversIn(before).find(
+    (server) => waitsForQuorum(before, server) && isLooking(after, server),
+  );
+  if (abandoned === undefined) return undefined;
+
+  const [actor] = servers;
+  if (actor !== abandoned) return [step, crashOf(abandoned)];
+  return action === "Crash" ? undefined : [crashOf(abandoned)];
+}
+
+/**
+ * Only a process that has not logged anything yet can be kept from writing to its log. So a server that must
+ * die with unlogged transactions is restarted before its term.
+ */
+function restartBeforeSynchronization({ earlier, step, later }: StepInPath): readonly Step[] | undefined {
+  if (!beginsTerm(step.action)) return undefined;
+  const diesUnlogged = (server: Server): boolean =>
+    restOfTerm(later, server).some((transition) => endsUnlogged(transition, server));
+  const server = step.servers.find((each) => diesUnlogged(each) && !isFresh(earlier, each));
+  return server === undefined ? undefined : [crashOf(server), step];
+}
+
+function beginsTerm(action: string): boolean {
+  return action === "Elect" || action === "FollowLeader";
+}
+
+/** The steps until the server takes part in another election or synchronization. */
+function restOfTerm(later: readonly PathTransition[], server: Server): readonly PathTransition[] {
+  const end = later.findIndex(({ action, servers }) => beginsTerm(action) && servers.includes(server));
+  return end === -1 ? later : later.slice(0, end);
+}
+
+/** Whether a server was started, and has not met a leader since. */
+function isFresh(transitions: readonly PathTransition[], server: Server): boolean {
+  const last = transitions.findLast(({ servers }) => servers.includes(server));
+  return last?.action === "Crash" || last?.action === "CrashInNewLeader";
+}
+
+/** For each election: the path in which the loser wins, and takes the winner's part from then on. */
+function withSwappedWinners(transitions: readonly PathTransition[]): readonly (readonly Step[])[] {
+  return transitions.flatMap(({ action, servers: [winner, loser] }, at) => {
+    if (action !== "Elect") return [];
+    const swap = (value: Value): Value => {
+      if (value === winner) return loser!;
+      return value === loser ? winner! : value;
+    };
+    const rest = transitions
+      .slice(at)
+      .map((transition) => ({ ...transition, parameters: transition.parameters.map(swap) }));
+    return [[...transitions.slice(0, at), ...rest]];
+  });
+}
