@@ -35,39 +35,50 @@ export function schedules(
   if (plans.length === 0) return fc.constant([]);
   const onceOnly = new Set(chosen.filter(({ once }) => once === true).map(({ name }) => name));
 
+  const faultCount = countFaultsToDraw(bounds, plans.length);
+  const timings = exactly(faultCount, arbitraryTiming(bounds));
+  const rounds = exactly(Math.ceil(faultCount / plans.length), arbitraryRound(plans));
+  return fc.tuple(timings, rounds).map(([timing, [firstRound = [], ...laterRounds]]) => {
+    const laterFaults = laterRounds.flat().filter(({ family }) => !onceOnly.has(family));
+    const fittedTiming = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
+    return placeInTime([...firstRound, ...laterFaults], fittedTiming, bounds.durationMs);
+  });
+}
+
+type UntimedFault = Pick<TimedFault, "family" | "plan">;
+
+/** Twice as many faults as fit on average, so that short ones still fill the run. */
+function countFaultsToDraw(bounds: ScheduleBounds, familyCount: number): number {
   const [holdMin, holdMax] = bounds.holdMs;
   const [gapMin, gapMax] = bounds.gapMs;
-  const average = (holdMin + holdMax + gapMin + gapMax) / 2;
-  // Draws twice as many faults as fit on average, so that short ones still fill the run.
-  const faultCount = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / Math.max(1, average)) + 1);
-  const length = bounds.wholeRound === true ? Math.max(faultCount, plans.length) : faultCount;
-  const timings = exactly(
-    length,
-    fc.record({
-      gapMs: fc.oneof(
-        { arbitrary: fc.integer({ min: gapMin, max: gapMax }), weight: 5 },
-        { arbitrary: fc.integer({ min: -holdMin, max: 0 }), weight: 1 },
-      ),
-      holdMs: fc.integer({ min: holdMin, max: holdMax }),
-    }),
-  );
+  const averagePeriodMs = Math.max(1, (holdMin + holdMax + gapMin + gapMax) / 2);
+  const count = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / averagePeriodMs) + 1);
+  return bounds.wholeRound === true ? Math.max(count, familyCount) : count;
+}
 
-  const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
-  const round = fc
-    .tuple(order, fc.tuple(...plans))
-    .map(([turns, drawn]) => turns.map((turn) => drawn[turn]!));
-  const rounds = exactly(Math.ceil(length / plans.length), round);
-  return fc.tuple(timings, rounds).map(([timing, drawn]) => {
-    const [first = [], ...later] = drawn;
-    const turns = [...first, ...later.flat().filter(({ family }) => !onceOnly.has(family))];
-    const paced = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
-    return placeInTime(turns, paced, bounds.durationMs);
+function arbitraryTiming({
+  holdMs: [holdMin, holdMax],
+  gapMs: [gapMin, gapMax],
+}: ScheduleBounds): Arbitrary<Timing> {
+  const pause = fc.integer({ min: gapMin, max: gapMax });
+  const overlap = fc.integer({ min: -holdMin, max: 0 });
+  return fc.record({
+    gapMs: fc.oneof({ arbitrary: pause, weight: 5 }, { arbitrary: overlap, weight: 1 }),
+    holdMs: fc.integer({ min: holdMin, max: holdMax }),
   });
+}
+
+/** One fault of each family, in random order. */
+function arbitraryRound(plans: readonly Arbitrary<UntimedFault>[]): Arbitrary<readonly UntimedFault[]> {
+  const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
+  return fc
+    .tuple(order, fc.tuple(...plans))
+    .map(([indexes, faults]) => indexes.map((index) => faults[index]!));
 }
 
 /** Gives the faults their times, in order, until the run is full. A negative gap makes two faults overlap. */
 function placeInTime(
-  faults: readonly Pick<TimedFault, "family" | "plan">[],
+  faults: readonly UntimedFault[],
   timing: readonly Timing[],
   durationMs: number,
 ): readonly TimedFault[] {
@@ -77,6 +88,8 @@ function placeInTime(
     const startMs = startAfter(endMs, gapMs, i);
     const fault = faults[i];
     if (fault === undefined || startMs + drawnMs > durationMs) break;
+
+    // A targeted fault also needs the time that its steps take.
     const holdMs = drawnMs + (targetedFamily(fault.family)?.lastsMs ?? 0);
     // A later, shorter fault may still fit.
     if (startMs + holdMs > durationMs) continue;

@@ -1,5 +1,4 @@
-import type { AppliedFault } from "../../clusters/index.ts";
-import { withServerNames } from "../../results/index.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import { type ClientFault, type StrikeClients, isClientFault } from "./client-faults.ts";
 import { isAwaited, parseStrike } from "./failpoints/strike.ts";
@@ -15,18 +14,14 @@ import {
   sliceMs,
 } from "./fault-injector.ts";
 import { targetedFamily, faultsMax, type Schedule, type TimedFault } from "./schedule.ts";
-import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { type StepClients, StepRunner } from "./step-runner.ts";
-import { formatStep } from "./step-text.ts";
 import type { ScheduleStep } from "./step.ts";
-import { type Trigger, watchTrigger } from "./triggers.ts";
+import { TargetedFaultRun } from "./targeted-fault-run.ts";
+import { watchTrigger } from "./triggers.ts";
 
-/** The least time between two targeted faults. */
+/** How long clients work undisturbed before a targeted fault that has had to wait for the previous one. */
 const workMs = 3000;
-
-/** On a busy machine, servers take this many times as long to start and to join. */
-const busyFactor = 3;
 
 /**
  * How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault.
@@ -35,13 +30,6 @@ const leaderAttempts = refusedMsMax / sliceMs;
 
 /** A timed fault, with its position in the schedule as its id. */
 type TimedEntry = TimedFault & NumberedPlan;
-
-/** One of the faults that a targeted fault consists of. */
-interface Part {
-  readonly entry: NumberedPlan;
-  readonly handle: AppliedFault;
-  readonly trigger: Trigger | undefined;
-}
 
 /** What a schedule can do with the clients of a run. */
 interface FaultClients extends StepClients {
@@ -114,19 +102,25 @@ export class FaultRunner {
   }
 
   async #runTimedFault(entry: TimedEntry, startNs: number): Promise<void> {
-    if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
+    if (!(await this.#sleepUntil(startNs + entry.startMs * nsPerMs))) return;
     if (isClientFault(entry.family)) return this.#runClientFault({ ...entry, family: entry.family });
     if (entry.family === failpointFamily.name) return this.#awaitFailpoint(entry);
     const targeted = targetedFamily(entry.family);
     if (targeted !== undefined) return this.#queueTargetedFault(targeted, entry);
 
+    return this.#runPlainFault(entry);
+  }
+
+  async #runPlainFault(entry: TimedEntry): Promise<void> {
     const resolved = await this.#resolve(entry);
     if (resolved === undefined) return this.#injector.recordSkipped(entry, "no target");
+
     const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seen);
     const handle = await this.#injector.apply(entry, resolved);
     if (handle === undefined) return;
     this.#injector.applied++;
-    await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
+
+    await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * nsPerMs);
     const whyUnfired = await trigger?.conclude();
     if (whyUnfired !== undefined) this.#injector.recordUnfired(entry, whyUnfired);
     await this.#injector.undo(entry, handle);
@@ -135,7 +129,9 @@ export class FaultRunner {
   /** If a plan needs a leader, it waits a little for one, because faults often cause elections. */
   async #resolve(entry: TimedFault): Promise<ResolvedFault | undefined> {
     const family = plainFamilies.find(({ name }) => name === entry.family);
-    for (let attempt = 0; attempt < leaderAttempts && family !== undefined; attempt++) {
+    if (family === undefined) return undefined;
+
+    for (let attempt = 0; attempt < leaderAttempts; attempt++) {
       const { cluster } = this.#context;
       const roles = await cluster.roles();
       const leader = [...roles].find(([, role]) => role === "leader" || role === "standalone")?.[0];
@@ -150,7 +146,7 @@ export class FaultRunner {
 
   async #awaitFailpoint(entry: TimedEntry): Promise<void> {
     const strike = parseStrike(entry.plan);
-    const untilNs = this.#context.now() + refusedMsMax * 1e6;
+    const untilNs = this.#context.now() + refusedMsMax * nsPerMs;
     const isOver = (): boolean => this.#context.now() > untilNs;
     const isWanted = ({ point, recall }: Arrival): boolean => {
       if (!isAwaited(strike, point)) return false;
@@ -191,7 +187,7 @@ export class FaultRunner {
     const { clock } = this.#context.cluster;
     const dueNs = clock.now();
     this.#targetedQueue = this.#targetedQueue.then(async () => {
-      const isLate = clock.now() > dueNs + sliceMs * 1e6;
+      const isLate = clock.now() > dueNs + sliceMs * nsPerMs;
       if (isLate) await this.#letClientsWork();
       return this.#runTargetedFault(targeted, entry);
     });
@@ -208,61 +204,24 @@ export class FaultRunner {
       if ([...(await cluster.roles()).values()].includes("leader")) break;
       await this.#context.sleep(sliceMs);
     }
-    await this.#sleepUntil(cluster.clock.now() + workMs * 1e6);
+    await this.#sleepUntil(cluster.clock.now() + workMs * nsPerMs);
   }
 
-  /** Takes the steps of a targeted fault, and undoes what they leave. */
   async #runTargetedFault(targeted: TargetedFamily, entry: TimedEntry): Promise<void> {
     if (this.#seen === undefined || this.#context.stopping) return;
-    const { clock } = this.#context.cluster;
-    const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
-    const { family, id, plan } = entry;
-    const steps = targeted.steps(plan);
-    /** The parts that were applied, by the position of their step. */
-    const parts = new Map<number, Part>();
-    /** For each part that waits for something: why it has not fired, or undefined. */
-    const misses: (string | undefined)[] = [];
-    const script: Script = new Script({
-      run: this.#context,
+    const environment = {
+      context: this.#context,
+      injector: this.#injector,
       seen: this.#seen,
-      apply: async (step, fault) => {
-        // Each targeted fault gives the letters a new meaning, so a reader could not resolve them.
-        const text = withServerNames(formatStep(steps[step]!), script.letters);
-        const partEntry = { id: this.#nextPartId++, family: fault.kind, plan: { step: text } };
-        const trigger = watchTrigger(fault, this.#context.cluster, this.#seen);
-        const handle = await this.#injector.apply(partEntry, { fault });
-        if (handle === undefined) return false;
-        if (parts.size === 0) {
-          this.#injector.applied++;
-          this.#injector.record({ family, id, action: "applied" });
-        }
-        parts.set(step, { entry: partEntry, handle, trigger });
-        return true;
-      },
-      undo: async (step) => {
-        const part = parts.get(step);
-        if (part === undefined) return;
-        if (part.trigger !== undefined) misses.push(await part.trigger.conclude());
-        await this.#injector.undo(part.entry, part.handle);
-      },
-      isOver: () => clock.now() >= untilNs,
-    });
-
-    this.#injector.record({ family, id, action: "apply", plan });
-    const stop = await script.run(steps);
-    await script.heal();
-    if (parts.size === 0)
-      return this.#injector.recordSkipped(entry, stop?.reason ?? "none of its faults could be applied");
-    // Kills alone do not show that a targeted fault has hit its moment: one of its triggers must have fired.
-    const hasFired = misses.includes(undefined);
-    if (!hasFired && misses[0] !== undefined) this.#injector.recordUnfired(entry, misses[0]);
-    this.#injector.record({ family, id, action: "undone" });
+      nextPartId: () => this.#nextPartId++,
+    };
+    await new TargetedFaultRun(entry, targeted.steps(entry.plan), environment).perform();
   }
 
   /** Returns false if the run ends first. */
   async #sleepUntil(atNs: number): Promise<boolean> {
     while (!this.#context.stopping) {
-      const leftMs = (atNs - this.#context.cluster.clock.now()) / 1e6;
+      const leftMs = (atNs - this.#context.cluster.clock.now()) / nsPerMs;
       if (leftMs <= 0) return true;
       await this.#context.sleep(Math.min(sliceMs, leftMs));
     }

@@ -1,3 +1,4 @@
+import { nsPerMs } from "../../checkers/time-units.ts";
 import { type ServerRole, ServedCluster } from "../../clusters/index.ts";
 import {
   OperationError,
@@ -210,45 +211,23 @@ export class Script {
       case "undo": {
         const named = await this.#resolveServers(step.server);
         const ending = this.#activeFaults.filter(
-          ({ fault, targets }) =>
-            step.kinds.some((kind) => kind === fault.kind) &&
-            targets.some((server) => named.includes(server)),
+          (active) => step.kinds.some((kind) => kind === active.fault.kind) && hitsAnyOf(active, named),
         );
         if (ending.some(({ targets }) => targets.length > named.length))
-          throw new OperationError(
-            "step",
-            `a fault that hit all servers cannot be undone for ${step.server} alone`,
-            "",
-          );
+          throw stepError(`a fault that hit all servers cannot be undone for ${step.server} alone`);
         return this.#undo((each) => ending.includes(each));
       }
       case "release": {
-        const links = JSON.stringify(await this.#resolveLinks(step));
-        return this.#undo(
-          ({ fault }) =>
-            fault.kind === "hold" &&
-            JSON.stringify(fault.links) === links &&
-            fault.zxid === step.zxid &&
-            fault.types.join() === step.types.join(),
-        );
+        const links = await this.#resolveLinks(step);
+        return this.#undo(({ fault }) => holdsExactly(fault, step, links));
       }
       case "release thread": {
         const named = await this.#resolveServers(step.server);
-        return this.#undo(
-          ({ fault }) =>
-            fault.kind === "hold-thread" &&
-            fault.thread === step.thread &&
-            fault.servers.every((server) => named.includes(server)),
-        );
+        return this.#undo(({ fault }) => holdsThread(fault, step.thread, named));
       }
       case "continue": {
         const named = await this.#resolveServers(step.server);
-        return this.#undo(
-          ({ fault, targets }) =>
-            fault.kind === "breakpoint" &&
-            fault.fails === undefined &&
-            targets.some((each) => named.includes(each)),
-        );
+        return this.#undo((active) => stopsAtBreakpoint(active.fault) && hitsAnyOf(active, named));
       }
       case "release all":
         return this.#undo(({ fault }) => fault.kind === "hold" || fault.kind === "hold-thread");
@@ -265,17 +244,9 @@ export class Script {
         await this.#poll(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
         return;
       }
-      case "await quiet": {
-        const { seen } = this.#context;
-        const isQuiet = async (): Promise<boolean> => {
-          const writesBefore = seen.writes;
-          if (!seen.isQuiet) return false;
-          await run.sleep(quietMs);
-          return seen.isQuiet && seen.writes === writesBefore;
-        };
-        await this.#poll("the end of all writes", isQuiet, pollMs.messages, step.orMs);
+      case "await quiet":
+        await this.#poll("the end of all writes", () => this.#staysQuiet(), pollMs.messages, step.orMs);
         return;
-      }
       case "await message":
         return this.#awaitMessage(step);
       case "await role": {
@@ -288,6 +259,15 @@ export class Script {
         return;
       }
     }
+  }
+
+  /** True if no write is in flight, and none is reported within `quietMs`. */
+  async #staysQuiet(): Promise<boolean> {
+    const { run, seen } = this.#context;
+    const writesBefore = seen.writes;
+    if (!seen.isQuiet) return false;
+    await run.sleep(quietMs);
+    return seen.isQuiet && seen.writes === writesBefore;
   }
 
   async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
@@ -317,7 +297,8 @@ export class Script {
       ({ fault, targets }) => fault.kind === "breakpoint" && targets.some(isNamed),
     );
     if (newest?.fault.kind !== "breakpoint")
-      throw new OperationError("step", `no breakpoint is set on ${server}`, "set one with 'break at'");
+      throw stepError(`no breakpoint is set on ${server}`, "set one with 'break at'");
+
     const { fault, targets } = newest;
     const isReached = async (): Promise<boolean> => {
       for (const each of targets.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
@@ -370,7 +351,7 @@ export class Script {
     const { servers, spares } = this.#context.run.cluster;
     if (servers.includes(server) || spares.includes(server)) return server;
     const letters = [...this.#letters].map(([letter, each]) => `${letter} (${each})`).join(", ");
-    throw new OperationError("step", `there is no server ${name}`, `there are ${letters}`);
+    throw stepError(`there is no server ${name}`, `there are ${letters}`);
   }
 
   async #resolveServers(name: string): Promise<readonly ServerName[]> {
@@ -386,7 +367,8 @@ export class Script {
     assert(cluster instanceof ServedCluster, "an ensemble that serves programs");
     const targets = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
     const whose = wanted === "all" ? "" : ` with session ${wanted}`;
-    if (targets.length === 0) throw new OperationError("step", `no client${whose} is connected`, "");
+    if (targets.length === 0) throw stepError(`no client${whose} is connected`);
+
     for (const client of targets) {
       if (what === "disconnect") client.disconnect();
       else if (what === "lose-reply") client.loseNextReply();
@@ -415,23 +397,45 @@ export class Script {
     orMs?: number,
   ): Promise<T | undefined> {
     const { run } = this.#context;
-    const untilNs = run.cluster.clock.now() + (orMs ?? stepTimeoutMs) * 1e6;
+    const untilNs = run.cluster.clock.now() + (orMs ?? stepTimeoutMs) * nsPerMs;
     for (;;) {
       const found = await probe();
       if (found !== undefined && found !== false) return found;
       if (run.stopping || this.#context.isOver?.() === true)
-        throw new OperationError("step", `the run ended while waiting for ${what}`, "");
+        throw stepError(`the run ended while waiting for ${what}`);
       if (run.cluster.clock.now() >= untilNs) {
         if (orMs !== undefined) return undefined;
-        throw new OperationError(
-          "step",
-          `timed out after ${stepTimeoutMs / 1000} s while waiting for ${what}`,
-          "",
-        );
+        throw stepError(`timed out after ${stepTimeoutMs / 1000} s while waiting for ${what}`);
       }
       await run.sleep(everyMs);
     }
   }
+}
+
+function stepError(message: string, hint: string = ""): OperationError {
+  return new OperationError("step", message, hint);
+}
+
+function hitsAnyOf({ targets }: ActiveFault, servers: readonly ServerName[]): boolean {
+  return targets.some((target) => servers.includes(target));
+}
+
+/** True if the fault holds the selected messages on these links, and no others. */
+function holdsExactly(fault: Fault, { types, zxid }: MessageSelection, links: readonly Link[]): boolean {
+  if (fault.kind !== "hold") return false;
+  const hasSameMessages = fault.zxid === zxid && fault.types.join() === types.join();
+  return hasSameMessages && JSON.stringify(fault.links) === JSON.stringify(links);
+}
+
+/** True if the fault holds this thread, and on no other servers than these. */
+function holdsThread(fault: Fault, thread: string, servers: readonly ServerName[]): boolean {
+  if (fault.kind !== "hold-thread") return false;
+  return fault.thread === thread && fault.servers.every((server) => servers.includes(server));
+}
+
+/** False for a breakpoint that makes the thread fail instead of wait. */
+function stopsAtBreakpoint(fault: Fault): boolean {
+  return fault.kind === "breakpoint" && fault.fails === undefined;
 }
 
 function matchesRole(wanted: AwaitedRole, role: ServerRole): boolean {

@@ -1,12 +1,11 @@
-import type { FailpointSite } from "../../../clusters/index.ts";
 import type { Random, ServerName } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
 import { BackgroundThreads } from "./background-threads.ts";
-import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type StrikeAction, type StrikePoint, breaksDisk, fits } from "./strike.ts";
+import type { StrikeCounts } from "./counts.ts";
+import { KnownPoints, type Skipping } from "./known-points.ts";
+import type { StrikeAction } from "./strike.ts";
 import { failpointFamily } from "../families/failpoints.ts";
-import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
 /*
@@ -49,14 +48,7 @@ const calm = { ms: 1500, share: 0.2 };
 const waitMsMax = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
-
-/** How choosy a strike is. */
-interface Skipping {
-  /** It lets at most this share of the known points pass, by weight. */
-  readonly share: number;
-  /** Rare points may not come again, so the share halves each time that the strike has waited this long. */
-  readonly halvesMs: number;
-}
+const noDeadline = (): boolean => false;
 
 /** Delays are cheap, and the least choosy. */
 const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
@@ -64,18 +56,6 @@ const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
   first: { share: 0.3, halvesMs: 300 },
   followUp: { share: 0.7, halvesMs: 2000 },
 };
-/**
- * The sampler assumes at least this many points. Before its first recovery, a run knows none, and would
- * always strike the first. That does not apply to actions that break a disk, which really have few points.
- */
-const candidatesMin = 15;
-
-interface KnownPoint {
-  readonly point: StrikePoint;
-  readonly site: FailpointSite;
-  /** True if a thread has come here while all was well. The other points belong to a recovery. */
-  isRoutine: boolean;
-}
 
 export interface SearchInput {
   readonly context: FaultContext;
@@ -96,17 +76,16 @@ export interface SearchInput {
  */
 export class FailpointSearch {
   readonly #input: SearchInput;
-  readonly #seen = new Map<string, KnownPoint>();
+  readonly #points: KnownPoints;
   readonly #startNs: number;
   readonly #background = new BackgroundThreads();
-  /** The classes in which a background thread takes locks. */
-  readonly #contested = new Set<string>();
   /** False from the first strike of an episode until the episode ends. */
   #isCalm = true;
 
   constructor(input: SearchInput) {
     this.#input = input;
     this.#startNs = input.context.now();
+    this.#points = new KnownPoints(input, () => this.#nowMs());
     input.striker.onArrival = (arrival) => this.#recordArrival(arrival);
   }
 
@@ -122,23 +101,10 @@ export class FailpointSearch {
     const { site } = arrival;
     this.#background.see(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
-      this.#contested.add(site.className);
+      this.#points.markContested(site);
       if (this.#isBackgroundTurn(arrival)) arrival.recall();
     }
-    this.#rememberPoint(arrival);
-  }
-
-  #rememberPoint({ point, site }: Arrival): void {
-    const { counts, striker, actions } = this.#input;
-    const key = keyOf(point);
-    const isRoutine = this.#isCalm && striker.isHealthy;
-    const known = this.#seen.get(key);
-    if (known !== undefined) {
-      known.isRoutine ||= isRoutine;
-      return;
-    }
-    this.#seen.set(key, { point, site, isRoutine });
-    for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
+    this.#points.add(arrival, { isRoutine: this.#isCalm && this.#input.striker.isHealthy });
   }
 
   /**
@@ -154,10 +120,15 @@ export class FailpointSearch {
   async #delayForeground(): Promise<void> {
     const { context, striker } = this.#input;
     while (!context.stopping) {
-      const isSampled = this.#weightedSampler("delay", skipping.delay, ({ point }) => point.role !== "none");
-      const isWanted = (arrival: Arrival): boolean =>
-        !this.#isBackgroundTurn(arrival) && !this.#background.has(arrival) && isSampled(arrival);
-      const arrival = await striker.next("delay", isWanted, () => false);
+      const isSampled = this.#points.createSampler(
+        "delay",
+        skipping.delay,
+        ({ point }) => point.role !== "none",
+      );
+      const isForegroundDue = (arrival: Arrival): boolean =>
+        !this.#isBackgroundTurn(arrival) && !this.#background.has(arrival);
+      const isWanted = (arrival: Arrival): boolean => isForegroundDue(arrival) && isSampled(arrival);
+      const arrival = await striker.next("delay", isWanted, noDeadline);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
     }
   }
@@ -165,13 +136,12 @@ export class FailpointSearch {
   async #delayBackground(): Promise<void> {
     const { context, striker, random } = this.#input;
     const lane = async (server: ServerName): Promise<void> => {
-      const isWanted = (arrival: Arrival): boolean =>
-        arrival.server === server &&
-        this.#isBackgroundTurn(arrival) &&
-        this.#background.has(arrival) &&
-        random.chance(background.share);
+      const isWanted = (arrival: Arrival): boolean => {
+        if (arrival.server !== server || !this.#isBackgroundTurn(arrival)) return false;
+        return this.#background.has(arrival) && random.chance(background.share);
+      };
       while (!context.stopping) {
-        const arrival = await striker.next("delay", isWanted, () => false);
+        const arrival = await striker.next("delay", isWanted, noDeadline);
         if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
       }
     };
@@ -183,12 +153,15 @@ export class FailpointSearch {
     let struckMs = 0;
     while (!context.stopping) {
       this.#isCalm = true;
-      await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
+      const lastEpisodeMs = this.#nowMs() - struckMs;
+      await striker.rest(calm.ms + calm.share * lastEpisodeMs);
+
       const action = this.#drawAction();
-      const isWanted = this.#weightedSampler(action, skipping.first, ({ isRoutine }) => isRoutine);
+      const isWanted = this.#points.createSampler(action, skipping.first, ({ isRoutine }) => isRoutine);
       const arrival = await striker.next(action, isWanted, this.#deadlineIn(waitMsMax));
       struckMs = this.#nowMs();
       if (arrival === undefined) continue;
+
       this.#isCalm = false;
       await this.#followUp(this.#strike(action, arrival, this.#nowMs()), followUpsMax);
       await this.#repairUntilHealthy();
@@ -205,64 +178,30 @@ export class FailpointSearch {
   }
 
   /**
-   * Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. That
-   * promise resolves when the strike is undone. The wait for the next thread begins at once, so strikes can
-   * overlap. Resolves when all of them are undone.
+   * Strikes again, at most `strikesLeft` times, until the ensemble has recovered from the `lastStrike`
+   * strike. That promise resolves when the strike is undone. The wait for the next thread begins at once, so
+   * strikes can overlap. Resolves when all of them are undone.
    */
-  async #followUp(last: Promise<void>, left: number): Promise<void> {
+  async #followUp(lastStrike: Promise<void>, strikesLeft: number): Promise<void> {
     const { striker } = this.#input;
-    if (left === 0) return last;
-    // A replay must wait for this recovery from its beginning, because it will not take the same time.
+    if (strikesLeft === 0) return lastStrike;
+    // A replay's recovery will not take the same time. So the schedule has the next strike wait from now on,
+    // and not from the moment at which its thread came.
     const startMs = this.#nowMs();
     let undoneMs: number | undefined;
-    const undone = last.finally(() => (undoneMs = this.#nowMs()));
+    const undone = lastStrike.finally(() => (undoneMs = this.#nowMs()));
     const isOver = (): boolean => {
       if (undoneMs === undefined) return false;
       const patienceMs = striker.isHealthy ? noticedMs : waitMsMax;
       return this.#nowMs() > undoneMs + patienceMs;
     };
+
     const action = this.#drawAction();
-    const isWanted = this.#weightedSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
+    const isWanted = this.#points.createSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
     const next = striker
       .next(action, isWanted, isOver)
-      .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), left - 1));
+      .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), strikesLeft - 1));
     await Promise.all([undone, next]);
-  }
-
-  /**
-   * Weighted sampling from a stream, in which each arrival must be accepted or released at once. The sampler
-   * draws a budget: a random part of the total weight of all known candidates. Each arrival's weight is
-   * subtracted from the budget, and the arrival that exhausts it is accepted.
-   *
-   * With a budget of 1.2, arrivals of weight 1 and 0.1 pass, and a third of weight 0.25 is accepted. The
-   * heavier an arrival is, the likelier it crosses the limit. Each call of the sampler spends budget, so it
-   * serves for one strike, and must be the last condition that an arrival is tested for.
-   */
-  #weightedSampler(
-    action: StrikeAction,
-    { share, halvesMs }: Skipping,
-    isCandidate: (seen: KnownPoint) => boolean,
-  ): (arrival: Arrival) => boolean {
-    const { counts, random } = this.#input;
-    const weightOf = ({ point, site }: KnownPoint): number => {
-      const rarity = 1 / (1 + counts.of(action, point)) ** 2;
-      return rarity * interestOf(action, site, point.role, this.#contested.has(site.className));
-    };
-    const candidates = [...this.#seen.values()].filter(
-      (seen) => isCandidate(seen) && fits(action, seen.site),
-    );
-    const beganMs = this.#nowMs();
-    const unseenWeight = breaksDisk(action) ? 0 : Math.max(0, candidatesMin - candidates.length);
-    const totalWeight = candidates.reduce((sum, seen) => sum + weightOf(seen), unseenWeight);
-
-    let budget = share * random.fraction() * totalWeight;
-    return ({ point }) => {
-      const seen = this.#seen.get(keyOf(point))!;
-      // To double every weight is the same as to halve the budget.
-      const impatience = 2 ** ((this.#nowMs() - beganMs) / halvesMs);
-      if (isCandidate(seen)) budget -= weightOf(seen) * impatience;
-      return budget < 0;
-    };
   }
 
   #drawAction(): StrikeAction {
@@ -283,8 +222,9 @@ export class FailpointSearch {
     const holdMs = Math.round(min * (max / min) ** random.fraction());
     // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
     // one.
-    const role = this.#seen.get(keyOf(arrival.point))!.isRoutine ? arrival.point.role : "none";
+    const role = this.#points.isRoutine(arrival.point) ? arrival.point.role : "none";
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
+
     counts.add(action, arrival.point, 1);
     const id = this.#input.schedule({ startMs, holdMs, family: failpointFamily.name, plan });
     return striker.strike(id, arrival, plan, holdMs);

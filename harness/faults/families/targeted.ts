@@ -1,6 +1,7 @@
 import fc, { type Arbitrary } from "fast-check";
 import * as step from "../build-steps.ts";
-import { parseMessageTypes, parseStep } from "../step-text.ts";
+import { parseMessageTypes } from "../step-arguments.ts";
+import { parseStep } from "../step-text.ts";
 import type { ScheduleStep } from "../step.ts";
 import { numberOf, type TargetedFamily, type FaultPlan } from "./fault-family.ts";
 
