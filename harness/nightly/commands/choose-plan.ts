@@ -5,7 +5,8 @@ import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../analysis/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { readPlan, type WrittenPlan } from "../plan/plan.ts";
+import { readPlan } from "../plan/plan-file.ts";
+import type { WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
 
 /** The options of `zabcheck nightly` that shape its plan. */
@@ -41,16 +42,19 @@ export async function choosePlan(planName: string, flags: PlanFlags, build: RunO
 async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
   const isFile = existsSync(planName);
   const makeBuiltIn = isFile ? undefined : shippedPlans[planName];
+  const isUnknown = !isFile && makeBuiltIn === undefined;
   const isBareName = /^[\w-]+$/.test(planName);
-  if (!isFile && makeBuiltIn === undefined && isBareName) {
+  if (isUnknown && isBareName) {
     const names = [...Object.keys(shippedPlans), "mutants"];
     throw new InputError(
       `unknown plan '${planName}'`,
       `${hintOfNames(planName, names)}; or a file: ./my-plan.json`,
     );
   }
+
   const releases = flags.release?.split(",").map((each) => each.trim());
-  if (releases !== undefined && (isFile || planName !== "docker"))
+  const takesReleases = !isFile && planName === "docker";
+  if (releases !== undefined && !takesReleases)
     throw new InputError(
       `--release: the plan '${planName}' has releases of its own`,
       "use it with the plan docker",
@@ -90,11 +94,11 @@ function withBuild(written: WrittenPlan, build: RunOptions): WrittenPlan {
 
 function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
   const replaced = isOwnBuild(build) ? ["release", "releases", "image", "distribution"] : [];
-  return {
-    ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
-    ...(build as JsonObject),
-    // These add to those of the plan.
-    ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
-    ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
-  };
+  const keptOptions = Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key)));
+  const options = { ...keptOptions, ...(build as JsonObject) };
+
+  // The user's settings and JVM flags add to those of the plan.
+  if (build.set !== undefined) options["set"] = { ...fieldsOf(run["set"]), ...fieldsOf(build.set) };
+  if (build.jvm !== undefined) options["jvm"] = [run["jvm"] ?? [], build.jvm as Json].flat();
+  return options;
 }

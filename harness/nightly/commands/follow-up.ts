@@ -1,5 +1,5 @@
 import type { FailureGroup, JobResult } from "../../../results/nightly/index.ts";
-import { flagsOfRun } from "../../run/parse-spec.ts";
+import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration, quoted } from "../../terminal/command-line.ts";
@@ -8,7 +8,7 @@ import type { Job } from "../plan/job.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId, runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import { newestRun } from "../scheduler/job-result.ts";
+import { newestRun } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 
 export interface FollowUpOptions {

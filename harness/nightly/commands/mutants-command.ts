@@ -12,7 +12,8 @@ import { openScoreSheet } from "../mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../mutants/summary.ts";
 import { trialsIn } from "../mutants/trial.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
-import { formatPlan, parsePlan } from "../plan/plan.ts";
+import { parsePlan } from "../plan/parse-plan.ts";
+import { formatPlan } from "../plan/plan-file.ts";
 import { shippedPlans } from "../plan/shipped.ts";
 
 interface MutantsFlags {

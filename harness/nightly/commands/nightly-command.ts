@@ -11,10 +11,13 @@ import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../terminal/summary.ts";
-import { parsePlan, formatPlan, type NightlyPlan } from "../plan/plan.ts";
+import { parsePlan } from "../plan/parse-plan.ts";
+import { formatPlan } from "../plan/plan-file.ts";
+import type { NightlyPlan } from "../plan/plan.ts";
 import type { QueueAddress } from "../queue/address.ts";
 import { localExecutor, type JobExecutor } from "../scheduler/job-executor.ts";
 import { runJobs } from "../scheduler/job-scheduler.ts";
+import type { OwnedNightlyState } from "../scheduler/journal.ts";
 import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
 import { openNightlyRun, type NightlyRun } from "../scheduler/nightly.ts";
 import { retain } from "../scheduler/retention.ts";
@@ -52,11 +55,7 @@ export async function nightlyCommand(
   build: RunOptions,
   given: GivenOptions,
 ): Promise<void> {
-  if (flags.print === true)
-    given.refuse(
-      ["--seed", "--fresh", "--queue", "--baseline", "--known-defects", "--memory", "--mutants"],
-      "--print",
-    );
+  if (flags.print === true) given.refuse(optionsOfExecution, "--print");
   refuseLimitsWithQueue(flags);
   if (planName === "mutants" && !existsSync(planName)) {
     given.allowOnly(optionsOfMutants, "the plan 'mutants'");
@@ -73,9 +72,7 @@ export async function nightlyCommand(
     return;
   }
 
-  // Fail before creating a nightly run whose jobs could not start.
-  if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
-  else await requirePartitions(parsed, flags.quiet === true ? () => {} : printNote);
+  await requireEnvironment(parsed, flags);
   const { results, seed, fresh } = flags;
   const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true });
   const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
@@ -87,25 +84,45 @@ export async function nightlyCommand(
 
   const command = repeatCommand(planName, nightlyRun.seed, flags, given);
   const summary = await executePlan(nightlyRun, state, display, command, flags);
-  if (flags.json === true)
-    printJson({
-      verdict: summary.verdict,
-      checks: verdictsOf(summary),
-      directory: nightlyRun.directory,
-      summary,
-    });
-  else printSummary(nightlyTerminalSummary(summary, nightlyRun.directory), flags);
+  printResult(summary, nightlyRun, flags);
   process.exitCode = exitCodeOfNightlyRun(summary);
+}
+
+/** Throws if the plan's jobs could not start, so that no nightly run is created in vain. */
+async function requireEnvironment(plan: NightlyPlan, { queue, quiet }: NightlyFlags): Promise<void> {
+  if (queue === undefined) {
+    await requirePartitions(plan, quiet === true ? () => {} : printNote);
+  } else {
+    const { tryRedis } = await import("../queue/address.ts");
+    await tryRedis(queue);
+  }
+}
+
+function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: NightlyFlags): void {
+  if (flags.json === true)
+    printJson({ verdict: summary.verdict, checks: verdictsOf(summary), directory, summary });
+  else printSummary(nightlyTerminalSummary(summary, directory), flags);
 }
 
 /** The command that runs the same jobs again. */
 function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
   const words = given.words(["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"]);
-  // The size of the plan `docker` depends on the machine.
-  if (planName === "docker" && flags.processors === undefined && flags.queue === undefined)
-    words.push("--processors", String(availableParallelism()));
+  // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
+  const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
+  if (planName === "docker" && usesAllProcessors) words.push("--processors", String(availableParallelism()));
   return commandOf("nightly", planName, ...words.map(redact), "--fresh", "--seed", String(seed));
 }
+
+/** The options that matter only when jobs run. */
+const optionsOfExecution = [
+  "--seed",
+  "--fresh",
+  "--queue",
+  "--baseline",
+  "--known-defects",
+  "--memory",
+  "--mutants",
+];
 
 const optionsOfMutants = [
   "--mutants",
@@ -152,19 +169,14 @@ function refuseIgnored(
 
 async function executePlan(
   nightlyRun: NightlyRun,
-  state: Parameters<typeof runJobs>[0]["state"],
+  state: OwnedNightlyState | undefined,
   display: Display,
   command: string,
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, directory, name } = nightlyRun;
   const { results } = flags;
-  const makeRoom = (): void => {
-    // Deletes everything that may be deleted.
-    const { runs } = retain(results, name, { size: 0 }, Date.now(), (run) => run.startsWith(directory));
-    if (runs > 0)
-      display.note(`the disk is nearly full: ${runs} passing runs of earlier nightly runs were deleted`);
-  };
+  const makeRoom = (): void => deleteEarlierPassingRuns(nightlyRun, results, display);
   const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
   try {
     const earlier = earlierSummaries(results, nightlyRun, display.note);
@@ -207,6 +219,13 @@ async function executePlan(
     display.done();
     await close();
   }
+}
+
+/** Frees as much of the disk as retention allows, but spares the runs of this nightly run. */
+function deleteEarlierPassingRuns({ name, directory }: NightlyRun, results: string, display: Display): void {
+  const { runs } = retain(results, name, { size: 0 }, Date.now(), (run) => run.startsWith(directory));
+  if (runs > 0)
+    display.note(`the disk is nearly full: ${runs} passing runs of earlier nightly runs were deleted`);
 }
 
 function refuseLimitsWithQueue({ queue, memory, processors }: NightlyFlags): void {

@@ -8,9 +8,14 @@ import { parseSchedule } from "../../faults/schedule.ts";
 import type { Job } from "../plan/job.ts";
 import { jobId } from "../plan/make-job.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
-import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
+import { type KeptRun, newestRun } from "../scheduler/job-files.ts";
 import { type TryMutants } from "./score.ts";
+
+/*
+ * A mutant is a file of Byteman rules that seeds a bug into real servers. A trial runs an ordinary job with
+ * one or several mutants, to see whether they take effect ("fire") and whether a check catches them.
+ */
 
 /** Runs jobs with mutants. A trial throws OperationError if the servers do not start with a single mutant. */
 export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMutants {
@@ -24,7 +29,9 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
     const run = newestRun(environment.directory, job);
 
     const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
-    if (isRefused && mutants.length === 1 && !end.aborted)
+    // Only a single mutant can be named as the reason.
+    const isMutantToBlame = mutants.length === 1 && !end.aborted;
+    if (isRefused && isMutantToBlame)
       throw new OperationError(
         "server-died",
         `the servers did not start with ${name}: ${result.detail}`,
@@ -37,9 +44,10 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
       .filter((each) => caughtBy.includes(each.name))
       .flatMap(({ issues = [] }) => issues);
     const fired = run === undefined ? [] : firedIn(run, mutants);
+    const isCaught = caughtBy.length > 0 && fired.length > 0;
     return {
       fired,
-      hasFailed: (caughtBy.length > 0 && fired.length > 0) || run === undefined,
+      hasFailed: isCaught || run === undefined,
       replay: run && replayOf(ordinary, run),
       caughtBy,
       blamedOn: [...new Set(blamedIssues.map(({ issue }) => issue))],

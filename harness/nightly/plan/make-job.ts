@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { redact } from "../../../model/secrets.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
-import { wordsOfRun, hasPrograms } from "../../run/parse-spec.ts";
-import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import { wordsOfRun } from "../../run/spec-flags.ts";
+import { type RunSpec, clusterKindOf, hasPrograms } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import type { Job } from "./job.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration } from "./plan.ts";
@@ -36,39 +36,49 @@ const graceMs = { inProcess: 30_000, withServers: 90_000 };
 /** The job for a run. `name` is that of its workload. */
 export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   // Not every kind of cluster has these two options.
-  const { servers = 3, observers = 0, variant, time, rate, seed } = spec;
-  const kind = clusterKindOf(spec);
-  const hasContainers = kind === "docker" || kind === "system";
+  const { servers = 3, observers = 0, variant, time, seed } = spec;
   const faults = spec.schedule === undefined ? spec.faults : "schedule";
-  const operations = ((rate || fullRate) * time) / 1000;
-  const processBytes = Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
   const build = describeServers(spec);
   const where = variant === undefined ? build : `${build} with ${variant}`;
-  const isVirtual = kind === "embedded" && !hasPrograms(spec);
-  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : time + dockerOverheadMs;
+
+  // An id looks like "lock-3.9.4-5+1-kill+pause-7". It leaves out the usual size of the ensemble.
   const size = servers === 3 && observers === 0 ? [] : [`${servers}+${observers}`];
   const shortWhere = where.replaceAll(/^zookeeper |with /g, "");
+  const id = jobId(name, shortWhere, ...size, faults.replaceAll(",", "+"), String(seed));
+
+  const kind = clusterKindOf(spec);
+  const hasContainers = kind === "docker" || kind === "system";
+  const isVirtual = kind === "embedded" && !hasPrograms(spec);
+  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : time + dockerOverheadMs;
+  const processBytes = processBytesFor(spec);
+  const containerBytes = hasContainers ? (servers + observers) * serverBytes : 0;
   return {
-    id: jobId(name, shortWhere, ...size, faults.replaceAll(",", "+"), String(seed)),
+    id,
     topic: { kind: "run", name, where, faults, seed },
     words: wordsOfRun(spec),
     expectedMs,
     limitMs: limitMs ?? limitMarginMs + 2 * expectedMs,
     graceMs: isVirtual ? graceMs.inProcess : graceMs.withServers,
-    memoryBytes: processBytes + (hasContainers ? (servers + observers) * serverBytes : 0),
+    memoryBytes: processBytes + containerBytes,
     processBytes,
     processors: isVirtual ? 1 : 2,
     usesDocker: hasContainers || spec.programImage !== undefined,
   };
 }
 
+/** The memory of zabcheck's own process, which grows with the history. */
+function processBytesFor({ rate, time }: RunSpec): number {
+  const isUnlimited = rate === 0;
+  const operations = ((isUnlimited ? fullRate : rate) * time) / 1000;
+  return Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
+}
+
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
   if (system !== undefined) return system;
   if (connect !== undefined) return `zookeeper at ${redact(connect)}`;
   const build = nameOfBuild({ image, distribution }) ?? release;
-  return build === undefined
-    ? "embedded"
-    : `zookeeper ${build}${upgradeTo === undefined ? "" : ` to ${upgradeTo}`}`;
+  if (build === undefined) return "embedded";
+  return upgradeTo === undefined ? `zookeeper ${build}` : `zookeeper ${build} to ${upgradeTo}`;
 }
 
 /** Joins words to a name that a file can have. */
@@ -78,6 +88,8 @@ export function jobId(...words: readonly string[]): string {
 
 /** An id names files, so it cannot hold any number of options. */
 const idLengthMax = 80;
+/** What an exploration may need beyond the time and the memory of its search. */
+const explorationMargin = { ms: 120_000, bytes: 256 * mebibyte };
 
 /** The job for an exploration. Random walks without a seed of their own take that of the nightly run. */
 export function explorationJob(
@@ -88,6 +100,8 @@ export function explorationJob(
   const { variant, processors, simulate, seed } = options;
   const seeding = simulate === true && seed === undefined ? ["--seed", String(nightlySeed)] : [];
   const id = jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, "")));
+  const budgets = ["--time", formatDuration(time), "--memory", sizeWord(memory)];
+  const memoryBytes = memory + explorationMargin.bytes;
   return {
     id: id.slice(0, idLengthMax),
     topic: {
@@ -97,21 +111,12 @@ export function explorationJob(
       faults: "",
       seed: null,
     },
-    words: [
-      "explore",
-      model,
-      ...words,
-      ...seeding,
-      "--time",
-      formatDuration(time),
-      "--memory",
-      sizeWord(memory),
-    ],
+    words: ["explore", model, ...words, ...seeding, ...budgets],
     expectedMs: time,
-    limitMs: limit ?? 2 * time + 120_000,
+    limitMs: limit ?? 2 * time + explorationMargin.ms,
     graceMs: graceMs.inProcess,
-    memoryBytes: memory + 256 * mebibyte,
-    processBytes: 2 * memory + 512 * mebibyte,
+    memoryBytes,
+    processBytes: 2 * memoryBytes,
     processors: typeof processors === "number" ? processors : 1,
     usesDocker: false,
   };
@@ -125,12 +130,15 @@ export function reproductionJob(name: string, { record, reproduceOn = {} }: Nigh
   const build = nameOfBuild(reproduceOn);
   const where = build === undefined ? "stock servers" : `zookeeper ${build}`;
   const servers = 3;
+  const runs = { expected: build === undefined ? 2 : 3, allowed: 6 };
+  const words = ["reproduce", name, ...wordsOfOptions(reproduceOn)];
+  if (record === true) words.push("--record");
   return {
     id: jobId("reproduce", name),
     topic: { kind: "reproduction", name, where, faults: "", seed: null },
-    words: ["reproduce", name, ...wordsOfOptions(reproduceOn), ...(record === true ? ["--record"] : [])],
-    expectedMs: (build === undefined ? 2 : 3) * reproductionMs,
-    limitMs: limitMarginMs + 6 * reproductionMs,
+    words,
+    expectedMs: runs.expected * reproductionMs,
+    limitMs: limitMarginMs + runs.allowed * reproductionMs,
     graceMs: graceMs.withServers,
     memoryBytes: processBytesMin + servers * serverBytes,
     processBytes: processBytesMin,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { settingNames, settingsOf } from "../../run/drawn-settings.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
 import { pairsOf } from "./pairwise.ts";
-import { parsePlan } from "./plan.ts";
+import { parsePlan } from "./parse-plan.ts";
 
 async function seedsOf(seeds: number | number[], nightlySeed: number): Promise<readonly number[]> {
   const runs = [{ workloads: ["api"], faults: ["failpoints"], cluster: "docker", vary: true, seeds }];

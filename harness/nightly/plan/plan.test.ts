@@ -10,10 +10,13 @@ import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { makeProgram } from "../../main.ts";
 import { workloadNames } from "../../workloads/index.ts";
-import { exercisedIn } from "../summary/coverage.ts";
+import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { commandOfJob } from "./job.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
-import { parsePlan, formatPlan, readPlan, type NightlyPlan, planJsonSchema } from "./plan.ts";
+import { parsePlan } from "./parse-plan.ts";
+import { formatPlan, readPlan } from "./plan-file.ts";
+import { planJsonSchema } from "./plan-schema.ts";
+import type { NightlyPlan } from "./plan.ts";
 import { shippedPlans } from "./shipped.ts";
 import fc from "fast-check";
 

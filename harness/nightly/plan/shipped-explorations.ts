@@ -29,25 +29,36 @@ const walks = {
   with: repairs(defaultRelease),
 };
 
+interface ShippedExploration {
+  /** The time limit. */
+  readonly minutes: number;
+  readonly model: string;
+  readonly options: JsonObject;
+}
+
 /**
  * The most useful come first. A search that runs out of time is `unknown`, so it gets at least four times
  * what it took us.
  */
-const rows: readonly (readonly [minutes: number, model: string, options: JsonObject])[] = [
-  [4, "zookeeper", walks],
-  [2, "zab", { transactions: 3, failures: 3, liveness: false }],
-  [8, "zab", { servers: 5, failures: 2, liveness: false, recoverability: false }],
-  [2, "zab", { reads: 1 }],
-  [5, "fast-leader-election", { transactions: 1 }],
-  [5, "leader-election", { candidacies: 2, sessionsExpire: 1, liveness: true }],
-  [2, "lock", { clients: 4, liveness: true }],
-  [2, "read-write-lock", { sessionsExpire: 2, connectionLosses: 2, liveness: true }],
-  [0.5, "queue", { clients: 3 }],
-  [0.5, "configuration", { clients: 4, updates: 3, sessionsExpire: 2 }],
-  [0.5, "membership", { sessionsExpire: 2, connectionLosses: 2 }],
-  [0.5, "unique-ids", { clients: 4, sessionsExpire: 2 }],
-  [3, "double-barrier", { sessionsExpire: 2 }],
-  [5, "fast-leader-election", { epochs: 1 }],
+const shippedExplorations: readonly ShippedExploration[] = [
+  { minutes: 4, model: "zookeeper", options: walks },
+  { minutes: 2, model: "zab", options: { transactions: 3, failures: 3, liveness: false } },
+  { minutes: 8, model: "zab", options: { servers: 5, failures: 2, liveness: false, recoverability: false } },
+  { minutes: 2, model: "zab", options: { reads: 1 } },
+  { minutes: 5, model: "fast-leader-election", options: { transactions: 1 } },
+  { minutes: 5, model: "leader-election", options: { candidacies: 2, sessionsExpire: 1, liveness: true } },
+  { minutes: 2, model: "lock", options: { clients: 4, liveness: true } },
+  {
+    minutes: 2,
+    model: "read-write-lock",
+    options: { sessionsExpire: 2, connectionLosses: 2, liveness: true },
+  },
+  { minutes: 0.5, model: "queue", options: { clients: 3 } },
+  { minutes: 0.5, model: "configuration", options: { clients: 4, updates: 3, sessionsExpire: 2 } },
+  { minutes: 0.5, model: "membership", options: { sessionsExpire: 2, connectionLosses: 2 } },
+  { minutes: 0.5, model: "unique-ids", options: { clients: 4, sessionsExpire: 2 } },
+  { minutes: 3, model: "double-barrier", options: { sessionsExpire: 2 } },
+  { minutes: 5, model: "fast-leader-election", options: { epochs: 1 } },
 ];
 
 /**
@@ -60,7 +71,7 @@ export function explorationsWithin(timeMs: number): {
 } {
   const explorations: JsonObject[] = [];
   let totalMs = 0;
-  for (const [minutes, model, options] of rows) {
+  for (const { minutes, model, options } of shippedExplorations) {
     const limitMs = minutes * 60_000;
     if (totalMs + limitMs > timeMs) break;
     totalMs += limitMs;

@@ -31,6 +31,7 @@ const commandTimeoutMs = 10_000;
 /** A warning is shown if there is no worker for this long. */
 const noWorkerWarningMs = 10_000;
 
+/** A job in the queue, with the promise of its outcome. */
 interface Waiting {
   readonly job: Job;
   readonly events: JobEvents;
@@ -38,6 +39,12 @@ interface Waiting {
   readonly reject: (error: unknown) => void;
   /** True while a check is in progress. */
   isPolling: boolean;
+}
+
+/** A time in which no worker is connected. The user is warned once about each. */
+interface WorkerAbsence {
+  readonly sinceMs: number;
+  isReported: boolean;
 }
 
 /**
@@ -55,7 +62,7 @@ class QueueExecutor implements JobExecutor {
   readonly #waiting = new Map<string, Waiting>();
   readonly #log: (line: string) => void;
   readonly #timer: NodeJS.Timeout;
-  #noWorkerSinceMs: number | undefined;
+  #workerAbsence: WorkerAbsence | undefined;
 
   constructor(redis: Redis, nightlyRun: Pick<NightlyRun, "directory" | "name">, log: (line: string) => void) {
     this.#redis = redis;
@@ -64,9 +71,15 @@ class QueueExecutor implements JobExecutor {
     this.#log = log;
     this.#queue = new Queue(queueName, { connection: redis });
     this.#events = new QueueEvents(queueName, { connection: redis.duplicate() });
-    // The connection that was made first reports errors.
+    this.#subscribe();
+    this.#timer = setInterval(() => void this.#pollAll(), pollMs);
+  }
+
+  #subscribe(): void {
+    // The connection that was made first reports errors, so these two would only repeat them.
     this.#queue.on("error", () => undefined);
     this.#events.on("error", () => undefined);
+
     this.#events.on("progress", ({ jobId, data }) => {
       const waiting = this.#waiting.get(jobId);
       if (waiting === undefined) return;
@@ -78,9 +91,8 @@ class QueueExecutor implements JobExecutor {
       if (waiting !== undefined)
         this.#log(`${waiting.job.id}: its worker is silent, and another one takes the job`);
     });
-    for (const event of ["completed", "failed"] as const)
-      this.#events.on(event, ({ jobId }: { jobId: string }) => void this.#pollJob(jobId));
-    this.#timer = setInterval(() => void this.#pollAll(), pollMs);
+    this.#events.on("completed", ({ jobId }) => void this.#pollJob(jobId));
+    this.#events.on("failed", ({ jobId }) => void this.#pollJob(jobId));
   }
 
   /** If the last session of this nightly run stopped its jobs, they may run again. */
@@ -137,15 +149,16 @@ class QueueExecutor implements JobExecutor {
 
   async #warnIfNoWorker(): Promise<void> {
     if ((await this.#queue.getWorkersCount()) > 0) {
-      this.#noWorkerSinceMs = undefined;
+      this.#workerAbsence = undefined;
       return;
     }
+
     const nowMs = performance.now();
-    this.#noWorkerSinceMs ??= nowMs;
-    if (nowMs - this.#noWorkerSinceMs < noWorkerWarningMs) return;
+    this.#workerAbsence ??= { sinceMs: nowMs, isReported: false };
+    const absence = this.#workerAbsence;
+    if (absence.isReported || nowMs - absence.sinceMs < noWorkerWarningMs) return;
     this.#log("no worker takes jobs from the queue; start one with: zabcheck worker --queue URL");
-    // Shows no further warning until another worker has come and gone.
-    this.#noWorkerSinceMs = Number.POSITIVE_INFINITY;
+    absence.isReported = true;
   }
 
   /** Resolves the job if it has ended. */
@@ -155,7 +168,7 @@ class QueueExecutor implements JobExecutor {
     waiting.isPolling = true;
     try {
       const entry = (await this.#queue.getJob(id)) as Entry | undefined;
-      // Redis was restarted and has lost its data.
+      // An entry is missing if Redis was restarted and has lost its data, so the job is added again.
       if (entry === undefined) await this.#enqueue(waiting.job);
       else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting.job, entry));
     } catch (error) {
@@ -197,7 +210,7 @@ class QueueExecutor implements JobExecutor {
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) return;
     const deadlineMs = performance.now() + waiting.job.graceMs + sendMs;
-    // Repeated, because its worker may be gone.
+    // A job cannot be removed while a worker has it. That worker may disappear, so the attempt is repeated.
     while (this.#waiting.get(id) === waiting && performance.now() < deadlineMs) {
       const isWithdrawn = await withTimeout(this.#withdraw(id));
       // Without a response from Redis, there is nothing to wait for.

@@ -4,7 +4,8 @@ import { readRunManifest, runFiles } from "../../../results/index.ts";
 import type { JobResult } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
 import { runTool } from "./child.ts";
-import { failedProperty, newestRun } from "./job-result.ts";
+import { newestRun } from "./job-files.ts";
+import { failedProperty } from "./job-result.ts";
 
 /**
  * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { nightlyFiles } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
-import { outcomeOfJob, logOf, type JobOutcome } from "./job-result.ts";
+import { logOf } from "./job-files.ts";
+import { outcomeOfJob, type JobOutcome } from "./job-result.ts";
 import { checkedResult } from "./analyze-partial-run.ts";
 
 /** Where and how jobs run. */

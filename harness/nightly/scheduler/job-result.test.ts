@@ -7,7 +7,7 @@ import { type StoredFinding, asIssue, serverDefect } from "../../../model/index.
 import { RunDirectory, type ReproductionManifest } from "../../../results/index.ts";
 import { nightlyFiles } from "../../../results/nightly/index.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
-import { parsePlan } from "../plan/plan.ts";
+import { parsePlan } from "../plan/parse-plan.ts";
 import { manifest } from "../testing/jobs.ts";
 import { outcomeOfJob } from "./job-result.ts";
 

@@ -1,15 +1,15 @@
-import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { relative } from "node:path";
 import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
-import { encodeHeader } from "../../../model/index.ts";
-import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
-import { nightlyFiles, type FailedProperty, type JobResult } from "../../../results/nightly/index.ts";
+import { omitUndefined } from "../../../checkers/omit-undefined.ts";
+import type { Manifest } from "../../../results/index.ts";
+import type { FailedProperty, JobResult } from "../../../results/nightly/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
+import { type KeptRun, hasBegun, lastLine, logOf, newestRun } from "./job-files.ts";
 
 /** What to do with a job whose process has ended. */
 export type JobOutcome =
@@ -23,7 +23,8 @@ export type JobOutcome =
  */
 export function outcomeOfJob(job: Job, end: ChildEnd, nightlyRun: string): JobOutcome {
   const run = newestRun(nightlyRun, job);
-  const { status, detail } = classifyExit(job, end, run, lastLine(logOf(nightlyRun, job.id)));
+  const lastOutput = lastLine(logOf(nightlyRun, job.id)).slice(0, summaryCharactersMax);
+  const { status, detail } = classifyExit(job, end, run, lastOutput);
   const result = buildResult(job, nightlyRun, run, { status, detail, ms: end.ms });
   return { kind: status === "could not start" ? "could not start" : "ended", result };
 }
@@ -56,12 +57,6 @@ export function notRun(job: Job, reason: string): JobResult {
     failed: [],
     seconds: 0,
   };
-}
-
-/** A run that a job has stored. */
-export interface KeptRun {
-  readonly directory: string;
-  readonly manifest: Manifest;
 }
 
 type Ended = Pick<JobResult, "status" | "detail">;
@@ -98,13 +93,6 @@ function hasEndedNormally(manifest: Manifest, code: number | null): boolean {
   return code === exitCodeOf(manifest.kind === "run" ? exitOutcome(manifest) : manifest.outcome);
 }
 
-/** True if anything was recorded. The manifest counts operations only after their end. */
-function hasBegun({ directory, manifest }: KeptRun): boolean {
-  const history = join(directory, runFiles.history);
-  const isRecorded = existsSync(history) && statSync(history).size > encodeHeader().length;
-  return isRecorded || manifest.outcome !== null;
-}
-
 function buildResult(
   job: Job,
   nightlyRun: string,
@@ -112,7 +100,6 @@ function buildResult(
   { status, detail, ms }: Ended & { readonly ms: number },
 ): JobResult {
   const manifest = run?.manifest.kind === "run" ? run.manifest : undefined;
-  const machineLimits = manifest?.machineLimits;
   const verdicts = interpretVerdicts(job, status, run?.manifest.verdicts ?? []);
   const holding = verdicts.filter(({ verdict }) => verdict === "holds");
   const isConsequence = ({ sameCauseAs }: Verdict): boolean =>
@@ -120,7 +107,7 @@ function buildResult(
   const outcomes: Outcome[] = verdicts.map(({ verdict }) => verdict);
   if (status !== "done" || verdicts.length === 0) outcomes.push("unknown");
 
-  return {
+  return omitUndefined({
     status,
     verdict: worst(outcomes),
     detail,
@@ -130,11 +117,11 @@ function buildResult(
     failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
-    ...(machineLimits && { machineLimits }),
+    machineLimits: manifest?.machineLimits,
     operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
-  };
+  });
 }
 
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
@@ -166,16 +153,17 @@ function asKnownDefect(verdict: Verdict): Verdict {
 function withPassedWalks(
   { words }: Job,
   status: Ended["status"],
-  found: readonly Verdict[],
+  verdicts: readonly Verdict[],
 ): readonly Verdict[] {
-  const hasPassed =
-    words.includes("--simulate") && status === "done" && found.every(({ verdict }) => verdict !== "violated");
-  return hasPassed ? [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }] : found;
+  if (!words.includes("--simulate") || status !== "done") return verdicts;
+  if (verdicts.some(({ verdict }) => verdict === "violated")) return verdicts;
+  return [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }];
 }
 
 /** The length of a verdict's text in the summary. The run's report has all of it. */
 const summaryCharactersMax = 400;
 
+/** The entry of a verdict in a job's list of failures; none if it holds. */
 export function failedProperty({
   name,
   verdict,
@@ -186,47 +174,6 @@ export function failedProperty({
   if (verdict === "holds") return [];
   const text = violation?.summary ?? detail;
   const summary = text.length <= summaryCharactersMax ? text : `${text.slice(0, summaryCharactersMax)}…`;
-  return [
-    { name, verdict, summary, ...(verdict === "violated" && meaning !== undefined ? { meaning } : {}) },
-  ];
-}
-
-/** The newest run of a job. A job that could not start at first may have left several. */
-export function newestRun(nightlyRun: string, { id, topic }: Job): KeptRun | undefined {
-  const folder = join(nightlyRun, nightlyFiles.runs, id);
-  if (!existsSync(folder)) return undefined;
-  const found: KeptRun[] = [];
-  for (const scenario of readdirSync(folder, { withFileTypes: true })) {
-    // A reproduction's runs show what the servers did. Its record says what that means for the harness.
-    const isWanted = topic.kind !== "reproduction" || scenario.name === "reproduce";
-    if (!scenario.isDirectory() || !isWanted) continue;
-    for (const entry of readdirSync(join(folder, scenario.name), { withFileTypes: true })) {
-      const directory = join(folder, scenario.name, entry.name);
-      if (!entry.isDirectory() || !existsSync(join(directory, runFiles.manifest))) continue;
-      found.push({ directory, manifest: readManifest(directory) });
-    }
-  }
-  return found.toSorted((a, b) => Date.parse(a.manifest.startedAt) - Date.parse(b.manifest.startedAt)).at(-1);
-}
-
-/** The file for a job's output. */
-export function logOf(nightlyRun: string, job: string): string {
-  return join(nightlyRun, nightlyFiles.logs, `${job}.log`);
-}
-
-const tailBytes = 4096;
-
-/** The last line that a process wrote, without the program's name; "" if there is none. */
-function lastLine(path: string): string {
-  if (!existsSync(path)) return "";
-  const descriptor = openSync(path, "r");
-  try {
-    const { size } = fstatSync(descriptor);
-    const tail = Buffer.alloc(Math.min(tailBytes, size));
-    readSync(descriptor, tail, 0, tail.length, size - tail.length);
-    const line = tail.toString("utf8").trimEnd().split("\n").at(-1) ?? "";
-    return line.replace(/^zabcheck: /, "").slice(0, summaryCharactersMax);
-  } finally {
-    closeSync(descriptor);
-  }
+  const showsMeaning = verdict === "violated" && meaning !== undefined;
+  return [showsMeaning ? { name, verdict, summary, meaning } : { name, verdict, summary }];
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { sumBy } from "../../../checkers/collections.ts";
 import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
 import { OperationError, messageOf } from "../../../model/index.ts";
 import { nightlyFiles, type NightlyEnding, type JobResult } from "../../../results/nightly/index.ts";
@@ -70,12 +71,12 @@ export async function runJobs(options: JobSchedulerOptions): Promise<NightlyRunO
 class JobScheduler {
   readonly #options: JobSchedulerOptions;
   readonly #journal: Journal;
-  readonly #reserve: Reserve;
+  readonly #diskReserve: Reserve;
   // These three are by job id, and include the earlier sessions of a resumed nightly run.
   readonly #results: Map<string, JobResult>;
   readonly #starts: Map<string, number>;
   /** How often a job could not start. */
-  readonly #postponed: Map<string, number>;
+  readonly #failedStartCounts: Map<string, number>;
   readonly #running = new Map<Job, Promise<void>>();
   readonly #stop = new AbortController();
   #waiting: { readonly job: Job; readonly notBeforeMs: number }[] = [];
@@ -86,17 +87,17 @@ class JobScheduler {
   constructor(options: JobSchedulerOptions) {
     const { nightlyRun, state } = options;
     this.#options = options;
-    this.#reserve = new Reserve(nightlyRun.directory);
+    this.#diskReserve = new Reserve(nightlyRun.directory);
     this.#journal = new Journal(join(nightlyRun.directory, nightlyFiles.journal));
     this.#results = new Map(state?.results);
     this.#starts = new Map(state?.starts);
-    this.#postponed = new Map(state?.postponed);
+    this.#failedStartCounts = new Map(state?.postponed);
   }
 
   async run(): Promise<NightlyRunOutcome> {
     const { nightlyRun, state, interruption } = this.#options;
-    this.#write({ event: "session", at: now(), owner: thisOwner() });
-    this.#reserve.take();
+    this.#writeJournal({ event: "session", at: now(), owner: thisOwner() });
+    this.#diskReserve.take();
     const interrupted = (): void => this.#end("ended early");
     interruption.addEventListener("abort", interrupted);
     if (interruption.aborted) interrupted();
@@ -112,7 +113,7 @@ class JobScheduler {
     } finally {
       clearTimeout(timer);
       interruption.removeEventListener("abort", interrupted);
-      this.#reserve.release();
+      this.#diskReserve.release();
       this.#journal.close();
     }
   }
@@ -145,29 +146,31 @@ class JobScheduler {
 
   async #work(): Promise<void> {
     for (;;) {
-      while (this.#ending === undefined) if (!this.#startNext()) break;
-      const waits = this.#waiting.length > 0 && this.#ending === undefined;
-      if (this.#running.size === 0 && !waits) return;
-      await Promise.race([...this.#running.values(), ...(waits ? [sleep(idleMs)] : [])]);
+      this.#startJobs();
+      // The end of a job frees capacity. A waiting job may also become ready by time alone.
+      const wakeUps = [...this.#running.values()];
+      if (this.#waiting.length > 0 && this.#ending === undefined) wakeUps.push(sleep(idleMs));
+      if (wakeUps.length === 0) return;
+      await Promise.race(wakeUps);
     }
   }
 
-  /**
-   * Starts the next job. Returns false if none can start now. A job that would not end in time is not
-   * started.
-   */
-  #startNext(): boolean {
-    const { capacity } = this.#options;
-    const nowMs = performance.now();
-    const slowness = this.#slowness();
-    const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
-    if (inTime.length === 0 && this.#waiting.length > 0 && this.#running.size === 0) this.#end("out of time");
-    const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
-    const job = nextJob(ready, [...this.#running.keys()], capacity);
-    if (job === undefined || !this.#freeSpaceOrEnd()) return false;
-    this.#waiting = this.#waiting.filter((each) => each.job !== job);
-    this.#running.set(job, this.#runJob(job));
-    return true;
+  /** Starts as many jobs as fit now. */
+  #startJobs(): void {
+    while (this.#ending === undefined && this.#waiting.length > 0) {
+      const nowMs = performance.now();
+      const slowness = this.#slowness();
+      // A job that would not end in time is not started.
+      const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
+      if (inTime.length === 0 && this.#running.size === 0) return this.#end("out of time");
+
+      const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
+      const job = nextJob(ready, [...this.#running.keys()], this.#options.capacity);
+      if (job === undefined || !this.#freeSpaceOrEnd()) return;
+
+      this.#waiting = this.#waiting.filter((each) => each.job !== job);
+      this.#running.set(job, this.#runJob(job));
+    }
   }
 
   /** How many times longer than expected the jobs so far have taken; at least 1. */
@@ -175,23 +178,23 @@ class JobScheduler {
     const { jobs, plan } = this.#options.nightlyRun;
     if (plan.fillsTime !== true) return 1;
     const done = jobs.filter(({ id }) => this.#results.has(id));
-    const tookMs = done.reduce((sum, { id }) => sum + 1000 * this.#results.get(id)!.seconds, 0);
-    const plannedMs = done.reduce((sum, { expectedMs }) => sum + expectedMs, 0);
+    const tookMs = sumBy(done, ({ id }) => 1000 * this.#results.get(id)!.seconds);
+    const plannedMs = sumBy(done, ({ expectedMs }) => expectedMs);
     return Math.max(1, tookMs / Math.max(1, plannedMs));
   }
 
   async #runJob(job: Job): Promise<void> {
     const { executor, observer } = this.#options;
     const started = (): void => {
-      this.#write({ event: "started", at: now(), job: job.id });
+      this.#writeJournal({ event: "started", at: now(), job: job.id });
       this.#starts.set(job.id, (this.#starts.get(job.id) ?? 0) + 1);
       observer.started(job);
     };
     const running = (pid: number): void =>
-      this.#write({ event: "running", at: now(), job: job.id, owner: thisOwner(pid) });
+      this.#writeJournal({ event: "running", at: now(), job: job.id, owner: thisOwner(pid) });
     try {
       const done = executor.perform(job, this.#stop.signal, { started, running });
-      const outcome = await done.catch((error: unknown) => failed(job, error));
+      const outcome = await done.catch((error: unknown) => crashOutcome(job, error));
       // A job that was stopped before it began has no outcome.
       if (outcome !== undefined) this.#handleOutcome(job, outcome);
       await executor.settled(job);
@@ -201,12 +204,12 @@ class JobScheduler {
   }
 
   /** If the disk is full, this uses the reserved space. */
-  #write(line: OwnedJournalLine): void {
+  #writeJournal(line: OwnedJournalLine): void {
     try {
       this.#journal.write(line);
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      this.#reserve.release();
+      this.#diskReserve.release();
       this.#end("the disk is full");
       this.#journal.write(line);
     }
@@ -228,17 +231,17 @@ class JobScheduler {
   /** For a job that could not start. After the last attempt, that is its result. */
   #retryLater(job: Job, result: JobResult): void {
     const { nightlyRun, observer, backoffMs = defaultBackoffMs } = this.#options;
-    const failures = (this.#postponed.get(job.id) ?? 0) + 1;
-    this.#postponed.set(job.id, failures);
+    const failures = (this.#failedStartCounts.get(job.id) ?? 0) + 1;
+    this.#failedStartCounts.set(job.id, failures);
     if (failures >= nightlyRun.plan.attempts) return this.#record(job, result);
-    this.#write({ event: "postponed", at: now(), job: job.id, reason: result.detail });
+    this.#writeJournal({ event: "postponed", at: now(), job: job.id, reason: result.detail });
     observer.postponed(job, result.detail);
     const waitMs = Math.min(backoffMsMax, backoffMs * 2 ** (failures - 1));
     this.#waiting.push({ job, notBeforeMs: performance.now() + waitMs });
   }
 
   #record(job: Job, result: JobResult): void {
-    this.#write({ event: "ended", at: now(), job: job.id, result });
+    this.#writeJournal({ event: "ended", at: now(), job: job.id, result });
     this.#results.set(job.id, result);
     this.#options.observer.ended(job, result);
   }
@@ -254,7 +257,7 @@ class JobScheduler {
     if (free(nightlyRun.directory) >= min) return true;
     makeRoom();
     if (free(nightlyRun.directory) >= min) return true;
-    this.#reserve.release();
+    this.#diskReserve.release();
     this.#end("the disk is full");
     return false;
   }
@@ -268,17 +271,19 @@ class JobScheduler {
   #close(): NightlyRunOutcome {
     const { nightlyRun } = this.#options;
     const ending = this.#ending ?? "finished";
-    if (!this.#isResumable()) this.#write({ event: "finished", at: now() });
+    if (!this.#isResumable()) this.#writeJournal({ event: "finished", at: now() });
     const results = new Map(this.#results);
-    const reason = ending === "out of time" ? "there was no time left" : ending;
-    // A run that has dropped most of its plan must not look like a pass.
-    const hasDoneHalf = 2 * results.size >= nightlyRun.jobs.length;
-    if (ending === "out of time" && nightlyRun.plan.fillsTime === true && hasDoneHalf) {
+
+    // A run that has dropped most of its plan must not look like a pass, so it needs half of its jobs.
+    const mayDropRest = nightlyRun.plan.fillsTime === true && results.size >= nightlyRun.jobs.length / 2;
+    if (ending === "out of time" && mayDropRest) {
       this.#options.observer.note(
         `this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`,
       );
       return { ending: "finished", results, starts: this.#starts };
     }
+
+    const reason = ending === "out of time" ? "there was no time left" : ending;
     for (const job of nightlyRun.jobs) {
       if (!results.has(job.id)) results.set(job.id, notRun(job, reason));
     }
@@ -287,7 +292,7 @@ class JobScheduler {
 }
 
 /** An error while handling a job counts as the job's failure. */
-function failed(job: Job, error: unknown): JobOutcome {
+function crashOutcome(job: Job, error: unknown): JobOutcome {
   const reason = messageOf(error);
   return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };
 }

@@ -12,12 +12,13 @@ import {
   nightlyRunsOfPlan,
   topicSchema,
 } from "../../../results/nightly/index.ts";
-import { wordsOfRun } from "../../run/parse-spec.ts";
+import { wordsOfRun } from "../../run/spec-flags.ts";
 import { version } from "../../terminal/version.ts";
 import type { Job } from "../plan/job.ts";
 import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
-import { parsePlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
-import { exercisedIn } from "../summary/coverage.ts";
+import { parsePlan } from "../plan/parse-plan.ts";
+import type { NightlyPlan, WrittenPlan } from "../plan/plan.ts";
+import { exercisedIn } from "../summary/coverage-gaps.ts";
 import { earlierSummaries } from "../summary/earlier-runs.ts";
 import { readJournal, type OwnedNightlyState } from "./journal.ts";
 

@@ -10,7 +10,7 @@ import {
   notCovered,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
+import { marked, namesLine, noMark } from "../../terminal/marked-lines.ts";
 import {
   commandLines,
   commandOf,
@@ -71,9 +71,9 @@ function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonl
       .slice(0, causesMax)
       .flatMap((cause) => [
         ...marked(verdictMarks[cause.verdict], titleOf(cause)),
-        ...marked("", cause.summary, 2),
-        ...(cause.baseline === undefined ? [] : marked("", cause.baseline, 1)),
-        ...namesLine("", "the same jobs also: ", distinctNames(cause.others)),
+        ...marked(noMark, cause.summary, { linesMax: 2 }),
+        ...(cause.baseline === undefined ? [] : marked(noMark, cause.baseline, { linesMax: 1 })),
+        ...namesLine(noMark, "the same jobs also: ", distinctNames(cause.others)),
       ]),
     ...(["violated", "unknown", "known-defect"] as const).flatMap((outcome) =>
       namesLine(

@@ -1,0 +1,82 @@
+import { InputError } from "../../../model/index.ts";
+import type { WrittenLogPattern } from "../../analysis/log-patterns.ts";
+import { chooseFaults } from "../../faults/choose-faults.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { prepareClients } from "../../run/prepare-clients.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { loadWorkload, workloadNames } from "../../workloads/index.ts";
+import type { WrittenMatrix } from "./plan-schema.ts";
+import type { Combination, RunMatrix } from "./plan.ts";
+
+/**
+ * Expands an entry of `runs` into releases × workloads × faults. All its other options are shared by these
+ * combinations. Throws InputError unless each of the runs could begin.
+ */
+export async function parseMatrix(
+  matrix: WrittenMatrix,
+  logPatterns: readonly WrittenLogPattern[] | undefined,
+): Promise<RunMatrix> {
+  refuseSingularAndPlural(matrix);
+  const { workload, workloads, release, releases, faults, seed, seeds, limit, runsMax, ...shared } = matrix;
+  const sources = expandWorkloads(workloads ?? workload);
+  requireUpgradeFault(matrix);
+  const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
+
+  const combinations: Combination[] = [];
+  for (const oneRelease of releases ?? [release]) {
+    for (const source of sources) {
+      const loaded = await loadWorkload(source);
+      for (const faultList of faults ?? [defaultFaults]) {
+        const options = {
+          ...patterns,
+          ...shared,
+          release: oneRelease,
+          faults: faultList,
+          // In a matrix, these are meant for the runs that have their fault.
+          upgradeTo: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeTo : undefined,
+          faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
+        };
+        // This only validates the run. Its errors name options by their keys, not by their flags.
+        const spec = parseRunSpec(source, { ...options, seed: seed ?? 0 }, (key) => key);
+        prepareClients(spec, loaded);
+        combinations.push({ workload: source, name: loaded.name, options });
+      }
+    }
+  }
+
+  // Without any seed, each combination gets one new seed each night.
+  const defaultSeeds = seed === undefined ? 1 : [seed];
+  return { combinations, seeds: seeds ?? defaultSeeds, limit, runsMax };
+}
+
+/** An option that is undefined gets the default of `zabcheck run`. */
+const defaultFaults = undefined;
+
+function refuseSingularAndPlural(matrix: WrittenMatrix): void {
+  for (const key of ["workload", "release", "seed"] as const) {
+    if (matrix[key] !== undefined && matrix[`${key}s`] !== undefined)
+      throw new InputError(`${key} and ${key}s exclude each other`, "give one of them");
+  }
+}
+
+function expandWorkloads(workloads: readonly string[] | undefined): readonly string[] {
+  if (workloads === undefined)
+    throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
+  return workloads.flatMap((name) => (name === "all" ? workloadNames : [name]));
+}
+
+function requireUpgradeFault({ upgradeTo, schedule, faults = [] }: WrittenMatrix): void {
+  if (upgradeTo === undefined || schedule !== undefined) return;
+  const hasUpgrade = faults.some((list) => /all|all-but-disk|upgrade/.test(list));
+  if (!hasUpgrade) throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
+}
+
+/** `list` is a value of `--faults`. The default faults and a schedule may include any family. */
+function mayHaveFault(
+  family: string,
+  list: string | undefined,
+  { schedule }: Pick<RunOptions, "schedule">,
+): boolean {
+  if (list === undefined || schedule !== undefined) return true;
+  return chooseFaults(list).families.some(({ name }) => name === family);
+}

@@ -1,0 +1,144 @@
+import { getOrCreate } from "../../../checkers/collections.ts";
+import { milestones } from "../../../checkers/index.ts";
+import type {
+  NightlyCoverage,
+  CoverageFigures,
+  JobTopic,
+  NightlySummary,
+} from "../../../results/nightly/index.ts";
+import { chooseFaults } from "../../faults/choose-faults.ts";
+import { allFamilies } from "../../faults/families/index.ts";
+import { settingNames } from "../../run/drawn-settings.ts";
+import { pairsOf } from "../plan/pairwise.ts";
+import { workloadNames } from "../../workloads/index.ts";
+import type { Job } from "../plan/job.ts";
+
+/**
+ * What one nightly run has exercised. A *cell* counts one family of faults on one workload. *Figures* count
+ * events, such as elections, for one workload on one kind of server (`where`).
+ */
+type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
+
+interface Planned {
+  readonly workload: string;
+  readonly where: string;
+  readonly faults: readonly string[];
+}
+
+/** `never` has what the jobs ask for and no nightly run has shown. `unplanned` has what they leave out. */
+export function gapsOf(
+  jobs: readonly Job[],
+  seen: readonly RecordedCoverage[],
+): Pick<NightlyCoverage, "never" | "unplanned"> {
+  const planned = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
+  const figures = seen.flatMap((each) => each.figures);
+  const serverKinds = new Set(planned.map(({ where }) => where));
+  const variedGaps = jobs.some(isVaried) ? neverVaried(seen) : [];
+  const never = [
+    ...variedGaps,
+    ...neverEffective(planned, seen),
+    ...[...serverKinds].flatMap((where) => goalsMissedOn(where, figures)),
+    ...neverExercised(figures),
+  ];
+  return { never, unplanned: unplanned(planned) };
+}
+
+/** The share of a job's faults that had an effect on its workload in these nightly runs. */
+export function exercisedIn(nightlyRuns: readonly NightlySummary[]): (topic: JobTopic) => number {
+  const covered = effectivePairs(nightlyRuns.map(({ coverage }) => coverage));
+  return ({ name, faults }) => {
+    const all = faultsOf(faults);
+    return all.filter((fault) => covered.has(`${name} ${fault}`)).length / Math.max(1, all.length);
+  };
+}
+
+/** True if the job's seed also draws the servers' settings. */
+export function isVaried({ words }: Job): boolean {
+  return words.includes("--vary");
+}
+
+function plannedBy({ topic }: Job): Planned {
+  return { workload: topic.name, where: topic.where, faults: faultsOf(topic.faults) };
+}
+
+function faultsOf(list: string): readonly string[] {
+  return list === "schedule" ? [] : chooseFaults(list).families.map(({ name }) => name);
+}
+
+/** The milestones and the pairs of settings that runs with `--vary` have not reached yet. */
+function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
+  const reached = new Set(seen.flatMap((each) => each.milestones ?? []));
+  const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
+  const pairs = pairsOf(settingNames);
+  const uncovered = pairs.filter((pair) => !covered.has(pair));
+  const gaps = [...milestones.keys()].filter((name) => !reached.has(name));
+  if (uncovered.length > 0)
+    gaps.push(
+      `a restart with ${uncovered.length} of ${pairs.length} pairs of settings, such as ${uncovered[0]}`,
+    );
+  return gaps;
+}
+
+/** The faults that have had no effect on a workload yet: "kill with an effect: in register, lock". */
+function neverEffective(planned: readonly Planned[], seen: readonly RecordedCoverage[]): readonly string[] {
+  const covered = effectivePairs(seen);
+  const workloadsByFault = new Map<string, Set<string>>();
+  for (const { workload, faults } of planned) {
+    for (const fault of faults) {
+      if (!covered.has(`${workload} ${fault}`))
+        getOrCreate(workloadsByFault, fault, () => new Set()).add(workload);
+    }
+  }
+  return [...workloadsByFault].map(
+    ([fault, workloads]) => `${fault} with an effect: in ${[...workloads].join(", ")}`,
+  );
+}
+
+/** Each workload with each fault that has had an effect on it, as "lock kill". */
+function effectivePairs(seen: readonly RecordedCoverage[]): ReadonlySet<string> {
+  const cells = seen.flatMap((coverage) => coverage.cells).filter(({ effective }) => effective > 0);
+  return new Set(cells.map(({ workload, fault }) => `${workload} ${fault}`));
+}
+
+/** What each kind of server should go through at least once, in the words of the summary. */
+const coverageGoals: readonly {
+  readonly words: string;
+  readonly seen: (figures: CoverageFigures) => boolean;
+}[] = [
+  { words: "an election after the first", seen: ({ elections, runs }) => elections > runs },
+  { words: "a deposed leader", seen: ({ deposedLeaders }) => deposedLeaders > 0 },
+  { words: "a synchronization by DIFF", seen: ({ synchronizations }) => synchronizations.DIFF > 0 },
+  { words: "a synchronization by TRUNC", seen: ({ synchronizations }) => synchronizations.TRUNC > 0 },
+  { words: "a synchronization by SNAP", seen: ({ synchronizations }) => synchronizations.SNAP > 0 },
+  { words: "a lost connection", seen: ({ disconnections }) => disconnections > 0 },
+  { words: "a moved session", seen: ({ movedSessions }) => movedSessions > 0 },
+  { words: "an unanswered operation", seen: ({ unanswered }) => unanswered > 0 },
+  { words: "a stale read", seen: ({ staleReads }) => staleReads > 0 },
+  { words: "a watch pending at a fault", seen: ({ watchesPending }) => watchesPending > 0 },
+];
+
+function goalsMissedOn(where: string, figures: readonly CoverageFigures[]): readonly string[] {
+  const figuresThere = figures.filter((each) => each.where === where);
+  return coverageGoals
+    .filter(({ seen }) => !figuresThere.some(seen))
+    .map(({ words }) => `${where}: ${words}`);
+}
+
+/** Properties that were checked, but that no workload has exercised. */
+function neverExercised(figures: readonly CoverageFigures[]): readonly string[] {
+  const exercised = new Set(figures.flatMap((each) => each.exercised));
+  const idle = new Set(figures.flatMap(({ vacuous }) => vacuous));
+  const names = [...idle].filter((name) => !exercised.has(name)).toSorted();
+  return names.map((name) => `the property ${name}`);
+}
+
+/** The workloads and faults that the plan leaves out. */
+function unplanned(planned: readonly Planned[]): readonly string[] {
+  const usedWorkloads = new Set(planned.map(({ workload }) => workload));
+  const usedFaults = new Set(planned.flatMap(({ faults }) => faults));
+  if (planned.length === 0) return [];
+  return [
+    ...workloadNames.filter((name) => !usedWorkloads.has(name)).map((name) => `the workload ${name}`),
+    ...allFamilies.filter(({ name }) => !usedFaults.has(name)).map(({ name }) => `the fault ${name}`),
+  ];
+}
