@@ -12,6 +12,8 @@ import type { ServerName } from "../../model/index.ts";
 type Side = "client" | "server";
 const sides = ["client", "server"] as const;
 
+const oppositeOf = { client: "server", server: "client" } as const;
+
 /** A client's connection, and the connection that forwards it to the server. */
 interface Link {
   readonly client: Socket;
@@ -89,15 +91,16 @@ export class ClientNetwork {
 
   /** True while connections are refused or a packet is delayed. `resume` ends both. */
   get hasActiveFault(): boolean {
-    return (
-      this.#isRefusing || [...this.#links].some(({ held }) => held.client.length + held.server.length > 0)
-    );
+    return this.#isRefusing || [...this.#links].some(hasDelayedPacket);
   }
 
   /** From now on no byte passes. Connections stay open, as they do when a cable is pulled. */
   cut(): void {
     this.#isCut = true;
-    for (const link of this.#links) for (const side of sides) link[side].pause();
+    for (const { client, server } of this.#links) {
+      client.pause();
+      server.pause();
+    }
   }
 
   /**
@@ -106,8 +109,12 @@ export class ClientNetwork {
   mend(): void {
     this.#isCut = false;
     for (const link of this.#links) {
-      if (sides.some((side) => link[side].destroyed)) this.#end(link);
-      else for (const side of sides) link[side].resume();
+      if (link.client.destroyed || link.server.destroyed) {
+        this.#end(link);
+      } else {
+        link.client.resume();
+        link.server.resume();
+      }
     }
   }
 
@@ -120,13 +127,14 @@ export class ClientNetwork {
   /** Accepts connections again, and delivers what was delayed. */
   resume(): void {
     this.#isRefusing = false;
-    for (const link of this.#links)
+    for (const link of this.#links) {
       for (const from of sides) {
         const [delayed, ...later] = link.held[from].splice(0);
         // The interceptors have seen the delayed packet, but not those that queued behind it.
         if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
         for (const piece of later) this.#route(link, from, piece);
       }
+    }
   }
 
   async close(): Promise<void> {
@@ -135,30 +143,41 @@ export class ClientNetwork {
   }
 
   #accept(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
-    if (this.#isRefusing) return void client.destroy();
+    if (this.#isRefusing) {
+      client.destroy();
+      return;
+    }
+
     const server = connect({ host, port });
     const splitter = decoder && new PacketSplitter();
     const link: Link = { client, server, decoder, splitter, held: { client: [], server: [] }, state: "new" };
     this.#links.add(link);
-    for (const side of sides) {
-      const [from, to] = side === "client" ? [client, server] : [server, client];
-      from.setNoDelay(true);
-      from.on("data", (bytes: Buffer) => {
-        // A request is in the history before a server has it.
-        if (side === "client") decoder?.fromClient(bytes);
-        for (const piece of splitter?.split(side, bytes) ?? [{ bytes }]) this.#route(link, side, piece);
-      });
-      to.on("drain", () => {
-        if (!this.#isCut) from.resume();
-      });
-      from.on("error", () => from.destroy());
-      from.on("close", () => {
-        // During a cut, the other end learns of the close only in `mend`.
-        if (this.#isCut) decoder?.end(closed);
-        else this.#end(link);
-      });
-      if (this.#isCut) from.pause();
-    }
+    for (const side of sides) this.#forwardFrom(link, side);
+  }
+
+  /** Sets up one direction of a link. */
+  #forwardFrom(link: Link, side: Side): void {
+    const { decoder, splitter } = link;
+    const from = link[side];
+    const to = link[oppositeOf[side]];
+    from.setNoDelay(true);
+    from.on("data", (bytes: Buffer) => {
+      // A request is recorded before it is forwarded, so that the history has it before any server does.
+      if (side === "client") decoder?.fromClient(bytes);
+      const pieces = splitter?.split(side, bytes) ?? [{ bytes }];
+      for (const piece of pieces) this.#route(link, side, piece);
+    });
+    // `#deliver` pauses the sender when the receiver's buffer is full.
+    to.on("drain", () => {
+      if (!this.#isCut) from.resume();
+    });
+    from.on("error", () => from.destroy());
+    from.on("close", () => {
+      // During a cut, the other end learns of the close only in `mend`.
+      if (this.#isCut) decoder?.end(closed);
+      else this.#end(link);
+    });
+    if (this.#isCut) from.pause();
   }
 
   /**
@@ -166,7 +185,11 @@ export class ClientNetwork {
    */
   #route(link: Link, from: Side, piece: Piece): void {
     if (!this.#links.has(link)) return;
-    if (link.held[from].length > 0) return void link.held[from].push(piece);
+    if (link.held[from].length > 0) {
+      link.held[from].push(piece);
+      return;
+    }
+
     const actions = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
     if (actions.includes("lose")) this.#end(link);
     else if (actions.includes("delay")) link.held[from].push(piece);
@@ -174,16 +197,20 @@ export class ClientNetwork {
   }
 
   #deliver(link: Link, from: Side, bytes: Buffer): void {
-    if (from === "server" && link.state === "new") {
-      const granted = grantedSession(bytes);
-      link.state = granted === undefined ? "without session" : "in session";
-      this.credentials = granted ?? this.credentials;
-      if (granted !== undefined) this.onSession?.(granted.session);
+    if (from === "server") {
+      if (link.state === "new") this.#readHandshakeReply(link, bytes);
+      link.decoder?.fromServer(bytes);
     }
-    if (from === "server") link.decoder?.fromServer(bytes);
-    const receiver = from === "client" ? link.server : link.client;
-    const hasRoom = receiver.write(bytes);
+    const hasRoom = link[oppositeOf[from]].write(bytes);
     if (!hasRoom) link[from].pause();
+  }
+
+  #readHandshakeReply(link: Link, bytes: Buffer): void {
+    const granted = grantedSession(bytes);
+    link.state = granted === undefined ? "without session" : "in session";
+    if (granted === undefined) return;
+    this.credentials = granted;
+    this.onSession?.(granted.session);
   }
 
   #end(link: Link): void {
@@ -194,6 +221,10 @@ export class ClientNetwork {
 }
 
 const closed = "the connection was closed";
+
+function hasDelayedPacket({ held }: Link): boolean {
+  return held.client.length > 0 || held.server.length > 0;
+}
 
 async function listen(server: Server): Promise<number> {
   await new Promise<void>((resolve, reject) => {

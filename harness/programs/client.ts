@@ -1,33 +1,19 @@
-import { dirname, join } from "node:path";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { ConnectionDecoder, Recording } from "../../clusters/capture/index.ts";
-import type { Endpoint } from "../../clusters/cluster.ts";
-import { OperationError, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
+import { type Json, type ServerName, nameOfClient } from "../../model/index.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
+import { type ProgramClientOptions, ProgramLauncher } from "./launcher.ts";
 import { type ResponseShape, type ProgramResponse, parseResponseValue } from "./lines.ts";
 import { ProgramClaim } from "./program-claim.ts";
 import { ProgramProcess } from "./program.ts";
 
-export interface ProgramClientOptions {
-  /** The command line that starts the program. */
-  readonly command: string;
-  /** By default, it runs as a process of this machine. */
-  readonly image?: string;
-  /** The system that it is a client of, if zabcheck supplies the program, and the settings chosen for it. */
-  readonly system?: { readonly name: string; readonly settings: Readonly<Record<string, string>> };
-  /** The znode below which the program keeps everything. */
-  readonly path: string;
-  readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
-  /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
-  readonly keepMs: number;
-}
-
-/** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
-const startMs = 60_000;
 /** How often to check whether the run is over. */
 const pollMs = 20;
+/** The longest sleep within a pause. */
+const sleepMsMax = 100;
 /**
  * How long a client may have stale data after changes have stopped, in session timeouts, and how often to
  * ask.
@@ -39,6 +25,21 @@ const catchUpPauseMs = 100;
 export interface Done {
   readonly value: Json;
 }
+
+/** An operation, and how to read its response. */
+interface ProgramOperation {
+  readonly op: string;
+  readonly value?: Json;
+  /** Absent if the value in the response means nothing. The history then repeats that of the request. */
+  readonly shape?: ResponseShape | undefined;
+}
+
+/** Resolves to undefined if the copy dies first. */
+type PendingResponse = Promise<ProgramResponse | undefined>;
+
+// Programs have no request `lead`, so the client makes up these two responses for it.
+const alreadyJoined: ProgramResponse = { id: 0, ok: true };
+const gaveUpWaiting: ProgramResponse = { id: 0, ok: false, error: "did not wait any longer" };
 
 /**
  * One client of a run, played by a copy of the program under test. After its program has died, another one
@@ -60,12 +61,9 @@ export class ProgramClient {
   readonly #operations: ClientOperations;
   readonly network: ClientNetwork;
   #program: ProgramProcess | undefined;
-  /** The response that the current operation waits for. */
-  #response: Promise<ProgramResponse | undefined> | undefined;
-  /**
-   * Undefined if the value in the response means nothing. Then the history repeats the value of the request.
-   */
-  #shape: ResponseShape | undefined;
+  readonly #launcher: ProgramLauncher;
+  /** The operation that waits for its response. */
+  #pending: { readonly response: PendingResponse; readonly shape: ResponseShape | undefined } | undefined;
   readonly #claim = new ProgramClaim((isHeld, token) =>
     this.recordEvent(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
   );
@@ -76,12 +74,6 @@ export class ProgramClient {
   #counted = 0;
   #copy = 0;
   #completedOperations = 0;
-  /** True once any copy has started. From then on, the exit of a copy is no longer an error. */
-  #hasStarted = false;
-  /** When the first start must have succeeded, in ns of the run. */
-  #startDueNs: number | undefined;
-  /** Set when the program breaks its contract. The next operation throws it. */
-  #failure: OperationError | undefined;
 
   private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
     this.#worker = worker;
@@ -89,6 +81,7 @@ export class ProgramClient {
     this.network = network;
     network.onSession = (session) => this.recordEvent("session", session);
     this.#operations = new ClientOperations(worker);
+    this.#launcher = new ProgramLauncher(worker, options, network);
   }
 
   static async open(worker: Worker, options: ProgramClientOptions): Promise<ProgramClient> {
@@ -117,7 +110,7 @@ export class ProgramClient {
   }
 
   get hasStarted(): boolean {
-    return this.#hasStarted;
+    return this.#launcher.hasStarted;
   }
 
   get isRunning(): boolean {
@@ -165,17 +158,17 @@ export class ProgramClient {
    * operation begins until then.
    */
   perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
-    if (op === "lead") return this.#perform(op, value, shape, (program) => this.#lead(program, () => false));
+    if (op === "lead") return this.#perform({ op, value, shape }, (program) => this.#lead(program));
     const updateClaim = ({ ok, token }: ProgramResponse): void => {
       if (op === "acquire" && ok === true) this.#claim.report(true, token);
       if (op === "leave") this.#claim.endLeaving();
     };
-    return this.#perform(op, value, shape, (program) => program.request(op, value, updateClaim));
+    return this.#perform({ op, value, shape }, (program) => program.request(op, value, updateClaim));
   }
 
   /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
   leadUnless(givesUp: () => boolean): Promise<Done | undefined> {
-    return this.#perform("lead", null, undefined, (program) => this.#lead(program, givesUp));
+    return this.#perform({ op: "lead" }, (program) => this.#lead(program, givesUp));
   }
 
   /** Starts a copy unless one is ready, and tries again until the run ends. */
@@ -188,36 +181,50 @@ export class ProgramClient {
   }
 
   async #perform(
-    op: string,
-    value: Json,
-    shape: ResponseShape | undefined,
-    ask: (program: ProgramProcess) => Promise<ProgramResponse | undefined>,
+    operation: ProgramOperation,
+    ask: (program: ProgramProcess) => PendingResponse,
   ): Promise<Done | undefined> {
     if (this.operation !== undefined) return undefined;
     const program = await this.#ensureRunning();
     if (program === undefined) return undefined;
-    this.#shape = shape;
-    return this.#begin(op, value, ask(program));
+    return this.#begin(operation, ask(program));
+  }
+
+  async #begin(
+    { op, value = null, shape }: ProgramOperation,
+    response: PendingResponse,
+  ): Promise<Done | undefined> {
+    this.#operations.invoke(op, value);
+    this.#pending = { response, shape };
+    return this.finish();
   }
 
   /** Waits for the response to the current operation, if there is one. */
   async finish(): Promise<Done | undefined> {
-    if (this.#response === undefined) return undefined;
-    const response = await this.#raceWithRunEnd(this.#response);
+    const pending = this.#pending;
+    if (pending === undefined) return undefined;
+    const response = await this.#raceWithRunEnd(pending.response);
     if (response === "over") return undefined;
-    this.#response = undefined;
-    if (response?.ok === true) {
-      const op = this.#operations.open ?? "";
-      const value = parseResponseValue(this.#options.command, op, response, this.#shape);
-      // A copy that has died since its response holds nothing.
-      if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
-      if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
-      this.#operations.ok(this.#nextSession(), value);
-      return { value: value ?? null };
-    }
+    this.#pending = undefined;
+
+    if (response?.ok === true) return this.#recordSuccess(response, pending.shape);
     if (response?.ok === false) this.#operations.fail(response.error ?? "the program says so");
     else this.#operations.info(response?.error ?? "the program died");
     return undefined;
+  }
+
+  #recordSuccess(response: ProgramResponse, shape: ResponseShape | undefined): Done {
+    const op = this.#operations.open ?? "";
+    const value = parseResponseValue(this.#options.command, op, response, shape);
+
+    // A copy that has died since its response holds nothing.
+    if (op === "acquire") this.#hasAcquired = this.isRunning;
+    if (op === "lead") this.#isCandidate = this.isRunning;
+    if (op === "release") this.#hasAcquired = false;
+    if (op === "leave") this.#isCandidate = false;
+
+    this.#operations.ok(this.#nextSession(), value);
+    return { value: value ?? null };
   }
 
   /**
@@ -233,14 +240,15 @@ export class ProgramClient {
         await this.pause(catchUpPauseMs);
         continue;
       }
+
       if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
       const response = await this.#raceWithRunEnd(program.request(op));
       if (response === "over") return;
       if (response === undefined) this.#operations.info("the program died");
       if (response?.ok === true) {
         const value = parseResponseValue(this.#options.command, op, response, shape);
-        if (isRight(value ?? null) || context.cluster.clock.now() > untilNs)
-          return this.#operations.ok(this.#nextSession(), value);
+        const isTimeUp = context.cluster.clock.now() > untilNs;
+        if (isRight(value ?? null) || isTimeUp) return this.#operations.ok(this.#nextSession(), value);
       }
       await this.pause(catchUpPauseMs);
     }
@@ -252,7 +260,7 @@ export class ProgramClient {
     const untilNs = context.cluster.clock.now() + ms * 1e6;
     let leftMs = ms;
     while (leftMs > 0 && !context.stopping && !isOver()) {
-      await context.sleep(Math.min(leftMs, 100));
+      await context.sleep(Math.min(leftMs, sleepMsMax));
       leftMs = (untilNs - context.cluster.clock.now()) / 1e6;
     }
   }
@@ -311,7 +319,7 @@ export class ProgramClient {
 
   /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
   async #ensureRunning(): Promise<ProgramProcess | undefined> {
-    if (this.#failure !== undefined) throw this.#failure;
+    this.#launcher.throwIfContractBroken();
     if (this.#operations.open === "start") {
       const started = await this.finish();
       if (started === undefined) return this.#handleFailedStart();
@@ -322,41 +330,17 @@ export class ProgramClient {
     const { command, system } = this.#options;
     const sessionMs = this.#worker.context.options.sessionTimeoutMs;
     this.#program = program;
-    this.recordEvent("program", {
-      command,
-      sessionMs,
-      ...(system === undefined ? {} : { system: system.name }),
-    });
-    this.#shape = undefined;
-    const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
-    const started = await this.#begin("start", null, response);
+    this.recordEvent("program", omitUndefined({ command, sessionMs, system: system?.name }));
+    const started = await this.#begin({ op: "start" }, this.#launcher.requestStart(program));
     return started === undefined ? this.#handleFailedStart() : program;
   }
 
   #launch(): Promise<ProgramProcess> {
-    const { context, number } = this.#worker;
-    const { command, image, path, system, endpoints } = this.#options;
-    const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
-    const systemVariable =
-      system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
-    const sessionMs = context.options.sessionTimeoutMs;
     const copy = this.#copy;
-    return ProgramProcess.start({
-      command,
-      ...(image === undefined ? {} : { image, ports: this.network.ports }),
-      environment: {
-        ZABCHECK_SERVERS: this.network.addresses,
-        ZABCHECK_PATH: path,
-        ZABCHECK_CLIENT: nameOfClient(number),
-        ZABCHECK_SESSION_MS: String(sessionMs),
-        ...systemVariable,
-      },
-      transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
-      now: () => context.now(),
+    return this.#launcher.launch({
       onEvent: ({ value, token }) => this.#claim.report(value, token),
-      onFailure: (error, hasEnded) => {
-        // A program may end when it has lost its session. It is started again, as a supervisor would.
-        if (!hasEnded || !this.#hasStarted) this.#failure ??= error;
+      onExit: () => {
+        // A copy that was replaced may report its end late.
         if (this.#copy === copy) this.#onProgramExit();
       },
     });
@@ -367,51 +351,19 @@ export class ProgramClient {
     if (this.#operations.open !== "start") await this.restart();
   }
 
-  /** A program that has never started within this time does not keep its contract. */
-  async #firstResponse(program: ProgramProcess): Promise<ProgramResponse | undefined> {
-    let isSettled = false;
-    const request = program.request("start").finally(() => (isSettled = true));
-    const { context } = this.#worker;
-    // All copies share one deadline, so that failed starts do not extend it.
-    this.#startDueNs ??= context.now() + startMs * 1e6;
-    const dueNs = this.#startDueNs;
-    do await context.sleep(pollMs);
-    while (!isSettled && context.now() < dueNs);
-    const response = isSettled ? await request : undefined;
-    if (response?.ok === true) this.#hasStarted = true;
-    else if (context.now() >= dueNs) {
-      const what = response === undefined ? "has not answered" : `answered ${JSON.stringify(response)}`;
-      this.#failure ??= new OperationError(
-        "program",
-        `'${this.#options.command}' ${what} after ${startMs / 1000} s, when it was sent {"id": 1, "op": "start"}`,
-        "see docs/programs.md",
-      );
-    }
-    return response;
-  }
-
-  async #begin(
-    op: string,
-    value: Json,
-    response: Promise<ProgramResponse | undefined>,
-  ): Promise<Done | undefined> {
-    this.#operations.invoke(op, value);
-    this.#response = response;
-    return this.finish();
-  }
-
-  /**
-   * Programs have no request `lead`. This sends `join`, and waits until the program claims the role. The
-   * responses with the id 0 are made up here.
-   */
-  async #lead(program: ProgramProcess, givesUp: () => boolean): Promise<ProgramResponse | undefined> {
-    const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
+  /** Programs have no request `lead`. This sends `join`, and waits until the program claims the role. */
+  async #lead(program: ProgramProcess, givesUp = (): boolean => false): PendingResponse {
+    const joined = this.#isCandidate ? alreadyJoined : await program.request("join");
     if (joined?.ok !== true) return joined;
-    while (!this.claimsRole && this.#program === program) {
-      await this.#worker.context.sleep(pollMs);
-      if (!this.claimsRole && givesUp() && !this.#worker.context.stopping) return this.#withdraw(program);
+
+    const { context } = this.#worker;
+    const isAlive = (): boolean => this.#program === program;
+    while (!this.claimsRole && isAlive()) {
+      await context.sleep(pollMs);
+      if (this.claimsRole) break;
+      if (givesUp() && !context.stopping) return this.#withdraw(program);
     }
-    return this.#program === program ? joined : undefined;
+    return isAlive() ? joined : undefined;
   }
 
   /** Leaves the election without having led. If that succeeds, the operation `lead` has failed. */
@@ -421,7 +373,7 @@ export class ProgramClient {
     const hasDied = response === undefined;
     const hasLeft = response?.ok === true;
     this.#isCandidate = !hasDied && !hasLeft;
-    return hasLeft ? { id: 0, ok: false, error: "did not wait any longer" } : response;
+    return hasLeft ? gaveUpWaiting : response;
   }
 
   recordEvent(f: ProgramEvent, value: Json = null): void {
@@ -438,7 +390,7 @@ export class ProgramClient {
     };
     const result = await Promise.race([promise, over()]);
     isOver = true;
-    if (this.#failure !== undefined) throw this.#failure;
+    this.#launcher.throwIfContractBroken();
     return result;
   }
 
