@@ -6,8 +6,7 @@ import type { RunDirectory } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { formatDuration } from "../terminal/command-line.ts";
 import { chosenHeapBytes, heapShareMax } from "../terminal/larger-heap.ts";
-import { hasPrograms } from "./parse-spec.ts";
-import type { RunSpec } from "./spec.ts";
+import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /*
  * A run's events go to disk, but its check needs them all in the heap. docs/runs.md has the measurements

@@ -1,10 +1,10 @@
 import type { Cluster } from "../../clusters/index.ts";
 import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
-import { chooseFaults } from "../faults/choose-faults.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
 import { flagOf } from "../terminal/command-line.ts";
 import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
+import { refuseConflicts } from "./spec-conflicts.ts";
 import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from "./spec.ts";
 
 /** A row of the table, whatever its type. */
@@ -45,22 +45,33 @@ export function parseRunSpec(
   const spec: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(spec);
   for (const [name, option] of runOptions) {
-    const { clusters = [kind], default: defaultValue } = option;
-    const applies = clusters.includes(kind);
-    if (!applies && spec[name] !== undefined && spec[name] !== defaultValue)
+    const { clusters } = option;
+    const isInapplicable = clusters !== undefined && !clusters.includes(kind);
+    const isChanged = spec[name] !== undefined && spec[name] !== option.default;
+    if (isInapplicable && isChanged)
       throw new InputError(
         `${spell(name)} does not apply to ${clusterWords[kind]}`,
         remedy(clusters, kind, spell),
       );
+
     // A default is written as a user would write it. A derived one sees the defaults of the rows above it.
-    let written = defaultValue;
-    if (isDerived(defaultValue))
-      written = applies ? defaultValue.derive(spec as DecidingOptions, kind) : undefined;
-    spec[name] ??= written === undefined ? undefined : option.schema.parse(written);
+    const defaultValue = defaultOf(option, spec as DecidingOptions, kind);
+    spec[name] ??= defaultValue === undefined ? undefined : option.schema.parse(defaultValue);
   }
-  return refuseConflicts(spec as RunSpec, spell);
+  refuseConflicts(spec as RunSpec, spell);
+  return spec as RunSpec;
 }
 
+function defaultOf(option: AnyRunOption, spec: DecidingOptions, kind: Cluster["kind"]): unknown {
+  if (!isDerived(option.default)) return option.default;
+  return appliesTo(option, kind) ? option.default.derive(spec, kind) : undefined;
+}
+
+function appliesTo({ clusters }: AnyRunOption, kind: Cluster["kind"]): boolean {
+  return clusters === undefined || clusters.includes(kind);
+}
+
+/** True for a default that depends on other options. */
 export function isDerived(defaultValue: unknown): defaultValue is DerivedDefault<unknown> {
   return isRecord(defaultValue) && "derive" in defaultValue;
 }
@@ -70,86 +81,19 @@ function remedy(
   kind: Cluster["kind"],
   spell: (name: string) => string,
 ): string {
-  if (kind === "connected" || kind === "system")
-    return `leave it out, or leave ${spell(kind === "system" ? kind : "connect")} out`;
-  return `leave it out, or use ${clusters.includes("docker") ? `${spell("cluster")} docker` : spell("connect")}`;
-}
-
-type Spell = (name: string) => string;
-
-function exclusionError(one: string, other: string, spell: Spell): InputError {
-  return new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
-}
-
-function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
-  const [build, otherBuild] = (["image", "distribution", "release"] as const).filter(
-    (name) => spec[name] !== undefined,
-  );
-  if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
-}
-
-function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
-  if (spec.workload === "app" && spec.app === undefined)
-    throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
-  if (spec.workload !== "app" && spec.app !== undefined)
-    throw new InputError(
-      `${spell("app")} replaces the workload ${spec.workload}`,
-      "leave the workload out, or name it app",
-    );
-  if (spec.app !== undefined && spec.program !== undefined) throw exclusionError("app", "program", spell);
-  if (spec.app !== undefined && spec.clients !== 1) throw exclusionError("app", "clients", spell);
-  for (const [option, needed] of [
-    ["election", "app"],
-    ["guards", "election"],
-  ] as const)
-    if (spec[option] !== undefined && spec[needed] === undefined)
-      throw new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
-}
-
-function refuseConflicts(spec: RunSpec, spell: Spell): RunSpec {
-  const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
-  refuseSeveralBuilds(spec, spell);
-  refuseAppConflicts(spec, spell);
-
-  // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
-  if (spec.schedule !== undefined && families.length > 0 && spec.faults !== "failpoints")
-    throw exclusionError("schedule", "faults", spell);
-  if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
-    throw new InputError(
-      `${spell("faults")}: ${clientFaults[0]} strikes programs`,
-      `add ${spell("program")}, or leave it out`,
-    );
-  if (!isOpen && clientFaults.includes("lose-reply") && spec.system !== undefined)
-    throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
-
-  if (spec.system !== undefined && spec.cluster === "embedded")
-    throw new InputError(
-      `${spell("system")} does not apply to the embedded ensemble`,
-      `leave ${spell("cluster")} out`,
-    );
-  if (spec.programImage !== undefined && (spec.program ?? spec.app) === undefined)
-    throw new InputError(
-      `${spell("programImage")} is for programs`,
-      `add ${spell("program")}, or leave it out`,
-    );
-  return spec;
-}
-
-/** True if the clients are copies of a program: the user's, or our client for another system. */
-export function hasPrograms({ program, system }: RunSpec): boolean {
-  return (program ?? system) !== undefined;
+  if (kind === "system") return `leave it out, or leave ${spell("system")} out`;
+  if (kind === "connected") return `leave it out, or leave ${spell("connect")} out`;
+  if (clusters.includes("docker")) return `leave it out, or use ${spell("cluster")} docker`;
+  return `leave it out, or use ${spell("connect")}`;
 }
 
 /** The inverse of `parseRunSpec`. It includes defaults, so that it means the same run to a later version. */
 export function formatRunSpec(spec: RunSpec): RunManifest["spec"] {
   const kind = clusterKindOf(spec);
-  const written = runOptions.flatMap(([name, option]) => {
-    const value = spec[name];
-    return value === undefined || option.clusters?.includes(kind) === false
-      ? []
-      : [[name, option.write(value)] as const];
-  });
-  return { workload: spec.workload, ...Object.fromEntries(written) };
+  const entries = runOptions
+    .filter(([name, option]) => spec[name] !== undefined && appliesTo(option, kind))
+    .map(([name, option]) => [name, option.write(spec[name]!)] as const);
+  return { workload: spec.workload, ...Object.fromEntries(entries) };
 }
 
 /** Throws InputError if options come from a manifest or a printed command, and still lack a secret. */
@@ -167,35 +111,4 @@ export function refuseRedacted(options: { readonly [name: string]: unknown }): v
 /** The flag of an option. `options` is a plural as a key, but each flag sets one. */
 export function flagOfOption(name: RunOptionName): string {
   return name === "options" ? "--option" : flagOf(name);
-}
-
-/** The arguments of the command that repeats a run, without the option for the results. */
-export function wordsOfRun(spec: RunSpec): readonly string[] {
-  return ["run", spec.workload, ...flagsOfRun(spec)];
-}
-
-/** The flags that set these options as the run has them; by default, all options. */
-export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): readonly string[] {
-  const written = formatRunSpec(spec);
-  return runOptions.flatMap(([name, { default: defaultValue, placeholder }]) => {
-    const flag = flagOfOption(name);
-    const value = written[name];
-    if (value === undefined || only?.includes(name) === false) return [];
-    // Switches and observers are left out while they have their default.
-    const isSwitch = placeholder === undefined;
-    if (isSwitch && value === defaultValue) return [];
-    if (name === "observers" && value === 0 && !spec.vary) return [];
-    // A list that stands for a file is one argument.
-    if (placeholder === "file" && Array.isArray(value)) return [flag, JSON.stringify(value)];
-    return argumentsOf(flag, value);
-  });
-}
-
-/** Lists and assignments repeat their flag. */
-function argumentsOf(flag: string, value: unknown): readonly string[] {
-  if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
-  if (isRecord(value))
-    return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);
-  if (Array.isArray(value)) return value.map((each) => `${flag}=${String(each)}`);
-  return [flag, String(value)];
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../clusters/cluster.ts";
-import { prepareProgramImage, serverVariants, systems } from "../../clusters/index.ts";
+import { prepareProgramImage } from "../../clusters/index.ts";
 import { InputError, Random } from "../../model/index.ts";
 import type { MachineLimit, RunManifest } from "../../results/index.ts";
 import { drawTargetedPace } from "../faults/targeted-schedule.ts";
@@ -8,20 +8,16 @@ import { drawClientFaults } from "../faults/client-faults.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { copiesIn } from "../faults/program-steps.ts";
-import { named } from "../terminal/named.ts";
-import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, duration } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
-import { withApplication } from "../workloads/with-application.ts";
-import { withPrograms } from "../workloads/with-programs.ts";
+import type { PreparedWorkload } from "../workloads/prepare.ts";
 import type { Workload } from "../workloads/workload.ts";
-import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
+import { makeCluster, withReadyUpgrade } from "./clusters.ts";
 import { failpointsOf } from "./failpoints.ts";
 import { requireMemory } from "./memory.ts";
-import { hasPrograms } from "./parse-spec.ts";
+import { prepareClients } from "./prepare-clients.ts";
 import { type LeaveOut, type ServerFaults, drawServerFaults, prepareSchedule } from "./server-faults.ts";
-import { type RunSpec, clusterKindOf } from "./spec.ts";
+import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /** A run that can begin. Its cluster exists, but has not started. */
 export interface PreparedRun {
@@ -70,20 +66,9 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(requested.workload));
   const fixedSchedule = overrides.schedule ?? requested.schedule;
-  // Steps such as "c2 joins" need that many copies of the user's program.
-  const copies = copiesIn(fixedSchedule?.steps.filter((step) => step.do === "program") ?? []);
-  const fitted =
-    fixedSchedule === undefined
-      ? await withDrawnOptions(requested, workload)
-      : withScriptedClients(requested, fixedSchedule);
-  const spec = {
-    ...fitted,
-    // A spec with drawn faults stays without a schedule, even if an override replaces them.
-    schedule: requested.schedule && fixedSchedule,
-    clients: Math.max(fitted.clients, copies),
-  };
-  const hasProgramSteps = copies > 0;
-  const clients = prepareClients(spec, workload, hasProgramSteps);
+  const spec = await completeSpec(requested, workload, fixedSchedule);
+  const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
+  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps });
   if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, fixedSchedule);
   const choice = chooseFaults(spec.faults);
@@ -92,6 +77,7 @@ export async function prepareRun(
   const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
   const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
   progress.note(`seed ${spec.seed}`);
+
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
     progress.note(`without ${name}: ${reason}`);
@@ -111,6 +97,27 @@ export async function prepareRun(
     await cluster.stop();
     throw error;
   }
+}
+
+async function completeSpec(
+  requested: RunSpec,
+  workload: Workload,
+  fixedSchedule: Schedule | undefined,
+): Promise<RunSpec> {
+  if (fixedSchedule === undefined) return withDrawnOptions(requested, workload);
+
+  const spec = withScriptedClients(requested, fixedSchedule);
+  return {
+    ...spec,
+    // A spec with drawn faults stays without a schedule, even if an override replaces them.
+    schedule: requested.schedule === undefined ? undefined : fixedSchedule,
+    clients: Math.max(spec.clients, programCopiesIn(fixedSchedule)),
+  };
+}
+
+/** A step such as "c2 joins" needs three copies of the user's program. */
+function programCopiesIn(schedule: Schedule | undefined): number {
+  return copiesIn(schedule?.steps.filter((step) => step.do === "program") ?? []);
 }
 
 /** Adds the options that the seed decides: the number of keys, and whether the servers are upgraded. */
@@ -141,68 +148,14 @@ function withClientFaults(
 
 function requireScenarios(spec: RunSpec, { programs }: Workload): void {
   const hasTurns = spec.program !== undefined && programs?.task.turns !== undefined;
-  if (!hasTurns || spec.system !== undefined || spec.connect !== undefined)
+  const usesOwnZookeeper = spec.system === undefined && spec.connect === undefined;
+  if (!hasTurns || !usesOwnZookeeper)
     throw new InputError(
       "systematic faults, and steps such as 'c0 joins', are for programs in an election or at a lock",
       "run leader-election or lock with --program, and without --system and --connect",
     );
   if (spec.faults === "systematic" && spec.clients < 2)
     throw new InputError("systematic faults need at least two clients", "leave --clients out");
-}
-
-/** Throws InputError unless the variant is a seeded defect of the clients, or of embedded servers. */
-function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): void {
-  const { variant } = spec;
-  if (variant === undefined || clientVariants.includes(variant)) return;
-  if (!isServerVariant(variant))
-    throw new InputError(
-      `unknown variant '${variant}'`,
-      hintOfNames(variant, [...clientVariants, ...Object.keys(serverVariants)]),
-    );
-  if (clusterKindOf(spec) !== "embedded")
-    throw new InputError(
-      `real servers have no variant ${variant}`,
-      "leave it out, or use the embedded ensemble",
-    );
-}
-
-/**
- * The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the
- * spec. With `isDirected`, the copies do only what the steps of the schedule say.
- */
-export function prepareClients(
-  spec: RunSpec,
-  workload: Workload,
-  isDirected: boolean = false,
-): PreparedWorkload {
-  const { variant, options } = spec;
-  const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
-  requireKnownVariant(spec, clientVariants);
-  if (workload.needsLogs === true && spec.connect !== undefined)
-    throw new InputError(
-      `the workload ${workload.name} is checked by the servers' transaction logs, which --connect cannot read`,
-      "choose another workload",
-    );
-  if (spec.app !== undefined)
-    return withApplication({ command: spec.app, image: spec.programImage }, options);
-  if (!hasPrograms(spec))
-    return {
-      ...prepareWorkload(workload, options),
-      variant: clientVariants.find((name) => name === variant),
-    };
-  const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
-  if (system?.workloads.includes(workload.name) === false)
-    throw new InputError(
-      `${system.name} has no ${workload.name}`,
-      `its workloads are: ${system.workloads.join(", ")}`,
-    );
-  return withPrograms(workload, {
-    command: spec.program,
-    image: spec.programImage,
-    system,
-    isDirected,
-    options,
-  });
 }
 
 /** Clients must use the timeout that the servers grant. */

@@ -1,5 +1,6 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/sentences/index.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { type Finding, type ServerName, OperationError } from "../../model/index.ts";
@@ -75,20 +76,26 @@ async function healAndRead(
   if (failure !== undefined) return failure;
 
   await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
+
+  // The final reads use ZooKeeper's protocol, which other systems do not speak.
+  const readableServers = cluster.kind === "system" ? [] : cluster.servers;
   const silent: ServerName[] = [];
-  for (const server of cluster.kind === "system" ? [] : cluster.servers)
+  for (const server of readableServers) {
     if (!(await readThrough(server, request, context))) silent.push(server);
+  }
   if (silent.length > 0)
     return inconclusive(`No final read succeeded on ${silent.join(", ")}: see the server logs.`);
 
   // A run holds back the packets of programs, so their waits say nothing about the servers.
-  const outageMs =
-    spec.program === undefined ? context.tally.outages.longestAfterFaultsMs(context.stoppedNs) : undefined;
-  const measured =
-    outageMs === undefined
-      ? ""
-      : ` After the last fault, the longest write outage was ${duration(outageMs)}.`;
-  return { verdict: "holds", detail: `Every server served at the end of the run.${measured}` };
+  const outage = spec.program === undefined ? describeOutage(context) : "";
+  return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
+}
+
+/** A sentence to append; empty if no outage was measured. */
+function describeOutage({ tally, stoppedNs }: RunContext): string {
+  const outageMs = tally.outages.longestAfterFaultsMs(stoppedNs);
+  if (outageMs === undefined) return "";
+  return ` After the last fault, the longest write outage was ${duration(outageMs)}.`;
 }
 
 /** Undefined if every server serves in time. */
@@ -113,19 +120,21 @@ async function readThrough(
   { cluster, clients: workload, spec }: PreparedRun,
   context: RunContext,
 ): Promise<boolean> {
-  const untilNs = cluster.clock.now() + recoveryMs * 1e6;
+  const untilNs = cluster.clock.now() + recoveryMs * nsPerMs;
   const session = new Session(context, {
     process: firstFinalProcess(spec.clients) + cluster.servers.indexOf(server),
     random: context.random(`read/${server}`),
     only: server,
     untilNs,
   });
-  // A server can report its role for a while after it has lost its leader.
+
+  // A server can report its role for a while after it has lost its leader, so the first reads may fail.
   let isAnswered = false;
-  for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
-    const before = context.tally.responses;
+  for (let attempt = 0; attempt < readsMax && cluster.clock.now() < untilNs; attempt++) {
+    const responsesBefore = context.tally.responses;
     await workload.read(session, server);
-    isAnswered = context.tally.responses > before;
+    isAnswered = context.tally.responses > responsesBefore;
+    if (isAnswered) break;
   }
   await session.close();
   return isAnswered;
@@ -156,9 +165,11 @@ async function notRecovered(
       ...stuck.map((server) => finding({ all: [server] }, "not-serving", `${server} runs, but has no role`)),
     ];
   }
-  const silent = await withoutRole(cluster);
-  const blames = silent.length === 0 ? [{ oneOf: [] }] : silent.map((server) => ({ all: [server] }));
-  return blames.map((blame) => finding(blame, hasDied ? "server-down" : "not-serving", error.message));
+
+  const kind = hasDied ? "server-down" : "not-serving";
+  const roleless = await withoutRole(cluster);
+  if (roleless.length === 0) return [finding({ oneOf: [] }, kind, error.message)];
+  return roleless.map((server) => finding({ all: [server] }, kind, error.message));
 }
 
 /**
@@ -169,7 +180,7 @@ async function awaitSurvivors(
   cluster: Cluster,
 ): Promise<{ readonly exited: readonly ServerName[]; readonly stuck: readonly ServerName[] }> {
   const { voters, clock } = cluster;
-  const untilNs = clock.now() + recoveryMs * 1e6;
+  const untilNs = clock.now() + recoveryMs * nsPerMs;
   for (;;) {
     const exited = (await cluster.exited?.()) ?? [];
     const runs = (server: ServerName): boolean => !exited.includes(server);
@@ -196,15 +207,17 @@ async function undoAll(cluster: Cluster): Promise<string | undefined> {
   }
 }
 
+/** Runs the final phase of each worker that has one. In it, the worker finishes what it has begun. */
 async function settle(
   context: RunContext,
   settles: readonly (Settle | void)[],
   forMs: number,
 ): Promise<void> {
-  const some = settles.filter((each) => each !== undefined);
-  if (some.length === 0) return;
+  const finalPhases = settles.filter((each) => each !== undefined);
+  if (finalPhases.length === 0) return;
+
   context.settle(forMs + settleTimeouts * context.options.sessionTimeoutMs);
-  await Promise.all(some.map((each) => each()));
-  // If the context is stopping again, the time was up.
-  context.settled(context.stopping ? await context.cluster.hindrance() : undefined);
+  await Promise.all(finalPhases.map((finalPhase) => finalPhase()));
+  const isTimeUp = context.stopping;
+  context.settled(isTimeUp ? await context.cluster.hindrance() : undefined);
 }

@@ -28,11 +28,12 @@ import { isModule } from "../terminal/names.ts";
 import { type Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
-import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
+import { formatRunSpec } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
 import { runWorkload } from "./run-workload.ts";
+import { wordsOfRun } from "./spec-flags.ts";
 import type { RunSpec } from "./spec.ts";
 
 export interface RunResult {

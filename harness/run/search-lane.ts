@@ -1,5 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { nsPerMs } from "../../checkers/time-units.ts";
 import type { Event } from "../../model/index.ts";
 import { HistoryRecorder, type Recorded, runFiles } from "../../results/index.ts";
 import { RunContext } from "../clients/run-context.ts";
@@ -26,7 +28,16 @@ export interface Played {
 /** How many trials a lane remembers, because they may have prepared a failure. */
 const recentMax = 3;
 
-/** Also keeps the events of the current trial, and from earlier trials their sessions and open requests. */
+/** The events about programs and sessions, which outlive a trial. */
+const lastingFunctions: ReadonlySet<string> = new Set([
+  "program",
+  "connect",
+  "session",
+  "session-ended",
+  "session-expired",
+]);
+
+/** A recorder that also keeps the current trial's history in memory, so that it can be checked by itself. */
 class TrialRecorder extends HistoryRecorder {
   events: Event[] = [];
 
@@ -35,22 +46,22 @@ class TrialRecorder extends HistoryRecorder {
     return super.append(recorded);
   }
 
+  /** Forgets the earlier trials, except for their sessions and the requests that are still open. */
   beginTrial(): void {
-    const kept = ["program", "connect", "session", "session-ended", "session-expired"];
     const last = new Map(this.events.map((event) => [event.process, event]));
     const isOpen = (event: Event): boolean => event.type === "invoke" && last.get(event.process) === event;
     this.events = this.events
-      .filter((event) => kept.includes(event.f) || isOpen(event))
+      .filter((event) => lastingFunctions.has(event.f) || isOpen(event))
       .map((event, index) => ({ ...event, index }));
   }
 }
 
 /**
- * Copies of a program that play one trial after the other, below a znode of their own. Several lanes share an
- * ensemble.
+ * Copies of a program that play one trial after the other, below a znode of their own. A trial is a short
+ * scenario with faults at chosen packets. Several lanes share an ensemble.
  */
 export class Lane {
-  /** Has its history, and what its copies wrote. */
+  /** The folder with the lane's history, and with what its copies wrote. */
   readonly folder: string;
   /** The steps of its last trials. */
   recent: readonly (readonly ProgramStep[])[] = [];
@@ -77,18 +88,13 @@ export class Lane {
 
   /** Throws OperationError if the program does not start. */
   async start(): Promise<void> {
+    await this.#createZnode();
+
     const { spec, cluster, workload } = this.#run;
     const context = this.#context;
-    const session = new Session(context, {
-      process: spec.clients,
-      random: context.random("setup"),
-      untilNs: cluster.clock.now() + recoveryMs * 1e6,
-    });
-    for (const path of [root, this.#path]) await createIfAbsent(session, path, "");
-    await session.close();
     const options = {
       command: spec.program!,
-      ...(spec.programImage !== undefined && { image: spec.programImage }),
+      ...omitUndefined({ image: spec.programImage }),
       path: this.#path,
       endpoints: cluster.endpoints!(),
       keepMs: Number(spec.options["keepMs"] ?? 0),
@@ -99,12 +105,27 @@ export class Lane {
     await Promise.all(this.#clients.map((client) => client.start()));
   }
 
+  async #createZnode(): Promise<void> {
+    const { spec, cluster } = this.#run;
+    const context = this.#context;
+    const session = new Session(context, {
+      process: spec.clients,
+      random: context.random("setup"),
+      untilNs: cluster.clock.now() + recoveryMs * nsPerMs,
+    });
+    for (const path of [root, this.#path]) await createIfAbsent(session, path, "");
+    await session.close();
+  }
+
+  /** Takes the trial's steps, and checks the history that they produce. */
   async play({ steps, faults }: FaultTrial): Promise<Played> {
     this.#recorder.beginTrial();
     this.recent = [...this.recent, steps].slice(-recentMax);
+
     const places: FaultPlace[] = [];
     const pendingFaults = new Set(faults);
     for (const [at, step] of steps.entries()) {
+      // A packet is identified by counting within its step: for example, the second create of a client.
       const counts = new Map<string, number>();
       this.#stage.onPacket = (client, packet) => {
         const nth = (counts.get(client + packet) ?? 0) + 1;
@@ -113,7 +134,10 @@ export class Lane {
       };
       await this.#stage.take(step, () => pendingFaults.delete(step));
     }
-    return { outcome: (await this.#failure()) ?? (pendingFaults.size === 0 ? "passed" : "missed"), places };
+
+    const failure = await this.#failure();
+    if (failure !== undefined) return { outcome: failure, places };
+    return { outcome: pendingFaults.size === 0 ? "passed" : "missed", places };
   }
 
   /** Gives the copies more time, and returns true if the last trial has then ended well. */

@@ -1,12 +1,12 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, freemem, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { describeSearch } from "../../results/text/index.ts";
 import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program-steps.ts";
+import { type TrialCounts, TrialQueue, levelOf } from "../scenarios/trial-queue.ts";
 import {
   type FaultTrial,
-  TrialQueue,
   noMoreFaults,
   scenariosFor,
   takeTurns,
@@ -16,6 +16,7 @@ import { duration, noProgress } from "../terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
 import { Lane, type Played } from "./search-lane.ts";
+import { LaneLimit, SearchClock } from "./search-limits.ts";
 
 /*
  * `--faults systematic` tries each fault at each request of a user's program.
@@ -28,22 +29,7 @@ import { Lane, type Played } from "./search-lane.ts";
 
 type FaultSearch = NonNullable<RunManifest["search"]>;
 
-/** Trials mostly wait, for a reconnection or a timeout. */
-const lanesMax = Math.min(12, 4 * availableParallelism());
-/** No lane is added with less free memory, or after this share of the time. */
-const growth = { freeBytesMin: 2 ** 30, share: 0.7 };
-/**
- * If timers are this late, no lane is added, and lanes end. An overloaded machine lets sessions expire, and
- * every trial look stuck.
- */
-const lagMs = { full: 40, overloaded: 150 };
-/** This many lanes continue however late timers are. */
-const lanesMin = 2;
-/** The weight of the newest sample in the average lag. */
-const lagSmoothing = 0.1;
 const pollMs = 50;
-/** Up to this much of the time for confirmations is not taken from the search. */
-const pausedMsMax = 20_000;
 /** A bound for the run of one trial, which ends with its last step. */
 const trialMsMax = 600_000;
 
@@ -93,31 +79,28 @@ class Search {
   readonly #folder = mkdtempSync(join(tmpdir(), "zabcheck-search-"));
   readonly #queue = new TrialQueue();
   readonly #lanes: Lane[] = [];
-  /** How many trials have passed, by their number of faults. */
-  readonly #tried = [0, 0, 0];
+  readonly #laneLimit = new LaneLimit();
+  readonly #clock: SearchClock;
+  /** How many trials have passed. */
+  readonly #tried: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Lanes whose failure no fresh run has repeated. */
-  readonly #unconfirmed: Lane[] = [];
+  readonly #unconfirmedLanes: Lane[] = [];
   /** Trials in which the targeted packet never came. */
-  #missed = 0;
+  #missedTrials = 0;
   #activeTrials = 0;
   #activeLanes = 0;
   #isLaneStarting = false;
-  /** When the first copies were ready. */
-  #startMs = Infinity;
   /** While a suspicion is examined, no trial begins. */
   #isConfirming = false;
-  /** The time for confirmations that does not count as the search's. */
-  #pausedMs = 0;
-  /** A moving average of how late timers are. */
-  #lagMs = 0;
   /** The fresh run that has confirmed a violation. It ends the search. */
-  #found: RunResult | undefined;
+  #violatingRun: RunResult | undefined;
   /** The first error that a lane has thrown. It ends the search too. */
   #failure: { readonly error: unknown } | undefined;
 
   constructor(run: PreparedRun, environment: RunEnvironment) {
     this.#run = run;
     this.#environment = environment;
+    this.#clock = new SearchClock(run.spec.time);
   }
 
   async perform(): Promise<RunResult> {
@@ -125,16 +108,19 @@ class Search {
     const { progress, report = true } = this.#environment;
     const scenarios = scenariosFor(workload.programs!.task.turns!, spec.clients);
     this.#queue.add(scenarios);
+
     progress.stage(`starting ${cluster.servers.length} servers`);
     await cluster.start();
     progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
     await this.#runLanes();
     // Its message may name a file in the folder, which therefore stays.
-    if (this.#failure !== undefined && this.#found === undefined) throw this.#failure.error;
+    if (this.#failure !== undefined && this.#violatingRun === undefined) throw this.#failure.error;
     await cluster.stop();
+
     progress.stage("writing the report");
-    const result = this.#found ?? (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#tried));
-    for (const [i, { folder }] of this.#unconfirmed.entries())
+    const result =
+      this.#violatingRun ?? (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#tried));
+    for (const [i, { folder }] of this.#unconfirmedLanes.entries())
       cpSync(folder, join(result.directory, `unconfirmed-${i + 1}`), { recursive: true });
     rmSync(this.#folder, { recursive: true });
     if (report) await renderRun(result.directory);
@@ -142,17 +128,14 @@ class Search {
     return result;
   }
 
-  /** The share of the time that has passed. */
-  get #elapsedShare(): number {
-    return Math.max(0, performance.now() - this.#startMs - this.#pausedMs) / this.#run.spec.time;
-  }
-
   get #isAborted(): boolean {
-    return (this.#found ?? this.#failure) !== undefined || this.#environment.signal.aborted;
+    const hasResult = this.#violatingRun !== undefined || this.#failure !== undefined;
+    return hasResult || this.#environment.signal.aborted;
   }
 
   get #isOver(): boolean {
-    return this.#isAborted || this.#elapsedShare >= 1 || (this.#queue.isEmpty && this.#activeTrials === 0);
+    if (this.#isAborted || this.#clock.isTimeUp) return true;
+    return this.#queue.isEmpty && this.#activeTrials === 0;
   }
 
   /**
@@ -164,33 +147,21 @@ class Search {
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
-        Math.min(1, this.#elapsedShare),
+        this.#clock.elapsedShare,
         describeSearch(this.#summary(warmUp, this.#tried)),
       );
-      await this.#sleepAndMeasureLag();
-      if (this.#isConfirming && !this.#isOver && this.#pausedMs < pausedMsMax) this.#pausedMs += pollMs;
+
+      const dueMs = performance.now() + pollMs;
+      await this.#run.cluster.clock.sleep(pollMs);
+      this.#laneLimit.addLag(performance.now() - dueMs);
+      if (this.#isConfirming && !this.#isOver) this.#clock.exclude(pollMs);
     }
   }
 
-  async #sleepAndMeasureLag(): Promise<void> {
-    const dueMs = performance.now() + pollMs;
-    await this.#run.cluster.clock.sleep(pollMs);
-    const lateMs = performance.now() - dueMs;
-    this.#lagMs += lagSmoothing * (lateMs - this.#lagMs);
-  }
-
   #shouldAddLane(): boolean {
-    if (this.#isOver || this.#isLaneStarting || this.#isConfirming) return false;
-    const hasRoom =
-      this.#activeLanes < lanesMax &&
-      this.#lagMs < lagMs.full &&
-      this.#elapsedShare < growth.share &&
-      freemem() > growth.freeBytesMin;
-    return hasRoom || this.#activeLanes === 0;
-  }
-
-  get #hasTooManyLanes(): boolean {
-    return this.#lagMs >= lagMs.overloaded && this.#activeLanes > lanesMin;
+    const isOccupied = this.#isLaneStarting || this.#isConfirming;
+    if (this.#isOver || isOccupied) return false;
+    return this.#laneLimit.allowsAnother(this.#activeLanes, this.#clock);
   }
 
   #addLane(): void {
@@ -210,10 +181,12 @@ class Search {
   async #runLane(lane: Lane): Promise<void> {
     this.#isLaneStarting = true;
     await lane.start();
-    this.#startMs = Math.min(this.#startMs, performance.now());
+    this.#clock.start();
     this.#isLaneStarting = false;
-    let isUsable = await this.#settleTrial(lane, warmUp, await lane.play(warmUp));
-    while (isUsable && !this.#isOver && !this.#hasTooManyLanes) {
+
+    let isUsable = await this.#judgeTrial(lane, warmUp, await lane.play(warmUp));
+    while (isUsable && !this.#isOver) {
+      if (this.#laneLimit.isExceededBy(this.#activeLanes)) return;
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
       else isUsable = await this.#runTrial(lane, trial);
@@ -224,39 +197,49 @@ class Search {
   async #runTrial(lane: Lane, trial: FaultTrial): Promise<boolean> {
     this.#activeTrials++;
     let played = await lane.play(trial);
+    // A trial whose packet never came gets a second chance.
     if (played.outcome === "missed") played = await lane.play(trial);
-    const passes = await this.#settleTrial(lane, trial, played);
-    if (passes && played.outcome === "missed") this.#missed++;
-    else if (passes) {
-      this.#tried[trial.faults.length]!++;
-      if (trial.faults.length < 2) this.#queue.add(withOneMoreFault(trial, played.places));
-    }
+    const passes = await this.#judgeTrial(lane, trial, played);
+    if (passes) this.#countPass(trial, played);
     this.#activeTrials--;
     return passes;
+  }
+
+  #countPass(trial: FaultTrial, { outcome, places }: Played): void {
+    if (outcome === "missed") {
+      this.#missedTrials++;
+      return;
+    }
+    const level = levelOf(trial);
+    this.#tried[level]++;
+    if (level !== "pairs") this.#queue.add(withOneMoreFault(trial, places));
   }
 
   /**
    * Returns true if the trial has ended well. A failed one is repeated in fresh runs until one of them fails.
    * Stuck copies get more time in between, because they may only be slow.
    */
-  async #settleTrial(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
+  async #judgeTrial(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
     if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
+
     for (const steps of repetitionsOf(trial, lane)) {
       // Only one lane confirms at a time. Nothing may be awaited between this loop and `#confirm`.
       do {
         if (await recovers()) return !this.#isAborted;
         await cluster.clock.sleep(pollMs);
       } while (this.#isConfirming && !this.#isAborted);
+
       // After the time is up, confirmations continue only until one suspicion has stayed unconfirmed.
-      const isOutOfTime = this.#isOver && this.#unconfirmed.length > 0;
+      const isOutOfTime = this.#isOver && this.#unconfirmedLanes.length > 0;
       if (this.#isAborted || isOutOfTime) break;
       await this.#confirm(trial, steps);
     }
+
     if (await recovers()) return !this.#isAborted;
-    if (!this.#isAborted) this.#unconfirmed.push(lane);
+    if (!this.#isAborted) this.#unconfirmedLanes.push(lane);
     return false;
   }
 
@@ -267,18 +250,16 @@ class Search {
       `repeating a suspicious trial with fresh processes of the program: ${what}`,
     );
     // If this run becomes the result, its own trial counts as tried.
-    const tried = this.#tried.with(trial.faults.length, this.#tried[trial.faults.length]! + 1);
+    const tried = { ...this.#tried };
+    tried[levelOf(trial)]++;
+
     const result = await this.#runAfresh(trial, steps, tried);
-    if (result.manifest.outcome === "violated") this.#found = result;
+    if (result.manifest.outcome === "violated") this.#violatingRun = result;
     else RunDirectory.open(result.directory).discard();
     this.#isConfirming = false;
   }
 
-  async #runAfresh(
-    trial: FaultTrial,
-    steps: readonly ProgramStep[],
-    tried: readonly number[],
-  ): Promise<RunResult> {
+  async #runAfresh(trial: FaultTrial, steps: readonly ProgramStep[], tried: TrialCounts): Promise<RunResult> {
     const { spec, workload } = this.#run;
     const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
     const clients = steps[0] === takeTurns ? spec.clients : copiesIn(steps);
@@ -291,14 +272,14 @@ class Search {
     return performRun(run, { ...this.#environment, progress: noProgress, report: false, search });
   }
 
-  #summary({ scenario, faults }: FaultTrial, tried: readonly number[]): FaultSearch {
-    const share = (i: number): FaultSearch["pairs"] => ({ tried: tried[i]!, of: this.#queue.totals[i]! });
+  #summary({ scenario, faults }: FaultTrial, tried: TrialCounts): FaultSearch {
+    const { totals } = this.#queue;
     return {
-      scenarios: share(0),
-      singles: share(1),
-      pairs: share(2),
-      missed: this.#missed,
-      unconfirmed: this.#unconfirmed.length,
+      scenarios: { tried: tried.scenarios, of: totals.scenarios },
+      singles: { tried: tried.singles, of: totals.singles },
+      pairs: { tried: tried.pairs, of: totals.pairs },
+      missed: this.#missedTrials,
+      unconfirmed: this.#unconfirmedLanes.length,
       scenario,
       faults: faults.map(formatProgramStep),
     };

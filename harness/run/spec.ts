@@ -1,31 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
-import { parseSettings } from "../../clusters/index.ts";
-import {
-  compareReleases,
-  defaultRelease,
-  isRecord,
-  previousRelease,
-  serverDefectNamed,
-  InputError,
-} from "../../model/index.ts";
-import { runFiles } from "../../results/index.ts";
+import { compareReleases, defaultRelease, previousRelease, serverDefectNamed } from "../../model/index.ts";
 import { drawTargetedPace } from "../faults/targeted-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
-import {
-  type Schedule,
-  type WrittenSchedule,
-  formatSchedule,
-  kindsOfFaults,
-  parseSchedule,
-  scheduleForm,
-} from "../faults/schedule.ts";
-import { readList, readTextFile } from "../input/json-file.ts";
+import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../faults/schedule.ts";
 import { type WrittenLogPattern, readLogPatterns } from "../analysis/log-patterns.ts";
 import { drawEnsemble } from "./drawn-settings.ts";
+import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
   type Assignments,
   type DecidingOptions,
@@ -70,7 +52,8 @@ export class RunOptionTable {
         if (faultCommand !== undefined) return "command";
         if (program === undefined || kind === "system") return "none";
         const hasScenarios = workload === "leader-election" || workload === "lock";
-        return hasScenarios && kind !== "connected" && clients !== 1 ? "systematic" : "lose-reply";
+        const canSearch = kind !== "connected" && clients !== 1;
+        return hasScenarios && canSearch ? "systematic" : "lose-reply";
       },
     },
   };
@@ -406,6 +389,11 @@ export function clusterKindOf({
   return system === undefined ? (cluster ?? "embedded") : "system";
 }
 
+/** True if the clients are copies of a program: the user's, or our client for another system. */
+export function hasPrograms({ program, system }: RunSpec): boolean {
+  return (program ?? system) !== undefined;
+}
+
 /**
  * True if a server runs a release before the default one. The release in an image is only known when it runs.
  */
@@ -423,35 +411,4 @@ function asksForUpgrade({ faults, schedule }: DecidingOptions): boolean {
   const { families, isOpen } = chooseFaults(faults);
   const kinds = schedule === undefined ? [] : kindsOfFaults(schedule);
   return (!isOpen && families.some(({ needs }) => needs === "upgrade")) || kinds.includes("upgrade");
-}
-
-/** Also takes the schedule of a stored run: from its directory or its manifest. */
-function readSchedule(given: unknown): Schedule {
-  const path =
-    typeof given === "string" && existsSync(join(given, runFiles.manifest))
-      ? join(given, runFiles.manifest)
-      : given;
-  const { value, where } = readList(path, "--schedule", scheduleForm);
-  if (isRecord(value) && value["format"] === "zabcheck-trace")
-    throw new InputError(
-      `${where}: is a trace of a model, not a schedule`,
-      `perform it with zabcheck replay ${where} --cluster embedded`,
-    );
-  if (isRecord(value) && isRecord(value["origin"]) && value["origin"]["kind"] === "trace")
-    throw new InputError(
-      `${where}: that run followed a trace, not a schedule`,
-      "repeat it with zabcheck replay",
-    );
-  return parseSchedule(isRecord(value) ? (value["schedule"] ?? value) : value, where);
-}
-
-/** The settings of a zoo.cfg, one `name=value` in each line. */
-function readConfiguration(given: unknown): readonly string[] {
-  const hint = "expected a zoo.cfg, or a list of its lines";
-  const isFile = typeof given === "string" && !given.startsWith("[");
-  const lines = isFile ? [readTextFile(given, hint)] : readList(given, "--config", hint).value;
-  if (!Array.isArray(lines)) throw new InputError("--config: is neither a file nor a list", hint);
-  return Object.entries(parseSettings(lines.join("\n"), isFile ? given : "--config")).map((setting) =>
-    setting.join("="),
-  );
 }

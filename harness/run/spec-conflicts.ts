@@ -1,0 +1,77 @@
+import { InputError } from "../../model/index.ts";
+import { chooseFaults } from "../faults/choose-faults.ts";
+import { type RunSpec, hasPrograms } from "./spec.ts";
+
+/** An option's name as the user wrote it: as a flag, or as a key of a plan. */
+type Spell = (name: string) => string;
+
+/** Throws InputError if options do not fit each other. */
+export function refuseConflicts(spec: RunSpec, spell: Spell): void {
+  const faults = chooseFaults(spec.faults);
+  refuseSeveralBuilds(spec, spell);
+  refuseAppConflicts(spec, spell);
+  refuseFaultConflicts(spec, faults, spell);
+
+  if (spec.system !== undefined && spec.cluster === "embedded")
+    throw new InputError(
+      `${spell("system")} does not apply to the embedded ensemble`,
+      `leave ${spell("cluster")} out`,
+    );
+  if (spec.programImage !== undefined && (spec.program ?? spec.app) === undefined)
+    throw new InputError(
+      `${spell("programImage")} is for programs`,
+      `add ${spell("program")}, or leave it out`,
+    );
+}
+
+function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
+  const [build, otherBuild] = (["image", "distribution", "release"] as const).filter(
+    (name) => spec[name] !== undefined,
+  );
+  if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
+}
+
+function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
+  if (spec.workload === "app" && spec.app === undefined)
+    throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
+  if (spec.workload !== "app" && spec.app !== undefined)
+    throw new InputError(
+      `${spell("app")} replaces the workload ${spec.workload}`,
+      "leave the workload out, or name it app",
+    );
+
+  if (spec.app !== undefined && spec.program !== undefined) throw exclusionError("app", "program", spell);
+  if (spec.app !== undefined && spec.clients !== 1) throw exclusionError("app", "clients", spell);
+
+  if (spec.election !== undefined && spec.app === undefined) throw dependencyError("election", "app", spell);
+  if (spec.guards !== undefined && spec.election === undefined)
+    throw dependencyError("guards", "election", spell);
+}
+
+function refuseFaultConflicts(
+  spec: RunSpec,
+  { families, clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
+  spell: Spell,
+): void {
+  // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
+  const drawsFaults = families.length > 0 && spec.faults !== "failpoints";
+  if (spec.schedule !== undefined && drawsFaults) throw exclusionError("schedule", "faults", spell);
+
+  // An open choice, such as "all", leaves out the faults that do not fit.
+  if (isOpen) return;
+  if (clientFaults.length > 0 && !hasPrograms(spec))
+    throw new InputError(
+      `${spell("faults")}: ${clientFaults[0]} strikes programs`,
+      `add ${spell("program")}, or leave it out`,
+    );
+  if (clientFaults.includes("lose-reply") && spec.system !== undefined)
+    throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
+}
+
+function exclusionError(one: string, other: string, spell: Spell): InputError {
+  return new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
+}
+
+function dependencyError(option: string, needed: string, spell: Spell): InputError {
+  return new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
+}
