@@ -12,6 +12,9 @@ const retryMs = 100;
 /** A copy that fails this often to give up its role is replaced. */
 const refusalsMax = 3;
 
+/** Resolves to undefined unless the program has reported a success. */
+type PlayerOperation = () => Promise<unknown>;
+
 /**
  * Drives one copy of the program towards a goal: to hold the role (the lead or the lock), or to be out. It
  * repeats its requests until the goal is reached, and restarts a copy that has died.
@@ -53,13 +56,19 @@ export class Player {
     else this.#isWatching ||= setsWatch === true;
   }
 
-  /** A lock that was reported lost must still be released, because its session may own it. */
+  /**
+   * True if the copy has got the role that it wants. A lock that it has reported as lost counts, too, because
+   * its session may still own it, and so it must be released.
+   */
   get hasTurn(): boolean {
-    return this.#wantsRole && !this.#isBusy && (this.client.claimsRole || this.client.hasAcquired);
+    if (!this.#wantsRole || this.#isBusy) return false;
+    return this.client.claimsRole || this.client.hasAcquired;
   }
 
+  /** True if the copy should be out, and has nothing left to do for that. */
   get isOut(): boolean {
-    return !this.#wantsRole && !this.#isBusy && this.#nextOperation() === undefined;
+    if (this.#wantsRole || this.#isBusy) return false;
+    return this.#nextOperation() === undefined;
   }
 
   /**
@@ -71,34 +80,53 @@ export class Player {
     if (network.hasActiveFault) return true;
     if (!network.isConnected) this.#isWatching = false;
     if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
-    const hasSign = this.isOut || this.hasTurn || (this.#wantsRole && this.#isWatching);
-    const neededMs = hasSign ? silenceMs.withSign : silenceMs.withoutSign;
+
+    const hasReachedGoal = this.isOut || this.hasTurn;
+    const waitsForRole = this.#wantsRole && this.#isWatching;
+    const neededMs = hasReachedGoal || waitsForRole ? silenceMs.withSign : silenceMs.withoutSign;
     return this.#context.now() - this.#lastActivityNs >= 1e6 * neededMs;
   }
 
   /** Begins the next operation, if one is due. Throws if the program has broken its contract. */
   advance(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
-    const operation = this.#isBusy ? undefined : this.#nextOperation();
-    if (operation === undefined) return;
+    if (this.#isBusy) return;
+    const operation = this.#nextOperation();
+    if (operation !== undefined) void this.#perform(operation);
+  }
+
+  async #perform(operation: PlayerOperation): Promise<void> {
     this.#isBusy = true;
-    void operation()
-      .then((done) => done ?? this.client.pause(retryMs))
-      .catch((error: unknown) => (this.#failure = { error }))
-      .finally(() => (this.#isBusy = false));
+    try {
+      const success = await operation();
+      if (success === undefined) await this.client.pause(retryMs);
+    } catch (error) {
+      // Nobody awaits this method, so the next `advance` throws the error.
+      this.#failure = { error };
+    } finally {
+      this.#isBusy = false;
+    }
   }
 
   /** The operation that brings the copy closer to its goal; undefined if there is nothing to do now. */
-  #nextOperation(): (() => Promise<unknown>) | undefined {
+  #nextOperation(): PlayerOperation | undefined {
     const { client } = this;
     if (client.operation !== undefined) return () => client.finish();
     if (!client.isReady) return client.network.hasActiveFault ? undefined : () => client.start();
-    if (!this.#wantsRole) return client.hasAcquired || client.isCandidate ? () => this.#leave() : undefined;
+    if (this.#wantsRole) return this.#operationToTakeRole();
+
+    const isTakingPart = client.hasAcquired || client.isCandidate;
+    return isTakingPart ? () => this.#leave() : undefined;
+  }
+
+  #operationToTakeRole(): PlayerOperation | undefined {
+    const { client } = this;
     if (this.#turns.take === "acquire")
       return client.hasAcquired ? undefined : () => client.perform("acquire");
-    return client.isCandidate && client.claimsRole
-      ? undefined
-      : () => client.leadUnless(() => !this.#wantsRole);
+
+    const isLeading = client.isCandidate && client.claimsRole;
+    if (isLeading) return undefined;
+    return () => client.leadUnless(() => !this.#wantsRole);
   }
 
   async #leave(): Promise<unknown> {

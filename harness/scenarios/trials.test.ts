@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { formatStep, parseStep } from "../faults/step-text.ts";
-import { type FaultTrial, TrialQueue, scenariosFor, withOneMoreFault } from "./trials.ts";
+import { TrialQueue } from "./trial-queue.ts";
+import { type FaultTrial, scenariosFor, withOneMoreFault } from "./trials.ts";
 
 const election = { take: "lead", give: "leave" } as const;
 const scenarios = scenariosFor(election, 3);

@@ -38,51 +38,54 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
   // A scenario without `from` takes seconds, and gets no further faults.
-  const table: readonly (readonly [name: string, steps: string, from?: number])[] = [
-    ["hand-over and rejoin", `${two}, c0 leaves, c0 joins, c1 leaves`, 0],
-    ["a waiter in the middle goes", `${three}, ${middleGoes}, c0 leaves`, 2],
-    ["the holder's session expires", `${two}, expire c0, c1 leaves`, 1],
-    ["all servers are down", `${two}, outage, time passes`],
-    ["a long hold", `${two}, time passes, time passes, time passes`],
-    ["the holder is cut off", `${two}, disconnect c0, expire c0, time passes, resume c0`],
-    ["the holder dies", `${two}, c0 dies, time passes`],
-    ["a waiter in the middle dies", `${three}, c1 dies, time passes`],
-    [
-      "all sessions expire",
-      `${two}, disconnect c0, disconnect c1, expire c1, expire c0, time passes, resume c0, resume c1`,
-    ],
-    ["all servers are down, with two waiters", `${three}, outage, time passes`],
+  const table: readonly { readonly scenario: string; readonly script: string; readonly from?: number }[] = [
+    { scenario: "hand-over and rejoin", script: `${two}, c0 leaves, c0 joins, c1 leaves`, from: 0 },
+    { scenario: "a waiter in the middle goes", script: `${three}, ${middleGoes}, c0 leaves`, from: 2 },
+    { scenario: "the holder's session expires", script: `${two}, expire c0, c1 leaves`, from: 1 },
+    { scenario: "all servers are down", script: `${two}, outage, time passes` },
+    { scenario: "a long hold", script: `${two}, time passes, time passes, time passes` },
+    { scenario: "the holder is cut off", script: `${two}, disconnect c0, expire c0, time passes, resume c0` },
+    { scenario: "the holder dies", script: `${two}, c0 dies, time passes` },
+    { scenario: "a waiter in the middle dies", script: `${three}, c1 dies, time passes` },
+    {
+      scenario: "all sessions expire",
+      script: `${two}, disconnect c0, disconnect c1, expire c1, expire c0, time passes, resume c0, resume c1`,
+    },
+    { scenario: "all servers are down, with two waiters", script: `${three}, outage, time passes` },
   ];
   return table
-    .map(([scenario, texts, from = noMoreFaults]) => {
-      const steps = [...texts.split(", ").map((text) => parseProgramStep(text)!), takeTurns];
+    .map(({ scenario, script, from = noMoreFaults }) => {
+      const steps = [...script.split(", ").map((text) => parseProgramStep(text)!), takeTurns];
       return { scenario, steps, faults: [], from, key: "" };
     })
     .filter(({ steps }) => copiesIn(steps) <= copies);
 }
 
-/** A program that polls repeats its requests without end. */
+/** A program that polls repeats its requests without end, so only this many of a kind get faults. */
 const repetitionsMax = 3;
 /** A delayed packet is delivered after this many steps. */
 const delaySteps = 2;
 
 /** Every trial with one more fault: at each of these packets, and between any two steps. */
 export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[]): readonly FaultTrial[] {
+  const lastStep = trial.steps.length - 1;
   const atPackets = places
-    .filter(({ at, nth }) => at >= trial.from && at < trial.steps.length - 1 && nth <= repetitionsMax)
-    .flatMap(({ at, ...place }) => {
-      const fault = (act: PacketFault["act"]): ProgramStep => ({ do: "program", act, ...place });
-      return [
-        insertFault(trial, at, fault("lose")),
-        insertFault(trial, at, fault("delay"), delaySteps),
-        ...(place.packet.endsWith("request") ? [insertFault(trial, at, fault("expire at"))] : []),
-      ];
-    });
+    .filter(({ at }) => trial.from <= at && at < lastStep)
+    .filter(({ nth }) => nth <= repetitionsMax)
+    .flatMap((place) => withFaultAtPacket(trial, place));
 
   const betweenSteps = [...trial.steps.keys()]
     .filter((at) => at > trial.from)
     .flatMap((at) => withFaultBefore(trial, at));
   return [...atPackets, ...betweenSteps];
+}
+
+/** The packet is lost or delayed. If it is a request, the session can also expire at that moment. */
+function withFaultAtPacket(trial: FaultTrial, { at, ...place }: FaultPlace): readonly FaultTrial[] {
+  const fault = (act: PacketFault["act"]): ProgramStep => ({ do: "program", act, ...place });
+  const trials = [insertFault(trial, at, fault("lose")), insertFault(trial, at, fault("delay"), delaySteps)];
+  if (place.packet.endsWith("request")) trials.push(insertFault(trial, at, fault("expire at")));
+  return trials;
 }
 
 /** Each copy that has appeared so far loses its session, or its connection for no step or for one. */
@@ -101,16 +104,16 @@ function withFaultBefore(trial: FaultTrial, at: number): readonly FaultTrial[] {
 /** Inserts a fault before the step `at`. With `span`, the fault is undone after that many steps. */
 function insertFault(trial: FaultTrial, at: number, fault: ProgramStep, span?: number): FaultTrial {
   const steps = [...trial.steps];
-  if (span !== undefined && "client" in fault)
-    steps.splice(Math.min(at + span, steps.length - 1), 0, {
-      do: "program",
-      act: "resume",
-      client: fault.client,
-    });
+  if (span !== undefined && "client" in fault) {
+    // The last step needs all copies, so the fault ends before it at the latest.
+    const resumeIndex = Math.min(at + span, steps.length - 1);
+    steps.splice(resumeIndex, 0, { do: "program", act: "resume", client: fault.client });
+  }
   steps.splice(at, 0, fault);
 
   const key = `${trial.key},${similarityKey(trial, at, fault, span)}`;
-  return { ...trial, steps, faults: [...trial.faults, fault], from: "packet" in fault ? at + 1 : at, key };
+  const from = "packet" in fault ? at + 1 : at;
+  return { ...trial, steps, faults: [...trial.faults, fault], from, key };
 }
 
 /** The features in which two faults must differ to count as dissimilar. */
@@ -126,54 +129,6 @@ function similarityKey(trial: FaultTrial, at: number, fault: ProgramStep, span: 
 }
 
 /** The client cannot know whether its write has happened, which is the hardest case to handle. */
-function losesWrite(fault: ProgramStep): boolean {
+export function losesWrite(fault: ProgramStep): boolean {
   return fault.act === "lose" && /^(?:create|delete|setData|multi)/.test(fault.packet);
-}
-
-/*
- * A trial's rank is the number of earlier trials with its key, adjusted by these two. The lowest rank is
- * tried first.
- */
-const rankPerDistance = 0.25;
-const lostWriteBonus = 0.5;
-
-/** While single faults wait, only one in this many trials is a slow scenario. */
-const slowScenarioPeriod = 3;
-
-/**
- * The trials that remain. Those with fewer faults come first, and among them those that are least like
- * earlier ones.
- */
-export class TrialQueue {
-  /** How many trials with no, one and two faults were ever added. */
-  readonly totals: number[] = [0, 0, 0];
-  #turn = 0;
-  readonly #countsByKey = new Map<string, number>();
-  /** By the number of faults. */
-  readonly #waiting: { readonly trial: FaultTrial; readonly rank: number }[][] = [[], [], []];
-
-  add(trials: readonly FaultTrial[]): void {
-    for (const [i, trial] of trials.entries()) {
-      const similarCount = this.#countsByKey.get(trial.key) ?? 0;
-      this.#countsByKey.set(trial.key, similarCount + 1);
-      this.totals[trial.faults.length]!++;
-      // A second fault is most promising soon after the first.
-      const distance = trial.faults.length > 1 ? i * rankPerDistance : 0;
-      const rank = similarCount + distance - (trial.faults.some(losesWrite) ? lostWriteBonus : 0);
-      this.#waiting[trial.faults.length]!.push({ trial, rank });
-    }
-  }
-
-  get isEmpty(): boolean {
-    return this.#waiting.every(({ length }) => length === 0);
-  }
-
-  take(): FaultTrial | undefined {
-    const [scenarios = [], singles = []] = this.#waiting;
-    // The slow scenarios must not use up a short search.
-    const isNextSlow = scenarios[0]?.trial.from === noMoreFaults;
-    const prefersSingleFault = isNextSlow && singles.length > 0 && ++this.#turn % slowScenarioPeriod !== 0;
-    const waiting = prefersSingleFault ? singles : this.#waiting.find(({ length }) => length > 0);
-    return waiting?.sort((one, other) => one.rank - other.rank).shift()?.trial;
-  }
 }
