@@ -1,81 +1,6 @@
 import { copiesIn } from "../faults/program-steps.ts";
 import { effective, type Candidate, type Fails } from "./candidate.ts";
-
-/**
- * Finds a subset of `items` that still fails and from which no single item can be removed. `items` themselves
- * must fail. This is ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input"
- * (IEEE TSE 28(2), 2002), figure 5.
- *
- * Differs: nothing is tried twice (`fails` remembers the results), and the empty subset is tried first,
- * because many failures need no item. `isOver` ends the search early.
- */
-export async function ddmin<T>(
-  items: readonly T[],
-  fails: (part: readonly T[]) => Promise<boolean>,
-  isOver: () => boolean = () => false,
-): Promise<readonly T[]> {
-  if (items.length === 0 || (!isOver() && (await fails([])))) return [];
-  let failing = items;
-  let granularity = 2;
-  while (failing.length >= 2 && !isOver()) {
-    const parts = split(failing, granularity);
-    const subset = await firstFailing(parts, fails, isOver);
-    if (subset !== undefined) {
-      failing = subset;
-      granularity = 2;
-      continue;
-    }
-    // With two parts, each is the complement of the other.
-    const complements =
-      granularity === 2 ? [] : parts.map((part) => failing.filter((item) => !part.includes(item)));
-    const complement = await firstFailing(complements, fails, isOver);
-    if (complement !== undefined) {
-      failing = complement;
-      granularity = Math.max(granularity - 1, 2);
-    } else if (granularity < failing.length) granularity = Math.min(failing.length, 2 * granularity);
-    else break;
-  }
-  return failing;
-}
-
-async function firstFailing<T>(
-  parts: readonly (readonly T[])[],
-  fails: (part: readonly T[]) => Promise<boolean>,
-  isOver: () => boolean,
-): Promise<readonly T[] | undefined> {
-  for (const part of parts) {
-    if (isOver()) return undefined;
-    if (await fails(part)) return part;
-  }
-  return undefined;
-}
-
-/** Splits `items` into `count` parts of about the same size, none of them empty. */
-function split<T>(items: readonly T[], count: number): readonly (readonly T[])[] {
-  return Array.from({ length: count }, (_, i) =>
-    items.slice(Math.floor((i * items.length) / count), Math.floor(((i + 1) * items.length) / count)),
-  );
-}
-
-/**
- * Finds the smallest number from `min` to `max` for which `fails` is true, by binary search. `max` must fail.
- * If `fails` is not monotonic, the result fails but may not be the smallest.
- */
-export async function smallestFailing(
-  min: number,
-  max: number,
-  fails: (value: number) => Promise<boolean>,
-  isOver: () => boolean = () => false,
-): Promise<number> {
-  let low = min;
-  let failing = max;
-  while (low < failing && !isOver()) {
-    const middle = Math.floor((low + failing) / 2);
-    if (await fails(middle)) failing = middle;
-    else low = middle + 1;
-  }
-  return failing;
-}
+import { ddmin, smallestFailing } from "./minimize.ts";
 
 /**
  * Durations are shortened in steps of this many ms. Smaller steps are less than the variation of real time.
@@ -92,37 +17,88 @@ export async function shrinkByDeltaDebugging(
   fails: Fails,
   isOver: () => boolean,
 ): Promise<Candidate> {
-  let smallest = failing;
-  const attempt = async (candidate: Candidate): Promise<boolean> => {
-    if (!(await fails(candidate))) return false;
-    smallest = candidate;
-    return true;
-  };
-  /** Shortens a duration by binary search. `changed` returns the smallest candidate with another duration. */
-  const shorten = async (ms: number, minMs: number, changed: (ms: number) => Candidate): Promise<void> => {
+  const shrinker = new Shrinker(failing, fails, isOver);
+  await shrinker.removeFaultsAndSteps();
+  await shrinker.startFaultsSooner();
+  await shrinker.shortenRun();
+  await shrinker.shortenFaults();
+  await shrinker.removeClients();
+  return shrinker.smallest;
+}
+
+/** Each method varies one thing in the smallest failing candidate, and keeps every variation that fails. */
+class Shrinker {
+  smallest: Candidate;
+  readonly #fails: Fails;
+  readonly #isOver: () => boolean;
+
+  constructor(failing: Candidate, fails: Fails, isOver: () => boolean) {
+    this.smallest = failing;
+    this.#fails = fails;
+    this.#isOver = isOver;
+  }
+
+  async removeFaultsAndSteps(): Promise<void> {
+    await ddmin(this.smallest.faults, (faults) => this.#tryChange({ faults }), this.#isOver);
+    await ddmin(this.smallest.steps, (steps) => this.#tryChange({ steps }), this.#isOver);
+    this.smallest = effective(this.smallest);
+  }
+
+  async startFaultsSooner(): Promise<void> {
+    for (const position of this.smallest.faults.keys()) {
+      const { faults } = this.smallest;
+      const earliestMs = faults[position - 1]?.startMs ?? 0;
+      const gap = { ms: faults[position]!.startMs - earliestMs, minMs: 0 };
+      await this.#shorten(gap, (gapMs) => sooner(this.smallest, position, earliestMs + gapMs));
+    }
+  }
+
+  async shortenRun(): Promise<void> {
+    await this.#shorten({ ms: this.smallest.durationMs, minMs: stepMs }, (durationMs) => ({ durationMs }));
+  }
+
+  async shortenFaults(): Promise<void> {
+    for (const [position, fault] of this.smallest.faults.entries()) {
+      await this.#shorten({ ms: fault.holdMs, minMs: stepMs }, (holdMs) => ({
+        faults: this.smallest.faults.with(position, { ...fault, holdMs }),
+      }));
+    }
+  }
+
+  async removeClients(): Promise<void> {
+    // A step such as "c2 joins" needs three clients.
+    const programSteps = this.smallest.steps.filter((step) => step.do === "program");
+    const clientsMin = Math.max(1, copiesIn(programSteps));
+    await smallestFailing(
+      clientsMin,
+      this.smallest.clients,
+      (clients) => this.#tryChange({ clients }),
+      this.#isOver,
+    );
+  }
+
+  /** Shortens a duration by binary search. `changeTo` gives the change that sets another duration. */
+  async #shorten(
+    { ms, minMs }: { readonly ms: number; readonly minMs: number },
+    changeTo: (ms: number) => Partial<Candidate>,
+  ): Promise<void> {
     const steps = Math.ceil(ms / stepMs);
     const stepsMin = Math.min(minMs / stepMs, steps);
-    await smallestFailing(stepsMin, steps, (count) => attempt(changed(count * stepMs)), isOver);
-  };
-  await ddmin(failing.faults, (faults) => attempt({ ...smallest, faults }), isOver);
-  await ddmin(failing.steps, (steps) => attempt({ ...smallest, steps }), isOver);
-  smallest = effective(smallest);
-  for (const position of smallest.faults.keys()) {
-    const { startMs } = smallest.faults[position]!;
-    const earliestMs = position === 0 ? 0 : smallest.faults[position - 1]!.startMs;
-    await shorten(startMs - earliestMs, 0, (gapMs) => sooner(smallest, position, earliestMs + gapMs));
+    await smallestFailing(
+      stepsMin,
+      steps,
+      (count) => this.#tryChange(changeTo(count * stepMs)),
+      this.#isOver,
+    );
   }
-  await shorten(smallest.durationMs, stepMs, (durationMs) => ({ ...smallest, durationMs }));
-  for (const position of smallest.faults.keys()) {
-    const fault = smallest.faults[position]!;
-    await shorten(fault.holdMs, stepMs, (holdMs) => ({
-      ...smallest,
-      faults: smallest.faults.with(position, { ...fault, holdMs }),
-    }));
+
+  /** Returns true if the changed candidate still fails. */
+  async #tryChange(change: Partial<Candidate>): Promise<boolean> {
+    const candidate = { ...this.smallest, ...change };
+    const stillFails = await this.#fails(candidate);
+    if (stillFails) this.smallest = candidate;
+    return stillFails;
   }
-  const clientsMin = Math.max(1, copiesIn(smallest.steps.filter((step) => step.do === "program")));
-  await smallestFailing(clientsMin, smallest.clients, (clients) => attempt({ ...smallest, clients }), isOver);
-  return smallest;
 }
 
 /**

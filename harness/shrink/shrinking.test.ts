@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { TimedFault } from "../faults/schedule.ts";
-import { ddmin, shrinkByDeltaDebugging, smallestFailing } from "./by-delta-debugging.ts";
+import { shrinkByDeltaDebugging } from "./by-delta-debugging.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
+import { ddmin, smallestFailing } from "./minimize.ts";
 
 /** Every part of a few items, by definition: the slow twin of ddmin. */
 function partsOf<T>(items: readonly T[]): readonly (readonly T[])[] {
