@@ -1,76 +1,9 @@
-import { InvalidArgumentError, Option, type Command } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type { Outcome } from "../../checkers/index.ts";
-import { InputError } from "../../model/errors.ts";
 import { redact, redactData } from "../../model/secrets.ts";
 import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
-import { hintOfNames, nearest } from "./names.ts";
-
-/** Options that people look for under another name, such as that of Jepsen or TLC. */
-const synonyms: ReadonlyMap<string, string> = new Map([
-  ["--duration", "--time"],
-  ["--time-limit", "--time"],
-  ["--timeout", "--time"],
-  ["--nemesis", "--faults"],
-  ["--concurrency", "--clients"],
-  ["--nodes", "--servers"],
-  ["--model", "--as"],
-  ["--type", "--as"],
-  ["--output", "--results"],
-  ["--docker", "--cluster docker"],
-  ["--embedded", "--cluster embedded"],
-  ["--plain", "--unreduced"],
-  ["--defect", "--variant"],
-  ["--mistake", "--variant"],
-  ["--version", "--release"],
-  ["--workers", "--processors"],
-  ["--schedule", "--write-schedule"],
-]);
-
-/**
- * Makes a command throw InputError for wrong usage instead of printing it and ending the process. `words` is
- * what a user types for the command: "explore zab". `--help` still ends with a CommanderError with exit code
- * 0.
- */
-export function throwsWrongUsage(command: Command, words: string = command.name()): Command {
-  const see = `see: ${words === "zabcheck" ? words : `zabcheck ${words}`} --help`;
-  command.showSuggestionAfterError(false);
-  return command.configureOutput({ outputError: () => {} }).exitOverride((error) => {
-    if (error.exitCode === 0) throw error;
-    const text = error.message.replace(/^error: /, "");
-    // "option '--servers <n>' argument '99' is invalid. expected ..."
-    const [, value, expected] = /^([^]*? is invalid)(?: for argument '\w*')?\. ([^]*)$/.exec(text) ?? [];
-    if (value !== undefined && expected !== undefined) throw new InputError(value, expected, error);
-    const unknown = /^unknown option '(--[\w-]+)/.exec(text)?.[1];
-    const hint = unknown === undefined ? undefined : suggestOption(command, unknown, see);
-    throw new InputError(text, hint ?? suggestList(command, error.code) ?? see, error);
-  });
-}
-
-/** Commander's own suggestions would miss the options that only `--help-all` shows. */
-function suggestOption(command: Command, unknown: string, see: string): string | undefined {
-  const flags = command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
-  const synonym = synonyms.get(unknown);
-  if (synonym !== undefined && flags.includes(synonym.split(" ")[0]!)) return `use ${synonym}`;
-  const withoutDashes = (flag: string): string => flag.replace(/^--/, "");
-  const name = nearest(withoutDashes(unknown), flags.map(withoutDashes));
-  return name === undefined ? undefined : `did you mean --${name}? ${see}`;
-}
-
-/** For a list that was typed with spaces: `--faults partition kill`. */
-function suggestList(command: Command, errorCode: string): string | undefined {
-  if (errorCode !== "commander.excessArguments") return undefined;
-  const typed = command.parent?.args ?? [];
-  for (const { long = "", flags } of command.options) {
-    if (!flags.endsWith("<list>") || !typed.includes(long)) continue;
-    const following = typed.slice(typed.indexOf(long) + 1);
-    const end = following.findIndex((word) => word.startsWith("-"));
-    const items = end === -1 ? following : following.slice(0, end);
-    if (items.length > 1)
-      return `use commas without spaces: ${long} ${items.join(",").replaceAll(/,+/g, ",")}`;
-  }
-  return undefined;
-}
+import { hintOfNames } from "./names.ts";
 
 /** An option whose default is written as a user would type it, so that `--help` shows valid input. */
 export function optionWithDefault<T>(
@@ -89,25 +22,24 @@ export function resultsOption(description = "folder with the results"): Option {
   return new Option("--results <folder>", description).default(defaultResults);
 }
 
-/**
- * Parsers of option values, for commander's `.option(flags, text, parser)`. Their errors become wrong usage
- * (exit code 64).
- */
+// The parsers below are for commander's `.option(flags, text, parser)`. Their errors become wrong usage.
 
 const durationUnitsMs: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 const durationMsMax = 1000 * durationUnitsMs["h"]!;
 
-/** Converts a number with a unit, such as "1.5h", to a whole number of base units. NaN for any other text. */
-function parseQuantity(text: string, units: { readonly [unit: string]: number }): number {
+/** Converts a number with a unit, such as "1.5h", to a positive whole number of base units, if it is one. */
+function parseQuantity(text: string, units: { readonly [unit: string]: number }): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([a-z]+)$/.exec(text) ?? [];
-  return Object.hasOwn(units, unit) ? Math.round(Number(number) * units[unit]!) : Number.NaN;
+  if (!Object.hasOwn(units, unit)) return undefined;
+  const quantity = Math.round(Number(number) * units[unit]!);
+  return Number.isSafeInteger(quantity) && quantity > 0 ? quantity : undefined;
 }
 
 /** Converts "250ms", "60s", "5m" or "1.5h" to milliseconds. Must be more than 0. */
 export function parseDurationMs(text: string): number {
   const durationMs = parseQuantity(text, durationUnitsMs);
-  if (!Number.isSafeInteger(durationMs) || durationMs <= 0 || durationMs > durationMsMax) {
+  if (durationMs === undefined || durationMs > durationMsMax) {
     throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h");
   }
   return durationMs;
@@ -129,7 +61,7 @@ const sizeUnitsBytes: { readonly [unit: string]: number } = { k: 2 ** 10, m: 2 *
 export function parseSizeBytes(text: string): number {
   // "4GB" means "4g".
   const sizeBytes = parseQuantity(text.toLowerCase().replace(/b$/, ""), sizeUnitsBytes);
-  if (!Number.isSafeInteger(sizeBytes) || sizeBytes <= 0) {
+  if (sizeBytes === undefined) {
     throw new InvalidArgumentError("expected a size such as 512m or 4g");
   }
   return sizeBytes;

@@ -16,30 +16,39 @@ export function nearest(name: string, names: readonly string[]): string | undefi
   const ranked = names
     .map((candidate) => ({ candidate, distance: editDistance(typed, candidate.toLowerCase()) }))
     .toSorted((a, b) => a.distance - b.distance);
-  const best =
-    ranked.find(({ distance }) => distance <= 1) ??
-    ranked.find(
-      ({ candidate }) => typed.length >= partLengthMin && candidate.toLowerCase().includes(typed),
-    ) ??
-    ranked.find(({ distance }) => distance <= typed.length / 2);
-  return best?.candidate;
+
+  const withTypo = ranked.find(({ distance }) => distance <= 1);
+  if (withTypo !== undefined) return withTypo.candidate;
+
+  const shortened = ranked.find(({ candidate }) => candidate.toLowerCase().includes(typed));
+  if (shortened !== undefined && typed.length >= partLengthMin) return shortened.candidate;
+
+  return ranked.find(({ distance }) => distance <= typed.length / 2)?.candidate;
 }
 
 /** Levenshtein distance, in which a swap of two neighbours is one edit (optimal string alignment). */
 function editDistance(a: string, b: string): number {
-  const rows = [Array.from({ length: b.length + 1 }, (_, j) => j)];
-  for (let i = 1; i <= a.length; i++) {
-    const above = rows[i - 1]!;
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const substitution = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      const isSwap = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      const swap = isSwap ? rows[i - 2]![j - 2]! + 1 : Infinity;
-      row.push(Math.min(substitution, swap, above[j]! + 1, row[j - 1]! + 1));
-    }
-    rows.push(row);
+  const table: number[][] = [];
+  /** The distance between the first `i` letters of `a` and the first `j` letters of `b`. */
+  const distance = (i: number, j: number): number => table[i]![j]!;
+
+  const computeDistance = (i: number, j: number): number => {
+    if (i === 0 || j === 0) return i + j;
+    const deletion = distance(i - 1, j) + 1;
+    const insertion = distance(i, j - 1) + 1;
+    const substitution = distance(i - 1, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1);
+    const withoutSwap = Math.min(deletion, insertion, substitution);
+
+    const areLastTwoSwapped = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+    return areLastTwoSwapped ? Math.min(withoutSwap, distance(i - 2, j - 2) + 1) : withoutSwap;
+  };
+
+  for (let i = 0; i <= a.length; i++) {
+    const row: number[] = [];
+    table.push(row);
+    for (let j = 0; j <= b.length; j++) row.push(computeDistance(i, j));
   }
-  return rows[a.length]![b.length]!;
+  return distance(a.length, b.length);
 }
 
 /** Whether a word names a module, such as `./my-model.js`, rather than something built in. */

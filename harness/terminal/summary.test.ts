@@ -32,7 +32,10 @@ test("wrapped text fits the screen, and loses no word unless it says so", () => 
   const words = fc.array(fc.stringMatching(/^[a-z]{1,40}$/), { minLength: 1, size: "large" });
   fc.assert(
     fc.property(words, (all) => {
-      const [whole, cut] = [wrap("holds     ", all.join(" ")), wrap("holds     ", all.join(" "), 2)];
+      const [whole, cut] = [
+        wrap("holds     ", all.join(" ")),
+        wrap("holds     ", all.join(" "), { linesMax: 2 }),
+      ];
       expect(whole.join(" ").split(/ +/)).toEqual(["holds", ...all]);
       expect(cut.at(-1)!.endsWith("…")).toBe(whole.length > 2);
       for (const line of [...whole, ...cut]) expect(line.length).toBeLessThanOrEqual(columnsMax);

@@ -44,12 +44,21 @@ export function printSummary(
 /** The width of the screen. */
 export const columnsMax = 100;
 
+/** Like `wrap`, for a text without a head. */
+export function paragraph(text: string): readonly string[] {
+  return wrap("", text);
+}
+
 /**
  * Breaks a text into lines that fit the screen. The first begins with `head`, and the others are indented as
  * far. Text beyond `linesMax` is replaced by "…". A word that is longer than a line, such as a path, stays
  * whole. Control characters are data, and must not reach the terminal.
  */
-export function wrap(head: string, text: string, linesMax: number = Infinity): readonly string[] {
+export function wrap(
+  head: string,
+  text: string,
+  { linesMax = Infinity }: { readonly linesMax?: number } = {},
+): readonly string[] {
   const room = columnsMax - head.length;
   const printable = text
     .trim()
