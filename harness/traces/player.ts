@@ -10,7 +10,7 @@ import {
   type RecipeEvent,
   type RecipeRequest,
 } from "../../model/recipes/index.ts";
-import { resultOf, znodeRequest } from "../clients/recipe-client.ts";
+import { resultOf, znodeRequest } from "../clients/recipe-requests.ts";
 import type { TraceStage } from "./stage.ts";
 import { OffScript, type SteppedSession } from "./stepped-session.ts";
 

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/cluster.ts";
 import {
   sessionEventDraft,
@@ -8,29 +9,15 @@ import {
   type WatchEvent,
   type ZnodeResponse,
   type ZnodeRequest,
-  type Zxid,
 } from "../../model/index.ts";
 import type { TraceStage } from "./stage.ts";
+import { SteppedWatches } from "./stepped-watches.ts";
 
 /** Thrown if the servers do something else than the script says, so that it cannot continue. */
 export class OffScript extends Error {}
 
 /** Only the script may end a session or lose a request, however busy the machine is. */
 const longTimeouts = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
-
-interface Watch {
-  readonly kind: "data" | "exists" | "children";
-  readonly path: string;
-  /** Of the read that set it. */
-  readonly zxid: Zxid;
-}
-
-const firedBy: { readonly [type: string]: readonly Watch["kind"][] } = {
-  NodeCreated: ["exists"],
-  NodeDataChanged: ["data"],
-  NodeChildrenChanged: ["children"],
-  NodeDeleted: ["data", "children"],
-};
 
 /**
  * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch
@@ -50,11 +37,9 @@ export class SteppedSession {
   /** The open request. It has a reply once it was served. */
   #pending: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
   #isEnded = false;
-  #watches: Watch[] = [];
+  readonly #watches = new SteppedWatches();
   /** Events that the server has sent, and that count as still in the network. */
   #inTransit: WatchEvent[] = [];
-  /** Recorded events that the caller has not taken yet, with the watches that they used up. */
-  #arrived: { readonly event: WatchEvent; readonly watches: readonly Watch[] }[] = [];
 
   constructor(stage: TraceStage, server: ServerName, nextProcess: () => number) {
     this.#stage = stage;
@@ -83,10 +68,11 @@ export class SteppedSession {
     const result = await this.#stage.connect({
       server: this.#server,
       ...longTimeouts,
-      ...(resume && { resume }),
+      ...omitUndefined({ resume }),
       onEvent,
     });
     if (!result.connected) throw new OffScript(`no connection to ${this.#server}: ${result.reason}`);
+
     this.#connection = result.client;
     this.#credentials = result.client.credentials;
     const handshake = {
@@ -96,10 +82,11 @@ export class SteppedSession {
     };
     this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
 
-    // Each watch has its own zxid, so it needs its own request. No event can use it up before that.
+    // Each watch has its own zxid, so it needs its own request. It is held again only from that request on,
+    // so that an event for another watch cannot use it up.
     const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
-    for (const watch of this.#watches.splice(0)) {
-      this.#watches.push(watch);
+    for (const watch of this.#watches.takeAll()) {
+      this.#watches.restore(watch);
       await this.perform({ op: "setWatches", relativeZxid: watch.zxid, ...none, [watch.kind]: [watch.path] });
     }
   }
@@ -128,9 +115,7 @@ export class SteppedSession {
     this.#pending = undefined;
     this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#origin, { synced }));
     const response = responseIn(reply!);
-    const watch = watchOf(request, response);
-    if (watch && !this.#watches.some(({ kind, path }) => kind === watch.kind && path === watch.path))
-      this.#watches.push(watch);
+    this.#watches.addFrom(request, response);
     return response;
   }
 
@@ -152,15 +137,13 @@ export class SteppedSession {
   /** Delivers this watch event. The server must have sent it. */
   async takeEvent(type: WatchEvent["type"], path: string): Promise<void> {
     await this.catchUp();
-    const at = this.#arrived.findIndex(({ event }) => event.type === type && event.path === path);
-    if (at === -1) throw new OffScript(`${this.#server} has not sent ${type} ${path}`);
-    this.#arrived.splice(at, 1);
+    const hasArrived = this.#watches.takeEvent(type, path);
+    if (!hasArrived) throw new OffScript(`${this.#server} has not sent ${type} ${path}`);
   }
 
   /** Loses the connection, with the open request or its reply, and with the events that were not taken. */
   disconnect(reason: string): void {
-    // The client has not seen these events, so it still has their watches.
-    this.#watches.unshift(...this.#arrived.splice(0).flatMap(({ watches }) => watches));
+    this.#watches.loseEvents();
     this.#closeConnection(reason);
   }
 
@@ -168,7 +151,7 @@ export class SteppedSession {
   async end(): Promise<void> {
     await this.catchUp();
     this.#closeConnection("the session is being ended");
-    this.#watches = [];
+    this.#watches.takeAll();
     await this.perform({ op: "closeSession" });
     this.#closeConnection("the session was closed");
     this.#isEnded = true;
@@ -192,7 +175,7 @@ export class SteppedSession {
     if (this.#connection === undefined) return;
     if (this.#pending !== undefined) {
       const { request, synced, reply } = this.#pending;
-      const xid = reply?.outcome === "answered" && { xid: reply.xid };
+      const xid = reply?.outcome === "answered" ? { xid: reply.xid } : {};
       const invocation = znodeInvocation(this.#process, request, { synced });
       this.#stage.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
       this.#process = this.#nextProcess();
@@ -200,17 +183,14 @@ export class SteppedSession {
     this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#credentials = this.#connection.credentials;
     this.#connection.disconnect();
-    this.#connection = this.#pending = undefined;
+    this.#connection = undefined;
+    this.#pending = undefined;
   }
 
   #recordEvents(): void {
     for (const event of this.#inTransit.splice(0)) {
       this.#stage.record(watchEventDraft(event, this.#origin));
-      const watches = this.#watches.filter(
-        ({ kind, path }) => path === event.path && firedBy[event.type]?.includes(kind),
-      );
-      this.#watches = this.#watches.filter((watch) => !watches.includes(watch));
-      this.#arrived.push({ event, watches });
+      this.#watches.fire(event);
     }
   }
 }
@@ -218,11 +198,4 @@ export class SteppedSession {
 function responseIn(reply: RequestOutcome): ZnodeResponse {
   if (reply.outcome !== "answered") throw new OffScript(`a request got no reply: ${reply.reason}`);
   return reply.response;
-}
-
-function watchOf(request: ZnodeRequest, { error, zxid }: ZnodeResponse): Watch | undefined {
-  if (!("watch" in request) || request.watch !== true) return undefined;
-  const { op, path } = request;
-  if (error === null) return { kind: op === "getChildren" ? "children" : "data", path, zxid };
-  return op === "exists" ? { kind: "exists", path, zxid } : undefined;
 }
