@@ -13,7 +13,7 @@ import {
   openAcl,
   permission,
 } from "../../model/index.ts";
-import { filled, root } from "./workload.ts";
+import { filled, root, anyVersion } from "./workload.ts";
 
 export const apiRoot: string = `${root}/api`;
 
@@ -98,7 +98,8 @@ export class ApiRequests {
 
   /** Takes note of a successful response, so that later requests can name its version or its znode. */
   learn(request: ClientRequest, { path: created, stat }: ZnodeResult): void {
-    if ("path" in request && request.path.startsWith(places.tree) && stat !== undefined)
+    if (!("path" in request)) return;
+    if (request.path.startsWith(places.tree) && stat !== undefined)
       this.#versions.set(request.path, stat.version);
     if (request.op === "create" && created?.startsWith(places.queue) === true) this.#items.push(created);
   }
@@ -117,7 +118,12 @@ export class ApiRequests {
         };
       case "succeedingMulti": {
         // Most random multis with several parts fail, and so change nothing.
-        const change = { op: "setData", path: places.tree, data: this.#unique(), version: -1 } as const;
+        const change = {
+          op: "setData",
+          path: places.tree,
+          data: this.#unique(),
+          version: anyVersion,
+        } as const;
         return {
           op: "multi",
           operations: random.chance(0.5) ? [change, ephemeralItem] : [ephemeralItem, change],
@@ -189,14 +195,13 @@ export class ApiRequests {
   drawLarge(): ClientRequest {
     const path = places.large;
     if (this.#random.chance(0.5)) return { op: "getData", path };
-    return { op: "setData", path, data: filled(this.#unique(), this.#largeBytes), version: -1 };
+    return { op: "setData", path, data: filled(this.#unique(), this.#largeBytes), version: anyVersion };
   }
 
   /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */
   #drawPath(): string {
-    const names = Array.from({ length: this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]) }, () =>
-      this.#random.pick(["a", "ab"]),
-    );
+    const depth = this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]);
+    const names = Array.from({ length: depth }, () => this.#random.pick(["a", "ab"]));
     return [places.tree, ...names].join("/");
   }
 
@@ -207,7 +212,8 @@ export class ApiRequests {
     if (op === "delete") return { op, path, version: this.#drawVersion(path) };
     if (op === "setData") return { op, path, data, version: this.#drawVersion(path) };
     const mode = random.chance(0.25) ? "ephemeral" : "persistent";
-    return { op, path, data, mode, ...(random.chance(0.3) ? { acl: random.pick(acls) } : {}) };
+    const request = { op, path, data, mode } as const;
+    return random.chance(0.3) ? { ...request, acl: random.pick(acls) } : request;
   }
 
   #drawSubRequest(): SubRequest {
@@ -225,7 +231,7 @@ export class ApiRequests {
   }
 
   #drawVersion(path: string): number {
-    return this.#random.chance(0.6) ? -1 : (this.#versions.get(path) ?? 0);
+    return this.#random.chance(0.6) ? anyVersion : (this.#versions.get(path) ?? 0);
   }
 
   #drawQueueRequest(): ClientRequest {
@@ -234,14 +240,17 @@ export class ApiRequests {
     const op = random.weighted({ list: 1, getACL: items.length > 0 ? 1 : 0, passing: 3, change: 5 });
     if (op === "list") return { op: "getChildren", path: places.queue, watch: true };
     if (op === "getACL") return { op, path: random.pick(items) };
+
     const create = { op: "create", data: this.#unique(), acl: this.#newAcl() } as const;
     if (op === "passing") {
-      // It leaves a gap in the table of ACLs. A server that restarts then numbers the later ones differently.
+      // A znode that is created and deleted at once leaves a gap in the table of ACLs. A server that restarts
+      // then numbers the later ones differently.
       const path = `${places.queue}/passing`;
-      const remove = { op: "delete", path, version: -1 } as const;
+      const remove = { op: "delete", path, version: anyVersion } as const;
       return { op: "multi", operations: [{ ...create, path, mode: "persistent" }, remove] };
     }
-    if (items.length > rememberedMax) return { op: "delete", path: items.shift()!, version: -1 };
+
+    if (items.length > rememberedMax) return { op: "delete", path: items.shift()!, version: anyVersion };
     const mode = random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
     return { ...create, path: `${places.queue}/item-`, mode };
   }
@@ -250,34 +259,37 @@ export class ApiRequests {
     const random = this.#random;
     if (random.chance(0.3))
       return { op: "getData", path: `/zookeeper/quota${places.counted}/zookeeper_stats` };
-    return this.#drawWrite(
-      `${random.chance(0.2) ? places.full : places.counted}/${random.pick(["a", "b", "a/a"])}`,
-    );
+    const parent = random.chance(0.2) ? places.full : places.counted;
+    return this.#drawWrite(`${parent}/${random.pick(["a", "b", "a/a"])}`);
   }
 
-  /**
-   * Containers and TTL znodes have unique names, because the leader deletes by name what it has chosen
-   * earlier.
-   */
+  /** A *lease* is a container or a TTL znode, which the leader deletes by itself. */
   #drawLeaseRequest(): ClientRequest {
     const random = this.#random;
-    if (this.#leases.length === 0 || random.chance(0.2)) {
-      const path = `${places.leases}/${this.#unique()}`;
-      if (this.#leases.push(path) > rememberedMax / 2) this.#leases.shift();
-      const lease: CreateRequest =
-        this.#traits.extendedTypes && random.chance(0.5)
-          ? { op: "create", path, data: "", mode: "persistent-ttl", ttlMs: random.between(100, 3000) }
-          : { op: "create", path, data: "", mode: "container" };
-      const guarded = { ...lease, acl: this.#newAcl() };
-      return random.chance(0.3) ? { op: "multi", operations: [guarded] } : guarded;
-    }
+    if (this.#leases.length === 0 || random.chance(0.2)) return this.#drawNewLease();
+
     const path = random.pick(this.#leases);
     return random.pick<ClientRequest>([
       { op: "create", path: `${path}/child`, data: "", mode: "ephemeral" },
-      { op: "delete", path: `${path}/child`, version: -1 },
-      { op: "setData", path, data: this.#unique(), version: -1 },
+      { op: "delete", path: `${path}/child`, version: anyVersion },
+      { op: "setData", path, data: this.#unique(), version: anyVersion },
       { op: "exists", path, watch: true },
     ]);
+  }
+
+  /** Each lease has a unique name, because the leader deletes by name what it has chosen earlier. */
+  #drawNewLease(): ClientRequest {
+    const random = this.#random;
+    const path = `${places.leases}/${this.#unique()}`;
+    this.#leases.push(path);
+    if (this.#leases.length > rememberedMax / 2) this.#leases.shift();
+
+    const lease: CreateRequest =
+      this.#traits.extendedTypes && random.chance(0.5)
+        ? { op: "create", path, data: "", mode: "persistent-ttl", ttlMs: random.between(100, 3000) }
+        : { op: "create", path, data: "", mode: "container" };
+    const guarded = { ...lease, acl: this.#newAcl() };
+    return random.chance(0.3) ? { op: "multi", operations: [guarded] } : guarded;
   }
 
   #drawQuery(path: string): QueryRequest {

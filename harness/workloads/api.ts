@@ -7,7 +7,7 @@ import type { Worker } from "../clients/worker.ts";
 import { ApiRequests, apiRoot, places, quotas, ephemeralPrefix } from "./api-requests.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
-import { type Workload, root } from "./workload.ts";
+import { type Workload, root, anyVersion } from "./workload.ts";
 
 export interface ApiOptions {
   /** The number of znodes that only make the tree large. */
@@ -68,19 +68,21 @@ export const api: Workload<ApiOptions> = {
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
       // Each request of a burst counts towards the run's rate.
       for (let paced = 1; paced < length; paced++) await worker.pace();
-      await sendBurst(worker, session, requests, length, lateUpgrade === 1);
+      await sendBurst(worker, session, requests, { length, upgradesLate: lateUpgrade === 1 });
       const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
       if (next !== "stay") await session[next]();
     }
+
+    const sendsLoneCheck = loneCheck === 1 && number === 0;
     const endpoints = [...(context.cluster.endpoints?.().values() ?? [])];
-    if (loneCheck === 1 && number === 0 && endpoints.length > 0) await sendLoneCheck(random.pick(endpoints));
+    if (sendsLoneCheck && endpoints.length > 0) await sendLoneCheck(random.pick(endpoints));
     return () => awaitCollection(worker, session);
   },
 
   async read(session) {
     await session.perform({ op: "getChildren", path: places.tree }, { synced: true });
     const queue = await session.perform({ op: "getChildren", path: places.queue }, { synced: true });
-    // No digest covers ACLs, and each item has its own.
+    // The servers' digests do not cover ACLs, so only reading them shows whether servers differ in them.
     const items = queue.type === "ok" ? (queue.response.result.children ?? []) : [];
     await session.pipeline(
       items.slice(0, itemsReadMax).map((name) => ({ op: "getACL", path: `${places.queue}/${name}` })),
@@ -130,8 +132,7 @@ async function sendBurst(
   worker: Worker,
   session: Session,
   requests: ApiRequests,
-  length: number,
-  upgradesLate: boolean,
+  { length, upgradesLate }: { readonly length: number; readonly upgradesLate: boolean },
 ): Promise<void> {
   const { random, context } = worker;
   const manner = random.weighted({
@@ -143,19 +144,22 @@ async function sendBurst(
   });
   const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
   if (manner === "closes") {
-    // The whole life of some sessions is one pipeline.
+    // Sometimes the old session is closed first, so that this burst is the whole life of a new one.
     if (random.chance(0.3)) await session.close();
     const mayCreateAfterClose = upgradesLate || !context.traits.localSessions;
     const afterClose = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
     burst.push(...requests.drawEphemerals(), { op: "closeSession" });
     burst.push(...afterClose.filter((request) => mayCreateAfterClose || !createsEphemeral(request)));
   }
+
   if (!(await session.connect())) return;
   const responses = session.pipeline(burst);
   if (manner === "impatient") await leaveIfSlow(worker, session, responses);
   if (manner === "moves") await context.sleep(1).then(() => session.move());
-  for (const [i, performed] of (await responses).entries())
-    if (performed.type === "ok") requests.learn(burst[i]!, performed.response.result);
+
+  for (const [index, performed] of (await responses).entries()) {
+    if (performed.type === "ok") requests.learn(burst[index]!, performed.response.result);
+  }
   if (manner === "closes") await session.close();
 }
 
@@ -173,7 +177,8 @@ async function leaveIfSlow(
     responses.then(() => false),
     context.sleep(slowResponseMs).then(() => true),
   ]);
-  if (isSlow && server !== undefined && session.connectedTo === server) session.move();
+  const isStillOnServer = server !== undefined && session.connectedTo === server;
+  if (isSlow && isStillOnServer) session.move();
 }
 
 /**
@@ -224,7 +229,7 @@ async function createExpiringZnodes(
       op: "multi",
       operations: [
         { op: "create", path: child, data: "", mode: "persistent" },
-        { op: "delete", path: child, version: -1 },
+        { op: "delete", path: child, version: anyVersion },
       ],
     },
   ]);

@@ -1,11 +1,11 @@
 import { checkAppendLists } from "../../checkers/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
-import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { createIfAbsent, existsAfter } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, weight } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
 const listPrefix = `${root}/list-`;
 
@@ -55,6 +55,7 @@ export const appendList: Workload<AppendListOptions> = {
 
   async read(session, _server, { keys }) {
     for (let key = 0; key < keys; key++) {
+      // The number of generations is unknown, so they are read until one is missing or cannot be read.
       for (let generation = 0; ; generation++) {
         const path = pathOf(key, generation);
         const read = await session.perform({ op: "getData", path }, { synced: true, final: true });
@@ -116,7 +117,7 @@ class Appender {
         return;
       }
       const data = [...list.elements, element].join(" ");
-      const version = this.#worker.variant === undefined ? list.version : -1;
+      const version = this.#worker.variant === undefined ? list.version : anyVersion;
       const written = await this.session.perform({ op: "setData", path, data, version });
       if (written.type === "ok") return this.#operations.ok(this.session.id);
       if (written.type === "info") return this.#operations.info(written.reason);
@@ -130,19 +131,22 @@ class Appender {
     if (read.type !== "ok") return undefined;
     const { data, stat } = read.response.result;
     const elements = (data ?? "").split(" ").filter((element) => element !== "");
-    return { elements, version: stat?.version ?? -1 };
+    return { elements, version: stat?.version ?? anyVersion };
   }
 
   /** Creates the next list of the key, unless somebody already has. */
   async #beginNextList(key: number): Promise<void> {
-    const generation = (this.#generations.get(key) ?? 0) + 1;
+    const generation = this.#currentGeneration(key) + 1;
     const path = pathOf(key, generation);
-    const made = await this.session.perform({ op: "create", path, data: "", mode: "persistent" });
-    if (made.type === "ok" || (made.type === "fail" && made.error === "NodeExists"))
-      this.#generations.set(key, generation);
+    const creation = await this.session.perform({ op: "create", path, data: "", mode: "persistent" });
+    if (existsAfter(creation)) this.#generations.set(key, generation);
+  }
+
+  #currentGeneration(key: number): number {
+    return this.#generations.get(key) ?? 0;
   }
 
   #currentPath(key: number): string {
-    return pathOf(key, this.#generations.get(key) ?? 0);
+    return pathOf(key, this.#currentGeneration(key));
   }
 }

@@ -36,6 +36,8 @@ const configurationSeen: Check = {
 const pollMs = 50;
 /** The pause between two looks of a reader in the final phase. */
 const catchUpPauseMs = 100;
+/** The number of the one client that writes. */
+const writerNumber = 0;
 /** The version and the number of a configuration that was never written. */
 const unwritten = -1;
 
@@ -43,7 +45,7 @@ const unwritten = -1;
  * The value that was written, in the form that `checkConfiguration` expects. Programs need not show the
  * znode's version.
  */
-const written: ResponseShape = {
+const readResponse: ResponseShape = {
   expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
   accepts: (value) => value === null || typeof value === "number",
   read: (value) => ({ version: Number(value ?? unwritten), number: Number(value ?? unwritten) }),
@@ -53,22 +55,30 @@ const written: ResponseShape = {
 const task: ProgramTask = {
   async turn(client, { number, random, context }) {
     await context.sleep(random.between(0, turnRestMs));
-    if (number === 0) await client.perform("write", client.count());
-    else await client.perform("read", null, written);
+    if (number === writerNumber) await client.perform("write", client.count());
+    else await client.perform("read", null, readResponse);
   },
   async settle(client, { number, context }) {
     // The writer makes one last write, and the readers must catch up with it.
-    const last = context.shared<{ number?: number }>("configuration", () => ({}));
+    const lastWrite = context.shared<{ number?: number }>("configuration", () => ({}));
+    const isLastWritePending = (): boolean => lastWrite.number === undefined && !context.stopping;
     await client.finish();
-    if (number === 0) {
-      while (last.number === undefined && !context.stopping) {
+
+    if (number === writerNumber) {
+      while (isLastWritePending()) {
         const next = client.count();
-        if ((await client.perform("write", next)) !== undefined) last.number = next;
+        const isAcknowledged = (await client.perform("write", next)) !== undefined;
+        if (isAcknowledged) lastWrite.number = next;
       }
       return;
     }
-    while (last.number === undefined && !context.stopping) await context.sleep(pollMs);
-    await client.catchUp("read", written, (value) => (value as { number: number }).number === last.number);
+
+    while (isLastWritePending()) await context.sleep(pollMs);
+    await client.catchUp(
+      "read",
+      readResponse,
+      (value) => (value as { number: number }).number === lastWrite.number,
+    );
   },
 };
 
@@ -91,7 +101,7 @@ export const configuration: Workload<ConfigurationOptions> = {
 
   work(worker, options) {
     const writing = worker.context.shared("configuration", () => ({ isOver: false }));
-    return worker.number === 0 ? runWriter(worker, options, writing) : runReader(worker, writing);
+    return worker.number === writerNumber ? runWriter(worker, options, writing) : runReader(worker, writing);
   },
 
   async read(session) {
@@ -166,12 +176,14 @@ async function runReader(worker: Worker, writing: Writing): Promise<Settle> {
         operations.ok(client.session.id, valueOf(state));
     },
   });
-  client.command("read", "");
+  client.command("read");
   while (!context.stopping) await client.runFor(Infinity);
+
   return async () => {
     while (!writing.isOver && !context.stopping) await client.runFor(catchUpPauseMs);
     await client.run(({ phase }) => phase === "settled");
     if (operations.open !== undefined) operations.info("time is up");
+
     isCatchingUp = true;
     operations.invoke("catch-up");
     while (!context.stopping && !(await hasLatestVersion(client))) await client.runFor(catchUpPauseMs);

@@ -9,7 +9,7 @@ import {
   byCopy,
 } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
-import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { createIfAbsent, existsAfter } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { barrierTask } from "../programs/barrier-task.ts";
@@ -95,9 +95,14 @@ interface Group {
   readonly rounds: Map<number, number>;
 }
 
-const isAtRest = ({ phase }: ParticipantState): boolean => phase === "working" || isOver({ phase });
+type ParticipantClient = RecipeClient<ParticipantState, ParticipantCommand>;
 
-function isOver({ phase }: Pick<ParticipantState, "phase">): boolean {
+/** True if the recipe does nothing more by itself: the participant is inside the barrier, or past it. */
+function isAtRest(state: ParticipantState): boolean {
+  return state.phase === "working" || isOver(state);
+}
+
+function isOver({ phase }: ParticipantState): boolean {
   return phase === "done" || phase === "expelled";
 }
 
@@ -107,8 +112,11 @@ class Participant {
   readonly #options: DoubleBarrierOptions;
   readonly #group: Group;
   readonly #operations: ClientOperations;
-  #client: RecipeClient<ParticipantState, ParticipantCommand> | undefined;
+  /** The client for the current barrier; undefined between two barriers. */
+  #client: ParticipantClient | undefined;
+  /** The number of the current barrier. */
   #round = 0;
+  /** The process number in the history, which each client takes over from the previous one. */
   #process: number;
 
   constructor(worker: Worker, options: DoubleBarrierOptions, group: Group) {
@@ -121,24 +129,28 @@ class Participant {
   }
 
   /** Continues with its current barrier, or with the next one if it has passed this one. */
-  async passBarrier(crash: number = this.#options.crash): Promise<void> {
+  async passBarrier({ crash }: Pick<DoubleBarrierOptions, "crash"> = this.#options): Promise<void> {
     const { random, context } = this.#worker;
     const client = (this.#client ??= this.#createClient());
     if (client.state.phase === "outside") {
       if (!(await this.#makeBarrier(client))) return;
-      client.command("enter", "");
+      client.command("enter");
     }
+
     while (await client.run(isAtRest)) {
       if (isOver(client.state)) break;
       await context.sleep(random.between(0, this.#options.workMs));
+      // Its session may have expired while it worked.
       if (client.state.phase !== "working") continue;
       if (!context.stopping && random.chance(crash)) {
         this.#operations.tell("lost", this.#path);
         client.crash();
         return this.#nextRound(client);
       }
-      client.command("leave", "");
+      client.command("leave");
     }
+
+    // If the run has stopped in the middle of the barrier, the final phase continues from here.
     if (!isOver(client.state)) return;
     await client.close();
     this.#nextRound(client);
@@ -149,7 +161,7 @@ class Participant {
    */
   async settle(): Promise<void> {
     const last = Math.max(...this.#group.rounds.values()) + 1;
-    while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier(0);
+    while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier({ crash: 0 });
     await this.#client?.close();
   }
 
@@ -158,31 +170,39 @@ class Participant {
   }
 
   /** Goes to the next barrier with a new session. */
-  #nextRound(client: RecipeClient<ParticipantState, ParticipantCommand>): void {
+  #nextRound(client: ParticipantClient): void {
     this.#process = client.session.process;
     this.#client = undefined;
     this.#group.rounds.set(this.#worker.number, ++this.#round);
   }
 
   /** Creates the barrier, unless another client has. Returns false if the run ends first. */
-  async #makeBarrier({ session }: RecipeClient<ParticipantState, ParticipantCommand>): Promise<boolean> {
+  async #makeBarrier({ session }: ParticipantClient): Promise<boolean> {
     while (!this.#worker.context.stopping) {
-      const made = await session.perform({ op: "create", path: this.#path, data: "", mode: "persistent" });
-      if (made.type === "ok" || (made.type === "fail" && made.error === "NodeExists")) return true;
+      const creation = await session.perform({
+        op: "create",
+        path: this.#path,
+        data: "",
+        mode: "persistent",
+      });
+      if (existsAfter(creation)) return true;
     }
     return false;
   }
 
-  #createClient(): RecipeClient<ParticipantState, ParticipantCommand> {
-    const recipe = participantDecisions(this.#path, `${this.#worker.number}`, this.#group.size);
+  #createClient(): ParticipantClient {
+    const { number, variant } = this.#worker;
+    const recipe = participantDecisions(this.#path, `${number}`, this.#group.size);
+    const addMistake = variant === undefined ? undefined : mistakes[variant];
     const client = new RecipeClient<ParticipantState, ParticipantCommand>(this.#worker, {
-      decisions: mistakes[this.#worker.variant ?? ""]?.(recipe) ?? recipe,
+      decisions: addMistake?.(recipe) ?? recipe,
       onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process: this.#process,
     });
     return client;
   }
 
+  /** A command begins the operation `enter` or `leave`, and a change of phase ends it. */
   #recordTransition(
     session: string | undefined,
     state: ParticipantState,

@@ -23,7 +23,7 @@ import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../programs/one-at-a-time.ts";
 import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, type Check, root } from "./workload.ts";
+import { type Workload, type Check, root, anyVersion } from "./workload.ts";
 
 export interface LeaderElectionOptions {
   /** The longest time that a leader leads before it resigns or crashes, in ms. */
@@ -99,7 +99,6 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
 const undisturbed: LeaderElectionOptions = { leadMs: 1, restMs: 0, crash: 0, quit: 0 };
 
 const appendAttemptsMax = 20;
-const anyVersion = -1;
 
 /** How long a leader stalls, in session timeouts. Its successor has written by then. */
 const stallTimeouts = 2;
@@ -138,16 +137,15 @@ class Candidate {
     await context.sleep(random.between(0, options.restMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", random.hex(16));
     const patienceMs = random.chance(options.quit) ? random.between(1, options.leadMs) : Infinity;
-    for (;;) {
-      const isDecided = await this.#client.run(
-        ({ phase }) => phase === "leading" || phase === "out",
-        patienceMs,
-      );
-      if (!isDecided) break;
+
+    const leadsOrIsOut = ({ phase }: CandidateState): boolean => phase === "leading" || phase === "out";
+    while (await this.#client.run(leadsOrIsOut, patienceMs)) {
       const { state } = this.#client;
       if (state.phase !== "leading" || context.stopping) return;
       await this.#lead(state, options);
     }
+
+    // Either the run or the candidate's patience has ended.
     if (context.stopping) return;
     if (this.#operations.open !== undefined) this.#operations.fail("it did not wait any longer");
     await this.close();
@@ -166,7 +164,7 @@ class Candidate {
     const hasEndedEarly = await this.#client.run(isOver, random.between(1, leadMs));
     if (hasEndedEarly) return;
     if (!context.stopping && random.chance(crash)) await this.#stall(written);
-    else if (this.#client.commands.includes("resign")) this.#client.command("resign", "");
+    else if (this.#client.commands.includes("resign")) this.#client.command("resign");
     else await this.#client.run(isOver);
   }
 
@@ -212,8 +210,12 @@ class Candidate {
   #recordTransition({ phase }: CandidateState): void {
     const operations = this.#operations;
     if (operations.open === undefined) {
-      if (phase !== "leading" && phase !== "leaving" && phase !== "out") operations.invoke("lead");
-    } else if (phase === "leading") operations.ok(this.#client.session.id);
+      const isWaiting = !["leading", "leaving", "out"].includes(phase);
+      if (isWaiting) operations.invoke("lead");
+      return;
+    }
+
+    if (phase === "leading") operations.ok(this.#client.session.id);
     else if (phase === "out") operations.info("the session expired");
   }
 }

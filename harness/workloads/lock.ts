@@ -25,15 +25,16 @@ import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../programs/one-at-a-time.ts";
 import { turns } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
-/** The queue of a lock, and the znode that it guards. */
+/** The znode whose children are the queue of a lock. */
 function lockPath(name: string): string {
   return `${root}/${name}`;
 }
 
 const guardSuffix = "-guard";
 
+/** The znode that a lock guards: only its holders use it. */
 function guardOfLock(name: string): string {
   return `${root}/${name}${guardSuffix}`;
 }
@@ -76,12 +77,12 @@ const guardReaders: Check = {
   run: (history) => checkGuardReaders(history, guardOfLock),
 };
 
-/** A client that leaves wakes only one other. After a writer, several readers may follow. */
-const wakesOne: Check = {
-  name: noHerd.name,
-  run: (history) =>
-    checkHerd(history, (path) => !path.includes("read-write-lock") || modeOfLock(nodeName(path)) === "read"),
-};
+const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history, mustWakeOnlyOne) };
+
+/** A client that leaves wakes only one other, except that several readers may wait behind one writer. */
+function mustWakeOnlyOne(path: string): boolean {
+  return !path.includes("read-write-lock") || modeOfLock(nodeName(path)) === "read";
+}
 
 /**
  * The lock recipe: acquire, write the guarded znode, release or crash. Holders write their fencing token
@@ -157,7 +158,7 @@ const usesPerHold = 2;
 /** How long clients that can give up wait for the lock. */
 const giveUpAfterMs = 200;
 
-const isSettled = ({ phase }: LockState): boolean => phase === "holding" || phase === "free";
+const isHoldingOrFree = ({ phase }: LockState): boolean => phase === "holding" || phase === "free";
 
 /** One client that takes a lock repeatedly. */
 class Locker {
@@ -186,43 +187,51 @@ class Locker {
   async holdOnce(): Promise<void> {
     const { random, context } = this.#worker;
     await context.sleep(random.between(0, this.#options.restMs));
-    await this.#acquireAndRelease(this.#options.crash);
+    await this.#acquireAndRelease(this.#options);
   }
 
-  /** Finishes, and takes the lock once more. */
+  /** Finishes the turn that the end of the run has interrupted, and takes the lock once more. */
   async settle(): Promise<void> {
-    await this.#acquireAndRelease(0);
-    await this.#acquireAndRelease(0);
+    await this.#acquireAndRelease({ crash: 0 });
+    await this.#acquireAndRelease({ crash: 0 });
     await this.#client.close();
   }
 
-  async #acquireAndRelease(crash: number): Promise<void> {
+  /** Takes one turn with the lock, or continues the one that has begun. */
+  async #acquireAndRelease({ crash }: Pick<LockOptions, "crash">): Promise<void> {
     const { random, context } = this.#worker;
     if (this.#client.state.phase === "free") {
       const mode = random.chance(this.#options.reads ?? 0) ? "acquire-read" : "acquire-write";
       this.#client.command(mode, random.hex(16));
     }
-    while (await this.#untilSettled()) {
+
+    while (await this.#untilHoldingOrFree()) {
       const { state } = this.#client;
       if (state.phase !== "holding") return;
-      // If its state changes meanwhile, the client no longer believes that it holds the lock.
+
       await this.#use(state as Holding);
+      // If its state has changed meanwhile, the client no longer believes that it holds the lock.
       if (this.#client.state !== state) continue;
+
       if (!context.stopping && random.chance(crash)) {
         this.#operations.tell("lost", this.#name);
         this.#client.crash();
         return;
       }
-      if (this.#client.commands.includes("release")) this.#client.command("release", random.hex(16));
-      else if (!(await this.#client.run((now) => now !== state))) return;
+      if (this.#client.commands.includes("release")) {
+        this.#client.command("release", random.hex(16));
+      } else {
+        const hasChanged = await this.#client.run((now) => now !== state);
+        if (!hasChanged) return;
+      }
     }
   }
 
   /** Returns false if the run ends first. */
-  async #untilSettled(): Promise<boolean> {
-    while (!(await this.#client.run(isSettled, giveUpAfterMs))) {
+  async #untilHoldingOrFree(): Promise<boolean> {
+    while (!(await this.#client.run(isHoldingOrFree, giveUpAfterMs))) {
       if (this.#worker.context.stopping) return false;
-      if (this.#client.commands.includes("give-up")) this.#client.command("give-up", "");
+      if (this.#client.commands.includes("give-up")) this.#client.command("give-up");
     }
     return true;
   }
@@ -238,7 +247,7 @@ class Locker {
     for (let use = 0; use < usesPerHold && this.#client.state === holding; use++) {
       if (holding.mode === "read") await session.perform({ op: "getData", path });
       else if (token !== undefined)
-        await session.perform({ op: "setData", path, data: String(token), version: -1 });
+        await session.perform({ op: "setData", path, data: String(token), version: anyVersion });
       await context.sleep(random.between(0, this.#options.holdMs) / usesPerHold);
     }
   }

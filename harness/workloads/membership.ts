@@ -7,10 +7,7 @@ import {
 import type { Json, Event } from "../../model/index.ts";
 import {
   memberDecisions,
-  membersDecisions,
-  membershipMistakes,
   type MemberCommand,
-  type MembersState,
   type MemberState,
   type RecipeEvent,
   clientOfProgram,
@@ -22,10 +19,9 @@ import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { membershipTask } from "../programs/membership-task.ts";
 import { progress } from "./checks.ts";
+import { catchUpPauseMs, consume, groupPath } from "./membership-consumer.ts";
 import { count, milliseconds, probability } from "./options.ts";
-import { type Settle, type Workload, root, type Check } from "./workload.ts";
-
-const groupPath = `${root}/members`;
+import { type Workload, root, type Check } from "./workload.ts";
 
 export interface MembershipOptions {
   /** The number of clients that follow the list. All others are members. */
@@ -43,12 +39,10 @@ const members: Check = {
   run: (history) => [...checkMembership(history), checkFinalMembers(history)],
 };
 
-/** The pause between two looks of a client in the final phase. */
-const catchUpPauseMs = 100;
-
 function checkPrograms(events: readonly Event[]): readonly Verdict[] {
   const { system, sessionMs = 0 } = programOf(events) ?? {};
-  // Our clients ask a server for each list. Other programs may keep a copy, which can be stale.
+  // With another system, the programs are ours, and ask a server for each list. A user's program may keep a
+  // copy, which can be stale, so its lists need not be current.
   const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
   return [...current, ...checkMembership(events), checkFinalMembers(membersGone(events))];
 }
@@ -60,7 +54,8 @@ function membersGone(events: readonly Event[]): readonly Event[] {
     const { process, type, f, value } = event;
     if (type === "invoke" && f === "join") members.set(process, value);
     const client = clientOfProgram(process);
-    if (client === undefined || f !== "killed" || !members.has(client)) return event;
+    if (client === undefined || f !== "killed") return event;
+    if (!members.has(client)) return event;
     return { ...event, f: "gone", value: members.get(client) ?? null };
   });
 }
@@ -111,7 +106,7 @@ class Member {
   readonly #worker: Worker;
   readonly #options: MembershipOptions;
   /** All names under which a member has crashed. */
-  readonly #crashed: Set<string>;
+  readonly #crashedNames: Set<string>;
   readonly #operations: ClientOperations;
   #lives = 0;
   #name: string;
@@ -120,7 +115,7 @@ class Member {
   constructor(worker: Worker, options: MembershipOptions, crashed: Set<string>) {
     this.#worker = worker;
     this.#options = options;
-    this.#crashed = crashed;
+    this.#crashedNames = crashed;
     this.#operations = new ClientOperations(worker);
     this.#name = this.#nextName();
     this.#client = this.#createClient(worker.number);
@@ -129,31 +124,35 @@ class Member {
   async joinAndLeave(): Promise<void> {
     const { random, context } = this.#worker;
     await context.sleep(random.between(0, this.#options.awayMs));
-    if (this.#client.commands.includes("join")) this.#client.command("join", "");
-    if (!(await this.#untilSettled()) || this.#client.state.phase !== "member") return;
+    if (this.#client.commands.includes("join")) this.#client.command("join");
+    const hasFinished = await this.#finishJoinOrLeave();
+    if (!hasFinished || this.#client.state.phase !== "member") return;
+
     await context.sleep(random.between(0, this.#options.stayMs));
     if (context.stopping || this.#client.state.phase !== "member") return;
-    if (random.chance(this.#options.crash)) {
-      this.#operations.tell("gone", this.#name);
-      this.#crashed.add(this.#name);
-      this.#client.crash();
-      this.#name = this.#nextName();
-      this.#client = this.#createClient(this.#client.session.process);
-      return;
-    }
-    this.#client.command("leave", "");
-    await this.#untilSettled();
+
+    if (random.chance(this.#options.crash)) return this.#crash();
+    this.#client.command("leave");
+    await this.#finishJoinOrLeave();
+  }
+
+  #crash(): void {
+    this.#operations.tell("gone", this.#name);
+    this.#crashedNames.add(this.#name);
+    this.#client.crash();
+    this.#name = this.#nextName();
+    this.#client = this.#createClient(this.#client.session.process);
   }
 
   /** The final phase: the member stays as it is until every consumer has caught up, and then closes. */
   async settle(isSomebodyBehind: () => boolean): Promise<void> {
-    await this.#untilSettled();
+    await this.#finishJoinOrLeave();
     while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.runFor(catchUpPauseMs);
     this.#operations.tell("gone", this.#name);
     await this.#client.close();
   }
 
-  #untilSettled(): Promise<boolean> {
+  #finishJoinOrLeave(): Promise<boolean> {
     return this.#client.run(({ phase }) => phase === "member" || phase === "outside");
   }
 
@@ -187,69 +186,4 @@ class Member {
       operations.tell("gone", this.#name);
     }
   }
-}
-
-/** One client that follows the list of members. */
-async function consume(
-  worker: Worker,
-  laggingConsumers: Set<number>,
-  crashed: ReadonlySet<string>,
-): Promise<Settle> {
-  const operations = new ClientOperations(worker);
-  const recipe = membersDecisions(groupPath);
-  let isCatchingUp = false;
-  const client = new RecipeClient(worker, {
-    decisions: worker.variant === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
-    onDecision: (state: MembersState) => {
-      if (isCatchingUp) return;
-      if (state.phase === "reading" && operations.open === undefined) operations.invoke("members");
-      if (state.phase === "settled" && operations.open !== undefined)
-        operations.ok(client.session.id, state.members);
-    },
-  });
-  client.command("read", "");
-  while (!worker.context.stopping) await client.runFor(Infinity);
-  laggingConsumers.add(worker.number);
-
-  // The final phase. The members wait until `laggingConsumers` is empty.
-  return async () => {
-    await client.run(({ phase }) => phase === "settled");
-    if (operations.open !== undefined) operations.info("time is up");
-    isCatchingUp = true;
-    operations.invoke("catch-up");
-    const known = await awaitFinalMembers(worker, client, crashed);
-    if (known !== undefined) operations.ok(client.session.id, known);
-    laggingConsumers.delete(worker.number);
-    await client.close();
-  };
-}
-
-/**
- * Waits until the consumer's list is confirmed and has no crashed member. The servers decide how long a
- * session takes to expire. So if time runs out, a confirmed list with crashed members is accepted.
- */
-async function awaitFinalMembers(
-  { context }: Worker,
-  client: RecipeClient<MembersState, "read">,
-  crashed: ReadonlySet<string>,
-): Promise<readonly string[] | undefined> {
-  let confirmed: readonly string[] | undefined;
-  while (!context.stopping) {
-    confirmed = await confirmedMembers(client);
-    if (confirmed !== undefined && !confirmed.some((member) => crashed.has(member))) break;
-    await client.runFor(catchUpPauseMs);
-  }
-  return confirmed;
-}
-
-/** The consumer's list, if a synced read shows the same one. */
-async function confirmedMembers(
-  client: RecipeClient<MembersState, "read">,
-): Promise<readonly string[] | undefined> {
-  if (client.state.phase !== "settled") return undefined;
-  const read = await client.session.perform({ op: "getChildren", path: groupPath }, { synced: true });
-  const { state } = client;
-  if (read.type !== "ok" || state.phase !== "settled") return undefined;
-  const children = read.response.result.children ?? [];
-  return children.toSorted().join(" ") === state.members.toSorted().join(" ") ? state.members : undefined;
 }

@@ -5,7 +5,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Performed, Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import { count, weight } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
 const accountPrefix = `${root}/account-`;
 
@@ -142,7 +142,7 @@ class Teller {
     const [account, other] = await this.#load([0, 1]);
     if (account === undefined || other === undefined) return;
     this.#operations.invoke("forge", { account: account.path });
-    const forged = { ...written(account, account.balance + balanceAtFirst), version: -1 };
+    const forged = { ...written(account, account.balance + balanceAtFirst), version: anyVersion };
     const check = { op: "check", path: other.path, version: neverVersion } as const;
     this.#end(await this.session.perform({ op: "multi", operations: [forged, check] }));
   }
@@ -155,7 +155,7 @@ class Teller {
       const read = await this.session.perform({ op: "getData", path });
       if (read.type !== "ok") break;
       const { data, stat } = read.response.result;
-      accounts.push({ path, balance: Number(data), version: stat?.version ?? -1 });
+      accounts.push({ path, balance: Number(data), version: stat?.version ?? anyVersion });
     }
     return accounts;
   }

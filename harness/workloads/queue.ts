@@ -149,7 +149,7 @@ class Consumer {
 
   async take(): Promise<void> {
     this.#operations.invoke("dequeue");
-    this.#client.command("take", "");
+    this.#client.command("take");
     await this.#untilIdle();
   }
 
@@ -165,7 +165,7 @@ class Consumer {
   async #untilIdle(): Promise<void> {
     while (await this.#client.run(({ phase }) => phase === "idle" || phase === "processing")) {
       if (this.#client.state.phase !== "processing") return;
-      this.#client.command("processed", "");
+      this.#client.command("processed");
     }
   }
 

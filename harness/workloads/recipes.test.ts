@@ -154,7 +154,7 @@ describe("a recipe's client on an ensemble", () => {
             expect(holders.size).toBe(1);
             await place.context.sleep(100);
             holders.delete(number);
-            if (client.state.phase === "holding") client.command("release", "");
+            if (client.state.phase === "holding") client.command("release");
           }
         }
         await client.close();
@@ -181,13 +181,13 @@ describe("a recipe's client on an ensemble", () => {
       expect(second.state.phase).toBe("waiting");
       third.command("acquire-read", "c");
       expect(await third.run(({ phase }) => phase === "holding", 2000)).toBe(false);
-      first.command("release", "");
+      first.command("release");
       await Promise.all([
         first.run(({ phase }) => phase === "free"),
         second.run(({ phase }) => phase === "holding"),
       ]);
       expect(third.state.phase).toBe("waiting");
-      second.command("release", "");
+      second.command("release");
       await Promise.all([
         second.run(({ phase }) => phase === "free"),
         third.run(({ phase }) => phase === "holding"),
@@ -227,7 +227,7 @@ describe("a recipe's client on an ensemble", () => {
       const client = place.client(0, candidateDecisions("/election"), { only: server, onEvent });
       client.command("join", "a");
       await client.run(({ phase }) => phase === "leading");
-      client.command("resign", "");
+      client.command("resign");
       await client.run(({ phase }) => phase === "out");
       const cuts = place.cluster.servers.flatMap((other) =>
         other === server ? [] : [[server, other] as const, [other, server] as const],
@@ -249,7 +249,7 @@ describe("a recipe's client on an ensemble", () => {
     await at(1, ["/lock"], async (place) => {
       const client = place.client(0, lockDecisions("/lock"));
       expect(client.commands).toEqual(["acquire-write"]);
-      expect(() => client.command("release", "")).toThrow("release in the state");
+      expect(() => client.command("release")).toThrow("release in the state");
       client.command("acquire-write", "a");
       expect(client.commands).toEqual([]);
       await client.close();
@@ -259,7 +259,7 @@ describe("a recipe's client on an ensemble", () => {
   test("reports an error that no recipe expects", async () => {
     await at(2, ["/members"], async (place) => {
       const member = place.client(0, memberDecisions("/members", "m"));
-      member.command("join", "");
+      member.command("join");
       await member.run(({ phase }) => phase === "member");
       const client = place.client(1, lockDecisions("/members/m"));
       client.command("acquire-write", "a");
@@ -300,11 +300,11 @@ describe("a recipe's client on an ensemble", () => {
             consumerDecisions({ queue: "/queue", done: "/done" }, delivery),
           );
           for (let idle = 0; idle < 20;) {
-            client.command("take", "");
+            client.command("take");
             await client.run(({ phase }) => phase === "idle" || phase === "processing");
             if (client.state.phase === "processing") {
               processed.add(client.state.element);
-              client.command("processed", "");
+              client.command("processed");
               await client.run(({ phase }) => phase === "idle");
               idle = 0;
             } else if (isPut === 2) idle++;
@@ -336,13 +336,13 @@ describe("a recipe's client on an ensemble", () => {
         const client = place.client(number, participantDecisions("/barrier", `p${number}`, 3));
         await place.context.sleep(1000 * number);
         entered.push(number);
-        client.command("enter", "");
+        client.command("enter");
         await client.run(({ phase }) => phase === "working");
         expect(entered.length).toBe(3);
         begun.push(number);
         await place.context.sleep(500 * number);
         finished.push(number);
-        client.command("leave", "");
+        client.command("leave");
         expect(await client.run(({ phase }) => phase === "done")).toBe(true);
         expect(finished.length).toBe(3);
         await client.close();
@@ -370,7 +370,7 @@ describe("a recipe's client on an ensemble", () => {
       };
       const read = async (number: number): Promise<void> => {
         const client = place.client(number, readerDecisions(path));
-        client.command("read", "");
+        client.command("read");
         await client.run((state) => isOver && state.phase === "settled" && state.data === last, 120_000);
         expect(client.state).toMatchObject({ phase: "settled", data: last });
         await client.close();
@@ -386,9 +386,9 @@ describe("a recipe's client on an ensemble", () => {
         place.client(number, memberDecisions("/members", `m${number}`)),
       );
       const consumer = place.client(3, membersDecisions("/members"));
-      consumer.command("read", "");
+      consumer.command("read");
       for (const member of members) {
-        member.command("join", "");
+        member.command("join");
         await member.run(({ phase }) => phase === "member");
       }
       const sees = (...names: string[]): Promise<boolean> =>
@@ -399,7 +399,7 @@ describe("a recipe's client on an ensemble", () => {
       expect(await sees("m0", "m1", "m2")).toBe(true);
       members[0]?.crash();
       expect(await sees("m1", "m2")).toBe(true);
-      members[1]?.command("leave", "");
+      members[1]?.command("leave");
       await members[1]?.run(({ phase }) => phase === "outside");
       expect(await sees("m2")).toBe(true);
       for (const client of [...members, consumer]) await client.close();
@@ -415,7 +415,7 @@ describe("a recipe's client on an ensemble", () => {
       const work = async (number: number): Promise<void> => {
         const client = place.client(number, make(path));
         for (let i = 0; i < 40; i++) {
-          client.command("generate", "");
+          client.command("generate");
           await client.run(({ phase }) => phase !== "taking");
           if (client.state.phase === "given") given.push(client.state.id);
           await place.context.sleep(300);

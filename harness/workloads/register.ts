@@ -7,7 +7,7 @@ import type { ResponseShape } from "../programs/lines.ts";
 import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
-import { type Workload, filled, initialValue, root } from "./workload.ts";
+import { type Workload, filled, initialValue, root, anyVersion } from "./workload.ts";
 
 const registerPrefix = `${root}/register-`;
 
@@ -112,7 +112,7 @@ export const register: Workload<RegisterOptions> = {
           break;
         case "setData":
           writes++;
-          await write(session, path, value, -1, versions);
+          await write(session, path, value, anyVersion, versions);
           break;
         case "setDataVersion":
           writes++;

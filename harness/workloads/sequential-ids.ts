@@ -75,7 +75,7 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
     const generate = async (): Promise<void> => {
       if (client.commands.includes("generate")) {
         operations.invoke("generate", source);
-        client.command("generate", "");
+        client.command("generate");
       }
       await client.run(({ phase }) => phase !== "taking");
     };

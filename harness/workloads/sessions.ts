@@ -5,7 +5,7 @@ import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import { progress } from "./checks.ts";
 import { count, weight } from "./options.ts";
-import { type Workload, root, type Check } from "./workload.ts";
+import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
 const sessionsPath = `${root}/sessions`;
 
@@ -97,7 +97,7 @@ class Owner {
       case "remove":
         if (ownPath === undefined) return;
         this.#ownPaths = this.#ownPaths.filter((path) => path !== ownPath);
-        await session.perform({ op: "delete", path: ownPath, version: -1 });
+        await session.perform({ op: "delete", path: ownPath, version: anyVersion });
         return;
       case "look":
         if (ownPath !== undefined) await session.perform({ op: "exists", path: ownPath });

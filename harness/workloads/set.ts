@@ -1,7 +1,7 @@
 import { checkSetBySearch } from "../../checkers/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { count, dataBytes, weight } from "./options.ts";
-import { type Workload, filled, root, type Check } from "./workload.ts";
+import { type Workload, filled, root, type Check, anyVersion } from "./workload.ts";
 
 const setPath = `${root}/set`;
 
@@ -55,7 +55,7 @@ export const set: Workload<SetOptions> = {
           break;
         }
         case "remove":
-          await session.perform({ op: "delete", path, version: -1 });
+          await session.perform({ op: "delete", path, version: anyVersion });
           break;
         case "contains":
           await session.perform({ op: "exists", path });

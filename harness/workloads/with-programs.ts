@@ -1,9 +1,11 @@
 import { z } from "zod";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
+import type { TimedFault } from "../faults/schedule.ts";
 import { Stage } from "../scenarios/stage.ts";
 import { ProgramClient } from "../programs/client.ts";
 import { strike } from "../programs/strike.ts";
@@ -69,14 +71,18 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
     async work(worker, options) {
       const client = await openClient(worker, given, options);
       clients.push(client);
-      if (turns !== undefined) await client.start();
-      else while (!worker.context.stopping) await task.turn(client, worker);
+      if (turns === undefined) {
+        while (!worker.context.stopping) await task.turn(client, worker);
+        return async () => {
+          await task.settle(client, worker);
+          client.noteUnanswered();
+        };
+      }
+
+      await client.start();
       return async () => {
-        if (turns === undefined) await task.settle(client, worker);
-        else {
-          draining ??= stage?.takeTurns(Infinity);
-          await draining;
-        }
+        draining ??= stage?.takeTurns(Infinity);
+        await draining;
         client.noteUnanswered();
       };
     },
@@ -88,9 +94,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
     hasPrograms: true,
     ...(turns && { direct: async (step, struck) => stage?.take(step, struck) }),
     async strike(fault, begun) {
-      const { target } = fault.plan;
-      const hit = clients.filter(({ name: client }) => target === undefined || client === target);
-      await Promise.all(hit.map((client) => strike(client, fault, begun)));
+      await Promise.all(targetsOf(fault, clients).map((client) => strike(client, fault, begun)));
     },
     async begun(context) {
       const isReady = (): boolean =>
@@ -104,6 +108,14 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       await Promise.all(clients.map((client) => client.close()));
     },
   };
+}
+
+/** The copy that a fault's plan names, or all copies if it names none. */
+function targetsOf(
+  { plan: { target } }: Pick<TimedFault, "plan">,
+  clients: readonly ProgramClient[],
+): readonly ProgramClient[] {
+  return clients.filter(({ name }) => target === undefined || name === target);
 }
 
 /** The system whose built-in client is the program; undefined if the user has given a command. */
@@ -124,8 +136,7 @@ function openClient(
     path: `${cluster.folder ?? ""}${path}`,
     keepMs,
     endpoints: cluster.endpoints?.() ?? new Map(),
-    ...(image === undefined ? {} : { image }),
-    ...(system === undefined ? {} : { system: { name: system.name, settings } }),
+    ...omitUndefined({ image, system: system && { name: system.name, settings } }),
   });
 }
 
@@ -137,6 +148,7 @@ async function createFolder(session: Session): Promise<void> {
 /** Lists the programs' znodes, breadth first. A verdict about clients that wait forever shows them. */
 async function listZnodes(session: Session): Promise<void> {
   const paths = [path];
+  // The loop also visits the paths that it appends.
   for (const each of paths) {
     const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
     const children = list.type === "ok" ? (list.response.result.children ?? []) : [];

@@ -86,3 +86,6 @@ export interface Workload<Options extends object = object> {
 export function filled(text: string, bytes: number): string {
   return text.padEnd(bytes, ".");
 }
+
+/** As the expected version of a request, this makes it unconditional. */
+export const anyVersion = -1;
