@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { InputError } from "../model/errors.ts";
 import { learnSecrets } from "../model/secrets.ts";
-import { throwsWrongUsage } from "./terminal/command-line.ts";
 import { hintOfNames } from "./terminal/names.ts";
 import { exitCodeOfCommand } from "./terminal/run-command.ts";
 import { version } from "./terminal/version.ts";
+import { throwsWrongUsage } from "./terminal/wrong-usage.ts";
 
 /** Adds a command's arguments, options and action. `isHelp` says that only its help will be shown. */
 type Define = (command: Command, isHelp: boolean) => void | Promise<void>;
