@@ -26,12 +26,14 @@ export interface ServerResponse {
 }
 
 /**
- * The blame for a wrong response. The `others` contradict it, and a read among them may be the wrong one
- * instead. The leader decides the result of a write, and a history does not say who led.
+ * The blame for a wrong response. The `otherResponses` contradict it, and a read among them may be the wrong
+ * one instead. The leader decides the result of a write, and a history does not say who led.
  */
-export function blameFor(wrong: ServerResponse, ...others: readonly ServerResponse[]): Blame {
-  if (wrong.isWrite) return unknownBlame;
-  return blameOneOf([wrong, ...others].filter(({ isWrite }) => !isWrite).map(({ server }) => server));
+export function blameFor(wrongResponse: ServerResponse, ...otherResponses: readonly ServerResponse[]): Blame {
+  if (wrongResponse.isWrite) return unknownBlame;
+  return blameOneOf(
+    [wrongResponse, ...otherResponses].filter(({ isWrite }) => !isWrite).map(({ server }) => server),
+  );
 }
 
 function isKnown(server: RecordedServer): server is ServerName {

@@ -80,7 +80,7 @@ export class GuaranteeCheck {
   verdict(what: string, unit: string, evidence?: Json): Verdict {
     const observations = this.#observations.toSorted((a, b) => positionOf(a) - positionOf(b));
     const violations = observations.filter(({ doubt }) => doubt === undefined);
-    const undecided = observations.filter(({ doubt }) => doubt !== undefined);
+    const undecidedGuarantees = observations.filter(({ doubt }) => doubt !== undefined);
     const skipped = sumBy(this.#notChecked.values(), (count) => count);
 
     const counts: { [name: string]: number } = {
@@ -88,11 +88,13 @@ export class GuaranteeCheck {
       violations: violations.length,
       ...this.#counts,
     };
-    if (undecided.length > 0) counts["undecided"] = undecided.length;
+    if (undecidedGuarantees.length > 0) counts["undecided"] = undecidedGuarantees.length;
     if (skipped > 0) counts["not checked"] = skipped;
 
     const conclusion =
-      conclusionFrom(violations) ?? conclusionFrom(undecided) ?? this.#withoutFindings(what, unit, skipped);
+      conclusionFrom(violations) ??
+      conclusionFrom(undecidedGuarantees) ??
+      this.#withoutFindings(what, unit, skipped);
     const verdict = {
       name: this.name,
       meaning: this.meaning,
@@ -125,10 +127,11 @@ function positionOf({ at }: BrokenGuarantee): number {
 type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
 
 /** What the first of some observations means for the guarantee; undefined if there are none. */
-function conclusionFrom([first, ...others]: readonly BrokenGuarantee[]): Conclusion | undefined {
+function conclusionFrom([first, ...otherGuarantees]: readonly BrokenGuarantee[]): Conclusion | undefined {
   if (first === undefined) return undefined;
   const summary = describeBriefly(first);
-  const detail = others.length === 0 ? summary : `${summary} (and ${others.length} more like it)`;
+  const detail =
+    otherGuarantees.length === 0 ? summary : `${summary} (and ${otherGuarantees.length} more like it)`;
   return first.doubt === undefined
     ? { verdict: "violated", detail, violation: toViolation(first) }
     : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };

@@ -1,10 +1,10 @@
 import { hasDefect, serverDefect, type KnownIssue } from "../model/defects/index.ts";
 
 /** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... But nothing shows its trigger: crashes.". */
-export function describeIssue(known: KnownIssue): string {
-  const { issue, summary, because } = known;
+export function describeIssue(knownIssue: KnownIssue): string {
+  const { issue, summary, because } = knownIssue;
   const reason = because === undefined ? "" : ` But ${because}.`;
-  return `${issue} (${describeFix(known)}): ${summary}${reason}`;
+  return `${issue} (${describeFix(knownIssue)}): ${summary}${reason}`;
 }
 
 /** "fixed in 3.9.4", "not fixed in any release", or "by design, in every release". */
@@ -19,12 +19,12 @@ export function describeFix({ issue, fixedIn }: KnownIssue): string {
  */
 export function describeEachOnce(): (issue: KnownIssue) => string {
   const reasons = new Map<string, Set<string | undefined>>();
-  return (known) => {
-    const { issue, because } = known;
+  return (knownIssue) => {
+    const { issue, because } = knownIssue;
     const given = reasons.get(issue);
     if (given === undefined) {
       reasons.set(issue, new Set([because]));
-      return describeIssue(known);
+      return describeIssue(knownIssue);
     }
     const isNew = because !== undefined && !given.has(because);
     given.add(because);

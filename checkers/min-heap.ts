@@ -13,7 +13,7 @@ export class MinHeap<Item> {
   }
 
   /** The least item; undefined if the heap is empty. */
-  get least(): Item | undefined {
+  get peek(): Item | undefined {
     return this.#items[0];
   }
 
@@ -31,10 +31,10 @@ export class MinHeap<Item> {
   /** Removes the least item, unless its key is above `limit`. */
   popUntil(limit: number): Item | undefined {
     if (this.size === 0 || this.#keyAt(0) > limit) return undefined;
-    const { least } = this;
+    const { peek } = this;
     const last = this.#items.pop()!;
     if (this.size > 0) this.#replaceRoot(last);
-    return least;
+    return peek;
   }
 
   /** Lesser descendants move up until the item fits. */

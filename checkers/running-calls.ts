@@ -43,13 +43,13 @@ class ThreadSlot {
     return String.fromCodePoint(...this.#words.subarray(offsets.name, offsets.name + length));
   }
 
-  enter(name: string): void {
+  enterCall(name: string): void {
     if (name !== this.#lastName) this.#writeName(name);
     this.#words[offsets.depth]! += 1;
     this.#words[offsets.ticks]! += 1;
   }
 
-  leave(): void {
+  leaveCall(): void {
     this.#words[offsets.depth]! -= 1;
     this.#words[offsets.ticks]! += 1;
   }
@@ -112,12 +112,12 @@ export function isEnding(): boolean {
   return sharedWords !== undefined && Atomics.load(sharedWords, endFlagOffset) === 1;
 }
 
-/** Notes that a function of a model is called. `leave` must follow. */
-export function enter(name: string): void {
-  ownSlot?.enter(name);
+/** Notes that a function of a model is called. `leaveCall` must follow. */
+export function enterCall(name: string): void {
+  ownSlot?.enterCall(name);
 }
 
 /** Notes that the function has returned. */
-export function leave(): void {
-  ownSlot?.leave();
+export function leaveCall(): void {
+  ownSlot?.leaveCall();
 }

@@ -176,14 +176,14 @@ function limitEvents(violation: Violation): Violation {
   const { events, earliest, summary } = violation;
   if (events.length <= eventsMax) return violation;
   const centre = earliest?.index ?? events.at(-1)?.index ?? 0;
-  const kept = events
+  const keptEvents = events
     .toSorted((a, b) => Math.abs(a.index - centre) - Math.abs(b.index - centre))
     .slice(0, eventsMax)
     .toSorted((a, b) => a.index - b.index);
   return {
     ...violation,
-    summary: `${summary} (${kept.length} of ${events.length} events are shown)`,
+    summary: `${summary} (${keptEvents.length} of ${events.length} events are shown)`,
     isInDetail: false,
-    events: kept,
+    events: keptEvents,
   };
 }

@@ -29,16 +29,17 @@ export function refuseDamageBySize(voters: number): string | undefined {
 const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "corrupt-log"];
 
 /**
- * The reason why a server's disk may not fail now; undefined if it may. `unfinished` contains all faults that
- * are not over, including those that are being undone. A disk that fails may cost its server what it had
- * logged (ZOOKEEPER-4882). As with damaged logs, that must affect fewer than half of the voters at a time.
+ * The reason why a server's disk may not fail now; undefined if it may. `unfinishedFaults` contains all
+ * faults that are not over, including those that are being undone. A disk that fails may cost its server what
+ * it had logged (ZOOKEEPER-4882). As with damaged logs, that must affect fewer than half of the voters at a
+ * time.
  */
 export function refuseDiskFault(
   fault: Fault,
   voters: readonly ServerName[],
-  unfinished: readonly Fault[],
+  unfinishedFaults: readonly Fault[],
 ): string | undefined {
-  const faults = [fault, ...unfinished].filter(({ kind }) => destroying.includes(kind));
+  const faults = [fault, ...unfinishedFaults].filter(({ kind }) => destroying.includes(kind));
   const hit = new Set(faults.flatMap(serversOf).filter((server) => voters.includes(server)));
   // With one server, there are no others that could be hit as well.
   if (2 * hit.size < voters.length || faults.length === 1) return undefined;
@@ -50,8 +51,8 @@ export function refuseDiskFault(
  * fault looks for lost records. It would blame the server for a log that we have damaged on purpose, so the
  * two never share a disk.
  */
-export function refuseSharedDisk(fault: Fault, unfinished: readonly Fault[]): string | undefined {
-  const rivals = unfinished.filter(
+export function refuseSharedDisk(fault: Fault, unfinishedFaults: readonly Fault[]): string | undefined {
+  const rivals = unfinishedFaults.filter(
     ({ kind }) => destroying.includes(kind) && [kind, fault.kind].includes("corrupt-log"),
   );
   const shared = rivals.flatMap(serversOf).find((server) => serversOf(fault).includes(server));

@@ -162,7 +162,7 @@ class SideBySide {
     this.#zxid = outcome.response.zxid;
     const header = { session, cxid: 0, zxid: this.#zxid, timeMs: 0 };
     this.#server.apply(header, this.#leader.createSession(header, 10_000));
-    this.#leader.applied(this.#zxid);
+    this.#leader.onApplied(this.#zxid);
   }
 
   async #connect(side: Side, resume?: ClusterClient["credentials"]): Promise<ClusterClient> {
@@ -221,7 +221,7 @@ class SideBySide {
     const session = side.client.credentials.session;
     const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
     const response = this.#server.apply(header, this.#leader.prepare(header, request, side.identities));
-    this.#leader.applied(header.zxid);
+    this.#leader.onApplied(header.zxid);
     return response;
   }
 

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import { expect, test } from "vitest";
 import { main } from "./main.ts";
 import { integerBetween, oneOf, parseDurationMs, parseSizeBytes } from "./terminal/command-line.ts";
-import { named } from "./terminal/named.ts";
+import { lookUpByName } from "./terminal/named.ts";
 import { nearest } from "./terminal/names.ts";
 import { catchPrinted, stderr, stdout } from "./testing/printed.ts";
 
@@ -49,6 +49,8 @@ test("keeps whole numbers within their bounds", () => {
 
 test("errors in lists and choices name the valid words and a suggestion", () => {
   expect(() => oneOf("cluster", ["embedded", "docker"])("dockr")).toThrow("did you mean 'docker'?");
-  expect(() => named("workload", "registr", [{ name: "register" }])).toThrow("unknown workload 'registr'");
+  expect(() => lookUpByName("workload", "registr", [{ name: "register" }])).toThrow(
+    "unknown workload 'registr'",
+  );
   expect(nearest("zzzzzz", ["register"])).toBeUndefined();
 });

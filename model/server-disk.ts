@@ -32,10 +32,10 @@ export interface ServerDisk {
   readonly currentEpoch?: EpochFile;
   readonly acceptedEpoch?: EpochFile;
   /** Files with a ZooKeeper file name but other content. They are skipped and deserve a warning. */
-  readonly strange?: readonly StrangeFile[];
+  readonly malformedFiles?: readonly MalformedFile[];
 }
 
-export interface StrangeFile {
+export interface MalformedFile {
   readonly path: string;
   /** The expected content, and the content found. */
   readonly reason: string;
@@ -105,7 +105,7 @@ export interface TreeDigest {
 /** How a log ends for the server that reads it. The server never sees anything after the end. */
 export type LogEnd =
   /** At the end of the file, or at its preallocated zeros. */
-  | { readonly kind: "clean"; readonly offset: number; readonly behind?: RecordsBehind }
+  | { readonly kind: "clean"; readonly offset: number; readonly salvaged?: SalvagedRecords }
   /** In a record that was only partly written. */
   | {
       readonly kind: "torn";
@@ -115,7 +115,7 @@ export type LogEnd =
       readonly length?: number;
       readonly offset: number;
       readonly reason: string;
-      readonly behind?: RecordsBehind;
+      readonly salvaged?: SalvagedRecords;
     }
   /** At a record whose checksum or content is wrong; a server refuses to start from such a log. */
   | {
@@ -124,21 +124,21 @@ export type LogEnd =
       readonly isPadded?: true;
       readonly offset: number;
       readonly reason: string;
-      readonly behind?: RecordsBehind;
+      readonly salvaged?: SalvagedRecords;
     }
   /** The file could not be opened or read to its end, so the rest of its content is unknown. */
   | {
       readonly kind: "unread";
       readonly offset: number;
       readonly reason: string;
-      readonly behind?: undefined;
+      readonly salvaged?: undefined;
     };
 
 /** Complete records found after the end of a log. */
-export interface RecordsBehind {
+export interface SalvagedRecords {
   readonly records: readonly LoggedTransaction[];
   /** True if the search for them stopped before the end of the file. */
-  readonly more: boolean;
+  readonly isIncomplete: boolean;
 }
 
 export interface SnapshotFile {

@@ -121,7 +121,12 @@ function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
     details: { write: referTo(step), session: step.session, guarded: path, election, owner: ownerId(write) },
     path: election,
     at: step.reply,
-    with: [step.invocation, writerCandidacy?.first.reply, lowest?.first.reply, lowest?.last.reply],
+    with: [
+      step.invocation,
+      writerCandidacy?.firstSighting.reply,
+      lowest?.firstSighting.reply,
+      lowest?.last.reply,
+    ],
     blame: unknownBlame,
   };
 }
@@ -132,7 +137,9 @@ function existenceTest(
   { hasAllRequests }: ElectionOptions,
 ): (candidacy: SeenCandidacy, write: Step) => boolean {
   const facts = new HistoryFacts(history, []);
-  const writes = history.positioned.filter(({ outcome, op }) => outcome === "ok" && op !== "closeSession");
+  const writes = history.writesWithZxid.filter(
+    ({ outcome, op }) => outcome === "ok" && op !== "closeSession",
+  );
   // By session: the zxid of its last successful write, because later entries replace earlier ones.
   const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));
   const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));

@@ -20,20 +20,20 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
     void added.push({ ...draft, index, time });
 
   // Each session becomes a client.
-  for (const { sessions, first } of candidacies) {
+  for (const { sessions, firstSighting } of candidacies) {
     for (const session of sessions) {
       if (clients.has(session)) continue;
-      add(first.invocation.read(), clientSessionDraft(clients.size, "session", session));
+      add(firstSighting.invocation.read(), clientSessionDraft(clients.size, "session", session));
       clients.set(session, clients.size);
     }
   }
 
   // A client waits from the first sight of its znode until a response tells it that it is the owner (a
   // grant).
-  for (const { sessions, first, last, grants } of candidacies) {
-    if (!sessions.has(first.session)) continue;
-    const wait = { process: clientProcess(clients.get(first.session)!), f: "lead", value: null };
-    add(first.invocation.read(), { ...wait, type: "invoke" });
+  for (const { sessions, firstSighting, last, grants } of candidacies) {
+    if (!sessions.has(firstSighting.session)) continue;
+    const wait = { process: clientProcess(clients.get(firstSighting.session)!), f: "lead", value: null };
+    add(firstSighting.invocation.read(), { ...wait, type: "invoke" });
     add((grants[0] ?? last).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
   }
 

@@ -20,7 +20,7 @@ export function findOverlap(
   { election, clockErrorMs }: ElectionOptions,
 ): Overlap | undefined {
   if (older.session === newer.session) return undefined;
-  const { served, release } = older;
+  const { ownerResponses, release } = older;
   const takeover = newer.begin;
   const shownBy = (index: number): Overlap => ({
     older,
@@ -34,14 +34,14 @@ export function findOverlap(
   if (signOfLife !== undefined) return shownBy(signOfLife);
 
   // 2. It asked to delete its znode only after the takeover, by the zxids and by the clocks.
-  const isReleasedLater = release?.hasPosition === true && release.zxid > takeover.zxid;
+  const isReleasedLater = release?.hasOwnZxid === true && release.zxid > takeover.zxid;
   if (isReleasedLater && clockErrorMs !== undefined) {
     const latestTakeoverNs = takeover.time + nsPerMs * clockErrorMs;
     if (events.timeAt(release.invokedAt) > latestTakeoverNs) return shownBy(release.completedAt);
   }
 
   // 3. A server of an older epoch kept serving it. Those zxids are all lower, so only clocks can show this.
-  const inOlderEpoch = served.filter((reply) => epochOf(reply.zxid) < epochOf(takeover.zxid));
+  const inOlderEpoch = ownerResponses.filter((reply) => epochOf(reply.zxid) < epochOf(takeover.zxid));
   const servedTimes = inOlderEpoch.map(({ completedAt }) => events.timeAt(completedAt));
   const isSplitBrain = outlastsFailover(servedTimes, takeover.time, clockErrorMs);
   const beganAfterNewerEnded = newer.end !== undefined && older.begin.time > newer.end.time;
@@ -57,8 +57,8 @@ export function findOverlap(
  * that. A read may have been in flight when the session expired, so it counts only if it was sent after
  * another response had reached `zxid`.
  */
-function findSignOfLife({ served }: ImpliedTenure, zxid: number): number | undefined {
-  const replies = served.filter((reply) => reply.zxid >= zxid);
+function findSignOfLife({ ownerResponses }: ImpliedTenure, zxid: number): number | undefined {
+  const replies = ownerResponses.filter((reply) => reply.zxid >= zxid);
   const proof = replies.find((reply) => {
     const isLaterWrite = reply.isWrite && reply.zxid > zxid;
     return isLaterWrite || reply.invokedAt > replies[0]!.completedAt;

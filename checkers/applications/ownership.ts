@@ -32,7 +32,7 @@ export interface SeenCandidacy {
   /** The known names of its session: its id, or a connection whose handshake is not in the history. */
   readonly sessions: Set<string>;
   /** The first operation that shows it. */
-  readonly first: Step;
+  readonly firstSighting: Step;
   /** The newest proof that it exists. */
   last: Sighting;
   /** True from the zxid at which all candidates before it are known. */
@@ -93,7 +93,7 @@ export class Ownership {
     this.#election = election;
     this.#guards = guards;
     for (const step of answered) {
-      if (step.outcome === "ok" && step.hasPosition) {
+      if (step.outcome === "ok" && step.hasOwnZxid) {
         this.#planCandidateChanges(step);
         this.#planGuardedWrites(step);
       }
@@ -159,7 +159,7 @@ export class Ownership {
   #planRead(step: Step): void {
     const { zxid, path, stat, children } = step;
     if (stat !== undefined && stat.ephemeralOwner !== noOwner)
-      this.#planSighting(step.created || path, stat.czxid, stat.ephemeralOwner, step);
+      this.#planSighting(step.createdPath || path, stat.czxid, stat.ephemeralOwner, step);
     if (step.error === "NoNode") this.#schedule(zxid, "read", () => this.#liveCandidacies.delete(path));
     if (children !== undefined && path === this.#election)
       this.#schedule(zxid, "read", () => this.#applyList(step, children));
@@ -169,8 +169,9 @@ export class Ownership {
   #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
     if (this.#queuePosition(znode) === undefined) return;
     this.#schedule(czxid, "create", () => {
-      const known = this.#liveCandidacies.get(znode);
-      const candidacy = known?.czxid === czxid ? known : this.#addCandidacy(znode, step, czxid);
+      const knownCandidacy = this.#liveCandidacies.get(znode);
+      const candidacy =
+        knownCandidacy?.czxid === czxid ? knownCandidacy : this.#addCandidacy(znode, step, czxid);
       candidacy.sessions.add(session);
       markSeen(candidacy, step);
       // If the election is a single znode, a session that sees its own znode knows that it is the owner.
@@ -178,7 +179,7 @@ export class Ownership {
     });
   }
 
-  #addCandidacy(znode: string, first: Step, czxid?: Zxid): SeenCandidacy {
+  #addCandidacy(znode: string, firstSighting: Step, czxid?: Zxid): SeenCandidacy {
     const number = this.#queuePosition(znode)!;
     const sessions = new Set<string>();
     const candidacy = {
@@ -186,8 +187,8 @@ export class Ownership {
       number,
       czxid,
       sessions,
-      first,
-      last: first,
+      firstSighting,
+      last: firstSighting,
       // No candidate can be before the number 0.
       isPlaced: number === 0,
       grants: [],

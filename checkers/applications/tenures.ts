@@ -23,7 +23,7 @@ import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
  */
 
 /** A response to a session that had every reason to act as the owner when it asked. */
-type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
+type OwnerResponse = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
 
 /**
  * The claim that traffic implies: from the response that makes a session the owner, until it gives that up or
@@ -34,7 +34,7 @@ export interface ImpliedTenure extends Tenure {
   readonly znode: string;
   readonly candidacy: SeenCandidacy;
   readonly begin: Event & { readonly zxid: number };
-  readonly served: Served[];
+  readonly ownerResponses: OwnerResponse[];
   /** Its request to delete its znode, if it surely had heard of no loss before. */
   release?: Step;
   /** The newest zxid at which it was served, but may have stepped down unseen; `initialZxid` if none. */
@@ -81,7 +81,7 @@ function traceTenure(
     znode: candidacy.znode,
     candidacy,
     begin,
-    served: [],
+    ownerResponses: [],
     doubtfulZxid: initialZxid,
   };
 
@@ -97,7 +97,7 @@ function traceTenure(
 
     const served = successAt(moment);
     if (served === undefined) continue;
-    if (isSure) tenure.served.push(served);
+    if (isSure) tenure.ownerResponses.push(served);
     else tenure.doubtfulZxid = Math.max(tenure.doubtfulZxid, served.zxid);
   }
   return tenure;
@@ -152,7 +152,7 @@ function answeredAt(moment: HistoryMoment): Step | undefined {
   return "answered" in moment ? moment.answered : undefined;
 }
 
-function successAt(moment: HistoryMoment): Served | undefined {
+function successAt(moment: HistoryMoment): OwnerResponse | undefined {
   const { index } = moment;
   if ("other" in moment)
     return { invokedAt: index, completedAt: index, zxid: moment.other.zxid, isWrite: false };

@@ -30,10 +30,10 @@ import { findTriggers } from "./triggers.ts";
  * findings is never excused.
  */
 export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence = {}): readonly Verdict[] {
-  const all = verdicts.flatMap(({ findings = [] }) => findings);
-  if (all.length === 0) return verdicts;
+  const allFindings = verdicts.flatMap(({ findings = [] }) => findings);
+  if (allFindings.length === 0) return verdicts;
   const facts = new Facts(evidence);
-  const causes = new Causes(all, facts);
+  const causes = new Causes(allFindings, facts);
   const resembledBy = (finding: Finding): readonly KnownIssue[] =>
     evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
 
@@ -129,9 +129,9 @@ class Causes {
     if (timeNs === undefined || this.#facts.events.length === 0) return [];
     if (!("oneOf" in blame)) return [];
 
-    const recorded = new ListedEvents(this.#facts.events);
+    const recordedEvents = new ListedEvents(this.#facts.events);
     return events.flatMap((index) => {
-      const { time, server = "" } = recorded.at(index);
+      const { time, server = "" } = recordedEvents.at(index);
       const isSuspect = time > timeNs && blame.oneOf.includes(server);
       return isSuspect ? { ...finding, blame: { all: [server] }, timeNs: time } : [];
     });

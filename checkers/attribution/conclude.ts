@@ -21,17 +21,19 @@ export function concludeVerdict(
   events: readonly Event[],
 ): Verdict {
   const explained = findings.filter(({ causes }) => causes !== undefined);
-  const unexplained = findings.filter(
+  const unexplainedFindings = findings.filter(
     ({ causes, severity }) => causes === undefined && severity !== "warning",
   );
   const issues = distinct(explained.flatMap(describeCauses));
-  const resembles = distinct(unexplained.flatMap(resembledBy));
+  const resembles = distinct(unexplainedFindings.flatMap(resembledBy));
   const annotated = withAttribution(verdict, { findings, issues, resembles });
 
   const hasKnownDefect = issues.some(({ issue }) => serverDefect(issue)?.isByDesign !== true);
   if (!hasKnownDefect) return annotated;
 
-  const newViolations = unexplained.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
+  const newViolations = unexplainedFindings.filter(
+    ({ severity }) => outcomeOfSeverity[severity] === "violated",
+  );
   const [firstNew] = newViolations;
   if (firstNew !== undefined) {
     // The messages belong to the first finding, so they must go if the verdict now shows another one.
@@ -44,8 +46,8 @@ export function concludeVerdict(
   if (knownViolation !== undefined) return { ...annotated, causedBy: knownViolation.causes![0]! };
 
   delete annotated.violation;
-  if (unexplained.length > 0) {
-    const detail = summarizeFindings(unexplained) + describeExplained(explained);
+  if (unexplainedFindings.length > 0) {
+    const detail = summarizeFindings(unexplainedFindings) + describeExplained(explained);
     return { ...annotated, verdict: "unknown", detail };
   }
   return {
@@ -84,8 +86,8 @@ function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
   return [...new Map(issues.map((issue) => [issue.issue, issue])).values()];
 }
 
-function summarizeFindings([first, ...others]: readonly Finding[]): string {
-  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+function summarizeFindings([first, ...otherFindings]: readonly Finding[]): string {
+  const more = otherFindings.length === 0 ? "" : ` (and ${otherFindings.length} more)`;
   return `${describeFinding(first!)}${more}`;
 }
 
@@ -96,8 +98,8 @@ function describeExplained(explained: readonly Finding[]): string {
 /** `history` is empty if the check had none. The violation then has at most a time. */
 function asViolation(finding: Finding, history: readonly Event[]): Violation {
   const { events: indexes, timeNs } = finding;
-  const recorded = new ListedEvents(history);
-  const events = history.length === 0 ? [] : indexes.map((index) => recorded.at(index));
+  const recordedEvents = new ListedEvents(history);
+  const events = history.length === 0 ? [] : indexes.map((index) => recordedEvents.at(index));
   const earliest = events.findLast(({ time }) => time === timeNs) ?? events.at(-1);
   const violation = { summary: describeFinding(finding), isInDetail: true, events };
   if (earliest !== undefined) return { ...violation, earliest };

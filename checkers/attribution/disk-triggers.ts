@@ -12,7 +12,7 @@ import { type MetTrigger, isWithin } from "./met-trigger.ts";
  * A disk error has left a part of a record if the same server has lost intact records after its log's end.
  */
 export function tornRecords(
-  logged: readonly MetTrigger[],
+  loggedTriggers: readonly MetTrigger[],
   findings: readonly Finding[],
 ): readonly MetTrigger[] {
   const losses = findings.filter(
@@ -20,7 +20,7 @@ export function tornRecords(
   );
   const hasCausedLoss = ({ server, zxids }: MetTrigger): boolean =>
     losses.some((loss) => blamedServers(loss.blame).includes(server) && isWithin(loss, zxids));
-  return logged
+  return loggedTriggers
     .filter(({ kind }) => kind === "disk-error")
     .filter(hasCausedLoss)
     .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));

@@ -98,7 +98,7 @@ function lostAclPatterns(
   const harmed =
     acls === undefined
       ? pathsWithAclAtRisk(fuzzyChanges(committed, zxid, finishedAt ?? zxid + unseenMax))
-      : new AclReplay(acls, replayed).harmed;
+      : new AclReplay(acls, replayed).pathsWithoutAcl;
   if (harmed.length === 0) return [];
   const concernsHarmed = concernsSubtrees(harmed);
   return [

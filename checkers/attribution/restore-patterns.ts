@@ -27,7 +27,7 @@ export function restorePatterns({ snapshot, transactions }: PlannedRestore): rea
   const orphans = orphansOf(changes, (path) => acls.idByPath.has(path));
   const aclReplay = new AclReplay(acls, changes);
   // What is harmed before any change is replayed was already wrong in the file.
-  const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
+  const lacksAcl = new AclReplay(acls, []).pathsWithoutAcl.length > 0;
 
   const patterns: readonly ReplayPattern[] = [
     { kind: "parent-recreated-in-replay", fits: (finding) => showsOrphan(finding, orphans) },
@@ -49,10 +49,10 @@ function showsOrphan(finding: Finding, orphans: readonly string[]): boolean {
 }
 
 /** A lost ACL either makes the replay fail, or shows as a difference in a harmed znode. */
-function showsLostAcl(finding: Finding, { failure, harmed }: AclReplay): boolean {
+function showsLostAcl(finding: Finding, { failure, pathsWithoutAcl }: AclReplay): boolean {
   const difference = differenceIn(finding);
   if (difference === undefined) return failure !== undefined && finding.zxid === failure.zxid;
-  return difference.field === "ACL" && harmed.includes(difference.path);
+  return difference.field === "ACL" && pathsWithoutAcl.includes(difference.path);
 }
 
 /** The pzxid that a znode should have names the transaction whose replay had no effect. */
@@ -64,8 +64,10 @@ export function stalePzxidPatterns(
     const difference = differenceIn(finding);
     if (difference?.field !== "pzxid") return [];
     const [, expectedPzxid] = difference.values;
-    const logged = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
-    return logged.filter(({ header: { zxid } }) => zxid > snapshot.zxid && zxid === expectedPzxid);
+    const loggedTransactions = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+    return loggedTransactions.filter(
+      ({ header: { zxid } }) => zxid > snapshot.zxid && zxid === expectedPzxid,
+    );
   };
   const deletesAbsent = ({ type, path }: LoggedChange): boolean =>
     type === "delete" && snapshot.readTree?.().node(path) === undefined;

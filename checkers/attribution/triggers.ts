@@ -19,10 +19,13 @@ import type { MetTrigger } from "./met-trigger.ts";
 
 /** Every trigger that the evidence shows. O(events) for each disk error. */
 export function findTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
-  const logged = facts.logs.flatMap((log) => [...triggersInLog(log, facts), ...powerCuts(log.server, facts)]);
+  const loggedTriggers = facts.logs.flatMap((log) => [
+    ...triggersInLog(log, facts),
+    ...powerCuts(log.server, facts),
+  ]);
   return [
-    ...logged,
-    ...tornRecords(logged, findings),
+    ...loggedTriggers,
+    ...tornRecords(loggedTriggers, findings),
     ...paddedRecords(facts),
     ...movedSessions(facts),
     ...triggersInFindings(findings, facts),

@@ -26,7 +26,7 @@ export function checkBroadcast(
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
     // It commits a reconfiguration, by the quorums of two configurations.
-    if (event.type === "COMMITANDACTIVATE") link.order.committed(parseZxid(event.zxid ?? "0"));
+    if (event.type === "COMMITANDACTIVATE") link.order.checkCommit(parseZxid(event.zxid ?? "0"));
     const acks: NewestAcks = acksByEpoch.get(link.epoch) ?? new Map();
     acksByEpoch.set(link.epoch, acks);
     // Earlier messages are not reported, but they build the state for the later ones.
@@ -51,7 +51,7 @@ function recordMessage(
   const zxid = parseZxid(hex);
   switch (type) {
     case "PROPOSAL":
-      link.order.proposed(zxid);
+      link.order.noteProposal(zxid);
       return undefined;
     case "UPTODATE":
       link.upToDate = true;
@@ -59,7 +59,7 @@ function recordMessage(
     case "ACK":
       return recordAck(zxid, link, acks);
     case "COMMIT":
-      return link.order.committed(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
+      return link.order.checkCommit(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
     default:
       return undefined;
   }
@@ -68,9 +68,9 @@ function recordMessage(
 function recordAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): WrongMessage | undefined {
   // The ACK of NEWLEADER names only the epoch, and covers the whole synchronization.
   const isOfHandshake = isEpochStart(zxid);
-  const newest = isOfHandshake ? lastSyncedZxid(link) : zxid;
-  if (isLater(newest, acks.get(link.learner) ?? zeroZxid)) acks.set(link.learner, newest);
-  return isOfHandshake ? undefined : link.order.acknowledged(zxid);
+  const newestZxid = isOfHandshake ? lastSyncedZxid(link) : zxid;
+  if (isLater(newestZxid, acks.get(link.learner) ?? zeroZxid)) acks.set(link.learner, newestZxid);
+  return isOfHandshake ? undefined : link.order.checkAck(zxid);
 }
 
 function checkQuorum(
@@ -83,7 +83,7 @@ function checkQuorum(
   const mayBeOfSync = !link.upToDate || epochPart(zxid) !== link.epoch;
   if (mayBeOfSync) return undefined;
   // A follower acknowledges in order, so its newest ACK covers all earlier transactions.
-  const followers = [...acks.values()].filter((newest) => !isLater(zxid, newest)).length;
+  const followers = [...acks.values()].filter((newestZxid) => !isLater(zxid, newestZxid)).length;
   return followers < followersMin ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
 }
 

@@ -44,7 +44,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const { end, byModel, byRules } = checkInStages(sorted, options);
   const deviations = [byModel.deviation ?? [], byRules?.deviations ?? []].flat();
 
-  const steps = [...byModel.taken.values()].reduce((sum, count) => sum + count, 0);
+  const steps = [...byModel.stepCounts.values()].reduce((sum, count) => sum + count, 0);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
   const examined = byModel.checked + (byRules?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };

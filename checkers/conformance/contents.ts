@@ -8,13 +8,13 @@ import { parseZxid } from "./zxids.ts";
  */
 export class ProposalContents {
   /** By zxid: its first proposal, and the first that was not part of a synchronization. */
-  readonly #first = new Map<string, MessageEvent>();
+  readonly #firstProposals = new Map<string, MessageEvent>();
   readonly #firstBroadcast = new Map<string, MessageEvent>();
 
   /** What is wrong with a PROPOSAL; undefined if nothing is. */
   compare(proposal: MessageEvent, isBroadcast: boolean): WrongMessage | undefined {
     return (
-      conflict(this.#first, proposal, ["session", "cxid", "op"]) ??
+      conflict(this.#firstProposals, proposal, ["session", "cxid", "op"]) ??
       // A synchronization can have other bytes: a server rewrites a failed multi when it applies it.
       (isBroadcast ? conflict(this.#firstBroadcast, proposal, ["checksum"]) : undefined)
     );

@@ -23,10 +23,10 @@ export type WrongMessage = ReportWithout<"sender">;
 export class DeviationError extends Error {
   readonly server: number;
   readonly wrong: WrongMessage;
-  constructor(server: number, wrong: WrongMessage) {
-    super(wrong.kind);
+  constructor(server: number, wrongMessage: WrongMessage) {
+    super(wrongMessage.kind);
     this.server = server;
-    this.wrong = wrong;
+    this.wrong = wrongMessage;
   }
 }
 

@@ -32,25 +32,25 @@ export class MessageOrder {
     return handshake[type] === undefined || handshake[type] === ++this.#handshake;
   }
 
-  proposed(zxid: ZabZxid): void {
+  noteProposal(zxid: ZabZxid): void {
     this.#uncommitted.push(zxid);
     this.#unacknowledged.push(zxid);
   }
 
   /** What is wrong with a COMMIT of this transaction; undefined if nothing is. */
-  committed(zxid: ZabZxid): WrongMessage | undefined {
+  checkCommit(zxid: ZabZxid): WrongMessage | undefined {
     const first = this.#uncommitted.shift();
     if (first !== undefined && isSameZxid(first, zxid)) return undefined;
     return { kind: "commit-out-of-order", details: { zxid, first } };
   }
 
   /** What is wrong with an ACK of this transaction; undefined if nothing is. */
-  acknowledged(zxid: ZabZxid): WrongMessage | undefined {
-    const at = this.#unacknowledged.findIndex((proposal) => isSameZxid(proposal, zxid));
+  checkAck(zxid: ZabZxid): WrongMessage | undefined {
+    const index = this.#unacknowledged.findIndex((proposal) => isSameZxid(proposal, zxid));
     // The release determines which transactions of its synchronization a learner acknowledges.
-    const isNext = at === 0 || (at > 0 && !this.#hasAcknowledged);
+    const isNext = index === 0 || (index > 0 && !this.#hasAcknowledged);
     if (!isNext) return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };
-    this.#unacknowledged.splice(0, at + 1);
+    this.#unacknowledged.splice(0, index + 1);
     this.#hasAcknowledged = true;
     return undefined;
   }

@@ -22,7 +22,7 @@ interface RecordedConnection {
   readonly begin: number;
   end: number;
   /** The epoch in its greeting. */
-  readonly accepted: number;
+  readonly acceptedEpoch: number;
   /** The last transaction that it ever acknowledges. */
   finalAck: ZabZxid;
   /** From LEADERINFO; undefined if the leader never answered. */
@@ -60,7 +60,7 @@ interface Sync {
   zxid: ZabZxid;
   readonly proposals: ZabZxid[];
   /** The newest transaction that it names as committed. */
-  committed: ZabZxid;
+  committedZxid: ZabZxid;
   /** The leader has sent NEWLEADER. */
   isComplete: boolean;
   /** The learner acknowledges NEWLEADER somewhere in the record. */
@@ -73,18 +73,18 @@ export function collectLinks(
   greeting: "FOLLOWERINFO" | "OBSERVERINFO" = "FOLLOWERINFO",
 ): ReadonlyMap<string, LearnerConnection> {
   const links = new Map<string, LearnerConnection>();
-  for (const [at, event] of events.entries()) {
+  for (const [index, event] of events.entries()) {
     const { action, type, port, zxid = "0" } = event;
     // The leader has the new epoch when it sends it, even if a fault holds the message until the connection
     // ends.
     const isSent = action === "pass" || (action === "hold" && type === "LEADERINFO");
     if (port !== quorumPort || !isSent) continue;
-    if (type === greeting && !links.has(event.link)) links.set(event.link, newLink(event, at));
+    if (type === greeting && !links.has(event.link)) links.set(event.link, newLink(event, index));
     const link = links.get(event.link);
     if (link === undefined) continue;
-    if (event.from === link.learner) link.end = at;
+    if (event.from === link.learner) link.end = index;
     if (type === "ACK" && !isEpochStart(parseZxid(zxid))) link.finalAck = parseZxid(zxid);
-    if (!link.sync.isAcknowledged) recordHandshake(link, event, at);
+    if (!link.sync.isAcknowledged) recordHandshake(link, event, index);
   }
   return links;
 }
@@ -96,13 +96,13 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
     number: Number(link.split(".").at(-1)),
     begin,
     end: begin,
-    accepted: epochPart(parseZxid(zxid)),
+    acceptedEpoch: epochPart(parseZxid(zxid)),
     finalAck: zeroZxid,
     sync: {
       peerLastZxid: zeroZxid,
       zxid: zeroZxid,
       proposals: [],
-      committed: zeroZxid,
+      committedZxid: zeroZxid,
       isComplete: false,
       isAcknowledged: false,
     },
@@ -128,11 +128,11 @@ function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: Mes
     sync.mode = type;
     sync.begin = at;
     sync.zxid = zxid;
-    sync.committed = zxid;
+    sync.committedZxid = zxid;
   }
   // 3.4 repeats the transaction that it is about to apply.
   if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? zeroZxid)) sync.proposals.push(zxid);
-  if (type === "COMMIT" && isLater(zxid, sync.committed)) sync.committed = zxid;
+  if (type === "COMMIT" && isLater(zxid, sync.committedZxid)) sync.committedZxid = zxid;
   if (type === "NEWLEADER") sync.isComplete = true;
 }
 

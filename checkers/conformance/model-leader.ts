@@ -31,14 +31,14 @@ const unseenProposalsMax = 20_000;
  *     CEPOCH    accept, countEpochs      the leader has chosen its epoch
  *     ACK-E     countPromises            it has its initial history
  *     ACK-LD    serve                    it may propose
- *     ACK       propose, commit          transactions are committed, until `leave` ends the term
+ *     ACK       propose, commit          transactions are committed, until `endTerm` ends the term
  *
  * The model uses the message names of the Zab paper: CEPOCH is FOLLOWERINFO, ACK-E is ACKEPOCH, and ACK-LD is
  * the ACK of NEWLEADER. `model.take` does nothing, and returns false, if a step is not enabled.
  */
 export class ModelLeader {
   /** What the whole record says about this term. Set when a follower connects that the leader will answer. */
-  recorded: RecordedTerm | undefined;
+  recordedTerm: RecordedTerm | undefined;
   /** The leader's disk after the term, if a later message reveals it. */
   disk: DiskReport | undefined;
   readonly #model: ZabExecution;
@@ -80,9 +80,9 @@ export class ModelLeader {
     const previous = this.#links.get(follower);
     if (previous !== undefined) {
       // If the follower has accepted this term's epoch already, the leader chose it before this connection.
-      if (link.epoch !== undefined && link.accepted >= link.epoch) this.countEpochs(link.epoch);
+      if (link.epoch !== undefined && link.acceptedEpoch >= link.epoch) this.countEpochs(link.epoch);
       previous.lastAck = previous.finalAck;
-      this.#countAcks(follower, this.recorded?.lastCommitted ?? zeroZxid);
+      this.#countAcks(follower, this.recordedTerm?.lastCommitted ?? zeroZxid);
       this.#model.take("LoseFollower", this.#server, follower);
     }
     this.#links.set(follower, link);
@@ -178,15 +178,15 @@ export class ModelLeader {
   }
 
   /** Takes the steps that it had no time to report, and ends the term. */
-  leave(): void {
-    const proposed = this.recorded?.lastProposed ?? zeroZxid;
-    const logged = this.disk?.zxid ?? proposed;
+  endTerm(): void {
+    const proposed = this.recordedTerm?.lastProposed ?? zeroZxid;
+    const loggedZxid = this.disk?.zxid ?? proposed;
     // It has proposed all that the record shows. If its disk has this epoch, it got as far as writing that.
     this.propose(proposed);
     if (this.disk?.currentEpoch === this.epoch) this.serve();
     for (const [follower, link] of this.#links) this.#countAcks(follower, link.lastAck);
     // Its disk may have further proposals, which no message shows.
-    if (this.propose(logged)) this.#logAndCount(logged);
+    if (this.propose(loggedZxid)) this.#logAndCount(loggedZxid);
 
     for (const link of this.#links.values()) link.committedAtEnd = [this.epoch, this.#counters().committed];
     checkInvariants(this.#model, this.#server);

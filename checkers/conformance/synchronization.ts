@@ -70,8 +70,8 @@ export function checkTruncation(
   const lacksProposalOfTerm = epochPart(modelEnd) === lastSync.epoch && isLater(modelEnd, realEnd);
   if (!lacksProposalOfTerm || !truncationExplains(lastSync, realEnd, modelEnd)) return;
 
-  const { sync, leader, learner, committedBeforeSync = sync.committed } = lastSync;
-  const wasCommitted = isLater(committedBeforeSync, realEnd) || isLater(sync.committed, realEnd);
+  const { sync, leader, learner, committedBeforeSync = sync.committedZxid } = lastSync;
+  const wasCommitted = isLater(committedBeforeSync, realEnd) || isLater(sync.committedZxid, realEnd);
   const kind = wasCommitted ? "commit-truncated" : "counted-ack-truncated";
   throw new DeviationError(leader, { kind, details: { zxid: modelEnd, learner, kept: realEnd } });
 }
@@ -83,7 +83,7 @@ function truncationExplains(
   modelEnd: ZabZxid,
 ): boolean {
   // What follows TRUNC reaches its disk only at NEWLEADER.
-  const storedBySync = sync.isAcknowledged ? sync.committed : sync.zxid;
+  const storedBySync = sync.isAcknowledged ? sync.committedZxid : sync.zxid;
   const hadAllBefore = !isLater(modelEnd, sync.peerLastZxid);
   const hasLostMoreSince = isLater(storedBySync, realEnd) || isLater(finalAck, realEnd);
   return hadAllBefore && !hasLostMoreSince;
@@ -160,10 +160,10 @@ export function checkSyncMode(
 ): WrongMessage | undefined {
   const { mode = "DIFF", zxid, peerLastZxid } = sync;
   // TRUNC names where the learner's log must end, and not how far the leader is.
-  const lastApplied = mode === "TRUNC" ? [zxid, sync.committed] : [zxid];
-  const choices = lastApplied.flatMap((applied) => {
-    const logs = committedLogs(history.slice(0, lengthUpTo(history, applied)), epoch, peerLastZxid);
-    const last = makeZxid(...applied);
+  const lastApplied = mode === "TRUNC" ? [zxid, sync.committedZxid] : [zxid];
+  const choices = lastApplied.flatMap((appliedZxid) => {
+    const logs = committedLogs(history.slice(0, lengthUpTo(history, appliedZxid)), epoch, peerLastZxid);
+    const last = makeZxid(...appliedZxid);
     const peerLast = makeZxid(...peerLastZxid);
     return releases.flatMap((release) => logs.map((log) => firstSyncPacket(release, log, last, peerLast)));
   });
@@ -183,17 +183,17 @@ export function checkSyncMode(
  * it reaches back to the learner's log, or it does not, for which the empty list stands. Three entries decide
  * the choice: the last one that the learner shares, the first that it lacks, and the leader's last.
  */
-function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
-  const sharedLength = lengthUpTo(applied, peerLastZxid);
-  const decisivePositions = new Set([sharedLength - 1, sharedLength, applied.length - 1]);
+function committedLogs(appliedLog: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
+  const sharedLength = lengthUpTo(appliedLog, peerLastZxid);
+  const decisivePositions = new Set([sharedLength - 1, sharedLength, appliedLog.length - 1]);
   const logReachingLearner = [...decisivePositions]
-    .filter((position) => position >= 0 && position < applied.length)
-    .map((position) => makeZxid(...applied.at(position)!.zxid));
+    .filter((position) => position >= 0 && position < appliedLog.length)
+    .map((position) => makeZxid(...appliedLog.at(position)!.zxid));
 
-  const lastShared = applied.at(sharedLength - 1);
+  const lastShared = appliedLog.at(sharedLength - 1);
   const endsInThisEpoch = epochPart(peerLastZxid) === epoch && !isEpochStart(peerLastZxid);
   const sharesThisEpoch = lastShared !== undefined && epochPart(lastShared.zxid) === epoch;
-  const lacksFew = applied.length - sharedLength < rememberedMin;
+  const lacksFew = appliedLog.length - sharedLength < rememberedMin;
 
   const surelyReachesLearner = endsInThisEpoch && sharesThisEpoch && lacksFew;
   return surelyReachesLearner ? [logReachingLearner] : [logReachingLearner, []];

@@ -33,7 +33,7 @@ export function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnectio
 /** The model's follower must be able to log what the real one acknowledges. */
 export function onProposalAck(walk: WalkState, link: LearnerConnection, zxid: ZabZxid): void {
   if (!link.acknowledged) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
-  rejectIfWrong(link.learner, link.order.acknowledged(zxid));
+  rejectIfWrong(link.learner, link.order.checkAck(zxid));
   link.lastAck = zxid;
 
   const follower = walk.followerOf(link);

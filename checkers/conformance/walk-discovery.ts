@@ -27,7 +27,7 @@ export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepte
   const leader = joinOrBeginTerm(walk, link);
   const recordedTerm = walk.hindsight.termOf(link);
   if (recordedTerm !== undefined) {
-    leader.recorded = recordedTerm;
+    leader.recordedTerm = recordedTerm;
     leader.disk = walk.hindsight.diskAfter(link.leader, recordedTerm.begin);
   }
 
@@ -40,7 +40,7 @@ export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepte
     reject(link.learner, { kind, details: { accepted, known: modelEpoch } });
   }
 
-  if (leader.recorded === undefined) chooseUnsentEpoch(walk, leader, link.leader);
+  if (leader.recordedTerm === undefined) chooseUnsentEpoch(walk, leader, link.leader);
 }
 
 /** True for a link whose handshake never completes, while its servers continue in their earlier roles. */
@@ -56,7 +56,7 @@ function hasNoEffect(walk: WalkState, link: LearnerConnection): boolean {
 /** True if the record has later messages of the server's current term, or of its link to a leader. */
 function keepsRole(walk: WalkState, server: number): boolean {
   const leader = walk.termByLeader.get(server);
-  const termEnd = leader === undefined || isChoosingEpoch(leader) ? undefined : leader.recorded?.end;
+  const termEnd = leader === undefined || isChoosingEpoch(leader) ? undefined : leader.recordedTerm?.end;
   const roleEnd = termEnd ?? walk.linkByFollower.get(server)?.end;
   return roleEnd !== undefined && roleEnd > walk.position;
 }
@@ -102,7 +102,7 @@ export function onLeaderInfo(
 
   // A new epoch must exceed the leader's own, too. If it only exceeds the follower's, the leader has
   // forgotten.
-  const exceedsOnlyFollower = link.accepted < epoch && epoch <= leader.epoch;
+  const exceedsOnlyFollower = link.acceptedEpoch < epoch && epoch <= leader.epoch;
   if (isFirstOfTerm && exceedsOnlyFollower) {
     const details = { case: "accepted-epoch-proposed", epoch, known: leader.epoch } as const;
     reject(link.leader, { kind: "accepted-epoch-forgotten", details });
@@ -132,7 +132,7 @@ function hasObserverWith(
     (link) => link.leader === leader && link.begin < position,
   );
   const isReached = model.servers.some((server) => model.state.acceptedEpoch[server] >= epoch);
-  return isReached && greetings.some(({ accepted }) => accepted === epoch);
+  return isReached && greetings.some(({ acceptedEpoch }) => acceptedEpoch === epoch);
 }
 
 export function onAckEpoch(

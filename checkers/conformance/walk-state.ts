@@ -49,7 +49,7 @@ export class WalkState {
   leave(server: number): void {
     const link = this.linkByFollower.get(server);
     if (link !== undefined) leaveLeader(this.model, this.hindsight, link, this.position);
-    this.termByLeader.get(server)?.leave();
+    this.termByLeader.get(server)?.endTerm();
     this.linkByFollower.delete(server);
     this.termByLeader.delete(server);
   }
@@ -70,12 +70,12 @@ export class WalkState {
   }
 }
 
-export function reject(server: number, wrong: WrongMessage): never {
-  throw new DeviationError(server, wrong);
+export function reject(server: number, wrongMessage: WrongMessage): never {
+  throw new DeviationError(server, wrongMessage);
 }
 
-export function rejectIfWrong(server: number, wrong: WrongMessage | undefined): void {
-  if (wrong !== undefined) reject(server, wrong);
+export function rejectIfWrong(server: number, wrongMessage: WrongMessage | undefined): void {
+  if (wrongMessage !== undefined) reject(server, wrongMessage);
 }
 
 export function rejectStep(action: StepName, ...parameters: readonly [number, ...number[]]): never {

@@ -26,7 +26,7 @@ export interface WalkOptions {
 
 export interface ConformanceWalk {
   /** How often the model took each step. */
-  readonly taken: ReadonlyMap<StepName, number>;
+  readonly stepCounts: ReadonlyMap<StepName, number>;
   /** The number of messages that were compared with the model. */
   readonly checked: number;
   /** The number of choices of DIFF, TRUNC or SNAP that were compared with the model of ZooKeeper. */
@@ -107,7 +107,12 @@ class Walker {
       deviation = { at: position, event: this.#events[position]!, server: error.server, wrong: error.wrong };
     }
 
-    return { taken: model.taken, checked: comparedMessages, syncModes: this.#comparedSyncModes, deviation };
+    return {
+      stepCounts: model.taken,
+      checked: comparedMessages,
+      syncModes: this.#comparedSyncModes,
+      deviation,
+    };
   }
 
   #handle(event: MessageEvent): Handling {
@@ -222,7 +227,7 @@ class Walker {
       const isEarly = isLeaderConnected && !isAfterNewLeader(link);
       if (isEarly || !model.take("AcceptHistory", follower)) rejectStep("AcceptHistory", link.learner);
       // The real leader may have committed more than the model's when it began this synchronization.
-      logUpTo(model, follower, link.sync.committed);
+      logUpTo(model, follower, link.sync.committedZxid);
     }
 
     if (isLeaderConnected) model.take("CountSynced", serverAt(model, link.leader), follower);
@@ -262,11 +267,11 @@ function checkHandshakeForm(
 
 /** Updates a link with a message of its leader, whether or not that leader has left meanwhile. */
 function trackLeaderMessage(type: MessageEvent["type"], link: LearnerConnection, zxid: ZabZxid): void {
-  if (type === "PROPOSAL") link.order.proposed(zxid);
+  if (type === "PROPOSAL") link.order.noteProposal(zxid);
   if (type === "UPTODATE") link.upToDate = true;
   if (type !== "COMMIT") return;
 
-  rejectIfWrong(link.leader, link.order.committed(zxid));
+  rejectIfWrong(link.leader, link.order.checkCommit(zxid));
   // A COMMIT that arrives after its leader has left must not exceed what that leader had committed.
   if (link.committedAtEnd !== undefined && isLater(zxid, link.committedAtEnd)) {
     reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });

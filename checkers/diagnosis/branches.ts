@@ -31,12 +31,12 @@ export interface Branch {
   readonly server: string;
   /** Undefined without a valid snapshot, or if the disk is too large. */
   readonly tree: ZnodeTree | undefined;
-  /** The zxid of `tree`. It is below `newest` if a log is damaged, or has a hole. */
+  /** The zxid of `tree`. It is below `newestZxid` if a log is damaged, or has a hole. */
   readonly zxid: Zxid;
   /** The newest zxid that its files name. */
-  readonly newest: Zxid;
+  readonly newestZxid: Zxid;
   /** The disk itself shows that the transactions up to this one were committed. */
-  readonly committed: Zxid;
+  readonly committedZxid: Zxid;
   /**
    * The leader's clock at each transaction that a record or a Stat still shows, in ms. An ensemble that has
    * lost its disks uses the same zxids again, but at other times.
@@ -57,7 +57,7 @@ export interface Branch {
 
 /** The history with which the server would continue, as far as it can be read. */
 export function currentBranch(disk: ServerDisk): Branch {
-  return { ...branchBefore(disk, afterAllZxids), newest: newestOnDisk(disk) };
+  return { ...branchBefore(disk, afterAllZxids), newestZxid: newestOnDisk(disk) };
 }
 
 /**
@@ -121,8 +121,8 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     server: disk.name,
     tree,
     zxid,
-    newest: zxid,
-    committed: lastCommitted(zxid, snapshots, transactions),
+    newestZxid: zxid,
+    committedZxid: lastCommitted(zxid, snapshots, transactions),
     times,
     isMixed: hasConflict || hasWrongDigest(disk, tree, lastSnapshot),
     jumps: canProveJumps ? jumpsIn(transactions, begin) : [],
@@ -172,7 +172,7 @@ function replay(
 
 /** Includes intact records after the point at which the server stops reading a log. */
 function allTransactions({ logs }: ServerDisk): readonly Transaction[] {
-  const records = logs.flatMap((log) => log.records.concat(log.end.behind?.records ?? []));
+  const records = logs.flatMap((log) => log.records.concat(log.end.salvaged?.records ?? []));
   return records.map(({ transaction }) => transaction);
 }
 
@@ -221,13 +221,13 @@ function hasWrongDigest(
 
 /** True if every record of every log was decoded, and no file is malformed. */
 function isLogComplete(disk: ServerDisk): boolean {
-  if (disk.skimmed !== undefined || disk.strange !== undefined) return false;
+  if (disk.skimmed !== undefined || disk.malformedFiles !== undefined) return false;
   return !disk.logs.some(hidesRecords);
 }
 
 /** True if the file may have more records than `records` lists. */
 function hidesRecords({ end }: LogFile): boolean {
-  return end.kind === "damaged" || end.kind === "unread" || end.behind !== undefined;
+  return end.kind === "damaged" || end.kind === "unread" || end.salvaged !== undefined;
 }
 
 function jumpsIn(transactions: readonly Transaction[], begin: Zxid): Branch["jumps"] {

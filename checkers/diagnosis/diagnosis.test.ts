@@ -122,7 +122,11 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       "it follows the end-of-log marker of a log",
       "",
       refusing,
-      { disk: s1([11], { end: { kind: "clean", offset: 16, behind: { records: [at(12)], more: false } } }) },
+      {
+        disk: s1([11], {
+          end: { kind: "clean", offset: 16, salvaged: { records: [at(12)], isIncomplete: false } },
+        }),
+      },
     ],
     ["a status has it", "", { ...refusing, status: { zxid: zx(12) } }, { disk }],
     ["a minority of the disks", "transactions-forgotten 1:2 (undecided)", refusing, {}],

@@ -15,7 +15,7 @@ import { type DiskReplica, Replicas } from "./replicas.ts";
  *     own:    1:1 create /a    1:2 create /b
  *     other:  1:1 create /a                     2:1 create /c
  *
- * Their `common` history ends at 1:1. /b is `unmatched`, because `other` is not known to have its last
+ * Their `common` history ends at 1:1. /b is `unmatchedPaths`, because `other` is not known to have its last
  * change. It is `skipped` if there is proof that `other` continued without that change.
  * That is a loss if 1:2 was committed. `hasConflict` means that one zxid names two different transactions.
  */
@@ -55,35 +55,45 @@ export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
 /** For each kind of divergence, the servers that lack a part of a branch in that way. */
 type LackingServers = { readonly [Kind in DiskDivergence["kind"]]?: readonly DiskReplica[] };
 
-function checkCurrentBranch(own: Branch, replicas: Replicas): readonly DiskDivergence[] {
-  const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
-  const stale = others.filter((other) => isStale(other, own, replicas));
-  const divergence = gravestDivergence(own, replicas, {
-    "began-again": others.filter((other) => beganAgain(other, own, replicas)),
+function checkCurrentBranch(ownBranch: Branch, replicas: Replicas): readonly DiskDivergence[] {
+  const otherReplicas = replicas.all.filter(({ branch }) => !replicas.contains(branch, ownBranch));
+  const stale = otherReplicas.filter((other) => isStale(other, ownBranch, replicas));
+  const divergence = gravestDivergence(ownBranch, replicas, {
+    "began-again": otherReplicas.filter((other) => beganAgain(other, ownBranch, replicas)),
     "stale-quorum": replicas.isQuorum(stale) ? stale : [],
-    "znodes-lost": others.filter((other) => hasLost(other, own, replicas)),
-    "unrelated-disks": others.filter(({ branch }) => isUnrelated(branch, own, replicas)),
+    "znodes-lost": otherReplicas.filter((other) => hasLost(other, ownBranch, replicas)),
+    "unrelated-disks": otherReplicas.filter(({ branch }) => isUnrelated(branch, ownBranch, replicas)),
   });
   return divergence === undefined ? [] : [{ ...divergence, isReplaced: false }];
 }
 
-/** `successor` is the snapshot that has replaced the branch `own`. */
-function checkReplacedBranch(own: Branch, successor: Branch, replicas: Replicas): readonly DiskDivergence[] {
+/** `successor` is the snapshot that has replaced the branch `ownBranch`. */
+function checkReplacedBranch(
+  ownBranch: Branch,
+  successor: Branch,
+  replicas: Replicas,
+): readonly DiskDivergence[] {
   // A later write can hide a loss in the server's current tree. The snapshot still shows it.
-  const isLostBySnapshot = hasLost({ branch: successor, epoch: epochOf(successor.zxid) }, own, replicas);
-  const hasLoadedLoss = ({ name }: DiskReplica): boolean => isLostBySnapshot && name === own.server;
+  const isLostBySnapshot = hasLost(
+    { branch: successor, epoch: epochOf(successor.zxid) },
+    ownBranch,
+    replicas,
+  );
+  const hasLoadedLoss = ({ name }: DiskReplica): boolean => isLostBySnapshot && name === ownBranch.server;
 
-  const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
-  const divergence = gravestDivergence(own, replicas, {
-    "began-again": others.filter((other) => beganAgain(other, own, replicas)),
-    "znodes-lost": others.filter((other) => hasLost(other, own, replicas) || hasLoadedLoss(other)),
-    "writes-dropped": hasDroppedSnapshot(successor, own, replicas) ? others : [],
+  const otherReplicas = replicas.all.filter(({ branch }) => !replicas.contains(branch, ownBranch));
+  const divergence = gravestDivergence(ownBranch, replicas, {
+    "began-again": otherReplicas.filter((other) => beganAgain(other, ownBranch, replicas)),
+    "znodes-lost": otherReplicas.filter(
+      (other) => hasLost(other, ownBranch, replicas) || hasLoadedLoss(other),
+    ),
+    "writes-dropped": hasDroppedSnapshot(successor, ownBranch, replicas) ? otherReplicas : [],
   });
   return divergence === undefined ? [] : [{ ...divergence, isReplaced: true }];
 }
 
 function gravestDivergence(
-  own: Branch,
+  ownBranch: Branch,
   replicas: Replicas,
   lackingByKind: LackingServers,
 ): Omit<DiskDivergence, "isReplaced"> | undefined {
@@ -92,12 +102,12 @@ function gravestDivergence(
     const [firstLacking] = lacking;
     if (firstLacking === undefined) continue;
 
-    const znodes = replicas.lineage(own, firstLacking.branch).unmatched;
-    const example = znodes.find((path) => own.tree?.node(path) !== undefined);
+    const znodes = replicas.lineage(ownBranch, firstLacking.branch).unmatchedPaths;
+    const example = znodes.find((path) => ownBranch.tree?.node(path) !== undefined);
     return {
       kind,
-      holder: own.server,
-      files: own.files,
+      holder: ownBranch.server,
+      files: ownBranch.files,
       znodes,
       example,
       lacking: names(lacking).toSorted(),
@@ -106,20 +116,20 @@ function gravestDivergence(
   return undefined;
 }
 
-/** True if `other` has a history of its own, which began after that of `own`. */
-function beganAgain({ branch: other }: DiskReplica, own: Branch, replicas: Replicas): boolean {
-  const { common, hasConflict, skipped } = replicas.lineage(own, other);
-  const sharesPast = common > initialZxid;
+/** True if `other` has a history of its own, which began after that of `ownBranch`. */
+function beganAgain({ branch: other }: DiskReplica, ownBranch: Branch, replicas: Replicas): boolean {
+  const { commonZxid, hasConflict, skipped } = replicas.lineage(ownBranch, other);
+  const sharesPast = commonZxid > initialZxid;
   if (sharesPast || isEmpty(other)) return false;
-  if (firstTimeMs(other) < firstTimeMs(own)) return false;
+  if (firstTimeMs(other) < firstTimeMs(ownBranch)) return false;
 
   // A purge can also remove all links between two branches, so they must contradict each other.
-  const hasEitherSkipped = skipped.length > 0 || replicas.lineage(other, own).skipped.length > 0;
+  const hasEitherSkipped = skipped.length > 0 || replicas.lineage(other, ownBranch).skipped.length > 0;
   return hasConflict || hasEitherSkipped;
 }
 
-function isEmpty({ newest }: Branch): boolean {
-  return newest === initialZxid;
+function isEmpty({ newestZxid }: Branch): boolean {
+  return newestZxid === initialZxid;
 }
 
 function firstTimeMs({ times }: Branch): number {
@@ -130,21 +140,22 @@ function firstTimeMs({ times }: Branch): number {
 const copyingMsMax = 3_600_000;
 
 /**
- * True if `other` cannot have been in the quorum with which `own` wrote. Any two quorums overlap, so a whole
- * quorum of such servers must have lost data.
+ * True if `other` cannot have been in the quorum with which `ownBranch` wrote. Any two quorums overlap, so a
+ * whole quorum of such servers must have lost data.
  */
-function isStale({ branch: other, epoch }: DiskReplica, own: Branch, replicas: Replicas): boolean {
-  const mayLackZnodes = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
+function isStale({ branch: other, epoch }: DiskReplica, ownBranch: Branch, replicas: Replicas): boolean {
+  const mayLackZnodes =
+    ownBranch.tree === undefined || replicas.lineage(ownBranch, other).unmatchedPaths.length > 0;
   if (!mayLackZnodes) return false;
 
-  const hasMissedEpoch = epoch < epochOf(own.newest);
-  return isEmpty(other) || hasMissedEpoch || lagMs(other, own) > copyingMsMax;
+  const hasMissedEpoch = epoch < epochOf(ownBranch.newestZxid);
+  return isEmpty(other) || hasMissedEpoch || lagMs(other, ownBranch) > copyingMsMax;
 }
 
-/** The time from the first to the last transaction of `own` that is newer than all of `other`. */
-function lagMs(other: Branch, own: Branch): number {
-  const timesMs = [...own.times]
-    .filter(([zxid]) => zxid > other.newest)
+/** The time from the first to the last transaction of `ownBranch` that is newer than all of `other`. */
+function lagMs(other: Branch, ownBranch: Branch): number {
+  const timesMs = [...ownBranch.times]
+    .filter(([zxid]) => zxid > other.newestZxid)
     .map(([, timeMs]) => timeMs)
     .toSorted((a, b) => a - b);
   return (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
@@ -153,44 +164,46 @@ function lagMs(other: Branch, own: Branch): number {
 /** True if `other` has continued without a write that was committed. */
 function hasLost(
   { branch: other, epoch }: Pick<DiskReplica, "branch" | "epoch">,
-  own: Branch,
+  ownBranch: Branch,
   replicas: Replicas,
 ): boolean {
-  const { common, unmatched, skipped, hasConflict } = replicas.lineage(own, other);
-  const hasForked = hasConflict || jumpsOverCommit(other, own, common);
-  if (hasForked && unmatched.length > 0) return true;
+  const { commonZxid, unmatchedPaths, skipped, hasConflict } = replicas.lineage(ownBranch, other);
+  const hasForked = hasConflict || jumpsOverCommit(other, ownBranch, commonZxid);
+  if (hasForked && unmatchedPaths.length > 0) return true;
 
   const skippedPaths = new Set(skipped);
-  return unmatched.some((path) => {
+  return unmatchedPaths.some((path) => {
     // A deleted znode has no mzxid, so nothing shows here that its deletion was committed.
-    const mzxid = own.tree?.node(path)?.mzxid;
-    if (mzxid === undefined || mzxid > own.committed) return false;
+    const mzxid = ownBranch.tree?.node(path)?.mzxid;
+    if (mzxid === undefined || mzxid > ownBranch.committedZxid) return false;
     // A server enters an epoch only after it has received all that earlier epochs have committed.
-    const isMissingInLaterEpoch = mzxid > other.newest && epochOf(mzxid) < epoch;
+    const isMissingInLaterEpoch = mzxid > other.newestZxid && epochOf(mzxid) < epoch;
     return skippedPaths.has(path) || isMissingInLaterEpoch;
   });
 }
 
 /**
  * True if the log of `other` goes from the common history straight to a new epoch, such as from 1:1 to 2:1,
- * although `own` has committed 1:2. This also finds a lost deletion, which leaves no mzxid in the tree.
+ * although `ownBranch` has committed 1:2. This also finds a lost deletion, which leaves no mzxid in the tree.
  */
-function jumpsOverCommit(other: Branch, own: Branch, common: number): boolean {
-  const hasCommittedNext = own.times.has(common + 1) && own.committed > common;
-  return hasCommittedNext && other.jumps.some(({ from, to }) => from === common && to > own.committed);
+function jumpsOverCommit(other: Branch, ownBranch: Branch, common: number): boolean {
+  const hasCommittedNext = ownBranch.times.has(common + 1) && ownBranch.committedZxid > common;
+  return (
+    hasCommittedNext && other.jumps.some(({ from, to }) => from === common && to > ownBranch.committedZxid)
+  );
 }
 
 /**
  * True if `successor` has skipped writes of which only a snapshot is left. That happens when a quorum loses
  * its logs. It is no proof of a loss: a new leader sends its snapshot before that is committed, and may fail.
  */
-function hasDroppedSnapshot(successor: Branch, own: Branch, replicas: Replicas): boolean {
-  return !own.hasRecords && replicas.lineage(own, successor).skipped.length > 0;
+function hasDroppedSnapshot(successor: Branch, ownBranch: Branch, replicas: Replicas): boolean {
+  return !ownBranch.hasRecords && replicas.lineage(ownBranch, successor).skipped.length > 0;
 }
 
 /** True if nothing links the two histories, and `other` is not merely behind. */
-function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
-  const { common, unmatched } = replicas.lineage(own, other);
-  if (common > initialZxid) return false;
-  return unmatched.length > 0 && other.newest >= own.newest;
+function isUnrelated(other: Branch, ownBranch: Branch, replicas: Replicas): boolean {
+  const { commonZxid, unmatchedPaths } = replicas.lineage(ownBranch, other);
+  if (commonZxid > initialZxid) return false;
+  return unmatchedPaths.length > 0 && other.newestZxid >= ownBranch.newestZxid;
 }

@@ -66,9 +66,9 @@ export interface Diagnosis {
  * predicts for each server alone whether it starts, compares the servers with each other, blames known
  * defects for the findings, and plans a repair.
  */
-export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
-  const servers = given
-    .map((server) => examineServer(server, given, options.release))
+export function diagnose(givenServers: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
+  const servers = givenServers
+    .map((server) => examineServer(server, givenServers, options.release))
     .map((server) => withFailedRestore(server, options.restores?.findings ?? []));
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   const logs = servers.flatMap(({ log }) => log ?? []);
@@ -108,12 +108,12 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
 /** Predicts whether a server starts, from its own files. */
 function examineServer(
   server: GivenServer,
-  all: readonly GivenServer[],
+  allServers: readonly GivenServer[],
   asked: string | undefined,
 ): ExaminedServer {
   const { disk, log, status } = server;
-  const release = nextRelease(server, all, asked);
-  const otherDisks = all.filter((other) => other !== server).flatMap((other) => other.disk ?? []);
+  const release = nextRelease(server, allServers, asked);
+  const otherDisks = allServers.filter((other) => other !== server).flatMap((other) => other.disk ?? []);
   const conditions = {
     release,
     needsId: otherDisks.length > 0 && otherDisks.every(({ id }) => id !== undefined),
@@ -125,17 +125,19 @@ function examineServer(
     id: disk?.id ?? status?.id ?? log?.facts?.id,
     release,
     start: disk && predictStart(disk, conditions),
-    newest: disk && newestOnDisk(disk),
+    newestZxid: disk && newestOnDisk(disk),
   };
 }
 
 /** If a real server has failed to restore the snapshot that we expect it to load, our prediction is wrong. */
 function withFailedRestore(server: ExaminedServer, findings: readonly Finding[]): ExaminedServer {
   const file = server.start?.starts === "yes" ? server.start.snapshot?.path : undefined;
-  const failed = findings.find((finding) => finding.kind === "restore-failed" && finding.file === file);
-  if (failed === undefined) return server;
-  const reason = failed.details?.["exception"] as string;
-  return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
+  const failedFinding = findings.find(
+    (finding) => finding.kind === "restore-failed" && finding.file === file,
+  );
+  if (failedFinding === undefined) return server;
+  const reason = failedFinding.details?.["exception"] as string;
+  return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failedFinding.zxid!, reason } };
 }
 
 /** The servers, and the results that both the checks and the rest of a diagnosis need. */
@@ -195,6 +197,6 @@ function unreadFiles(reasons: readonly string[]): Verdict {
 /** Compares the znodes of the other servers with those of the newest server that can start. */
 function differencesFromNewest(servers: readonly ExaminedServer[]): readonly string[] {
   const startingServers = servers.filter(({ start }) => start?.starts === "yes");
-  const reference = maxBy(startingServers, ({ newest }) => newest ?? initialZxid);
+  const reference = maxBy(startingServers, ({ newestZxid }) => newestZxid ?? initialZxid);
   return reference === undefined ? [] : differingZnodes(servers, reference);
 }

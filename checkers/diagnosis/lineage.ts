@@ -24,11 +24,11 @@ import type { Branch } from "./branches.ts";
 /** How much of one branch another one has. Ephemeral znodes are ignored. */
 export interface Lineage {
   /** Both have the same history up to this zxid; `initialZxid` if nothing links them. */
-  readonly common: Zxid;
+  readonly commonZxid: Zxid;
   /** True if one zxid names different transactions. */
   readonly hasConflict: boolean;
   /** The paths whose last change, which may be a deletion, is not known to be in the other branch. */
-  readonly unmatched: readonly string[];
+  readonly unmatchedPaths: readonly string[];
   /**
    * The unmatched paths that the other branch provably lacks: it has passed the zxid of their last change, or
    * of a sibling's, without applying it.
@@ -45,7 +45,7 @@ interface Comparison {
   readonly ownTree: ZnodeTree;
   readonly otherTree: ZnodeTree;
   /** The end of the common past. */
-  readonly common: Zxid;
+  readonly commonZxid: Zxid;
   /** True if all of `own` is in the common past. */
   readonly isPrefix: boolean;
   /** Both trees are known to have applied every transaction up to this one. */
@@ -54,20 +54,21 @@ interface Comparison {
 
 /** Finds out how much of the branch `own` is in `other`. O(znodes x depth + records). */
 export function compareBranches(own: Branch, other: Branch): Lineage {
-  const { common, hasConflict } = commonPast(own, other);
-  const isPrefix = common >= own.newest;
+  const { commonZxid, hasConflict } = commonPast(own, other);
+  const isPrefix = commonZxid >= own.newestZxid;
   if (own.tree === undefined || other.tree === undefined)
-    return { common, hasConflict, unmatched: [], skipped: [], isContained: isPrefix };
+    return { commonZxid, hasConflict, unmatchedPaths: [], skipped: [], isContained: isPrefix };
 
   // A damaged log can stop a tree before the common past ends. A mixed tree has applied one history on top
   // of another, so a shared transaction does not imply that it has the earlier ones.
-  const appliedByBoth = own.isMixed || other.isMixed ? initialZxid : Math.min(common, own.zxid, other.zxid);
+  const appliedByBoth =
+    own.isMixed || other.isMixed ? initialZxid : Math.min(commonZxid, own.zxid, other.zxid);
   const comparison = {
     own,
     other,
     ownTree: own.tree,
     otherTree: other.tree,
-    common,
+    commonZxid,
     isPrefix,
     appliedByBoth,
   };
@@ -81,12 +82,12 @@ export function compareBranches(own: Branch, other: Branch): Lineage {
 
   // The trees say nothing about transactions that `own` has but could not replay. If there are any, they
   // must be in the common past.
-  const isFullyReplayed = own.zxid === own.newest;
+  const isFullyReplayed = own.zxid === own.newestZxid;
   const isContained = unmatched.length === 0 && (isFullyReplayed || isPrefix);
   return {
-    common,
+    commonZxid,
     hasConflict,
-    unmatched: unmatched.toSorted(),
+    unmatchedPaths: unmatched.toSorted(),
     skipped: [...skipped].toSorted(),
     isContained,
   };
@@ -97,22 +98,26 @@ export function compareBranches(own: Branch, other: Branch): Lineage {
  * then guarantees the same history before it. An epoch has one leader, which sends one sequence to everybody.
  * So the branches also agree on the rest of that epoch, as far as both have it.
  */
-function commonPast(own: Branch, other: Branch): Pick<Lineage, "common" | "hasConflict"> {
-  const zxidsInBoth = [...own.times.keys()].filter((zxid) => other.times.has(zxid));
+function commonPast(ownBranch: Branch, other: Branch): Pick<Lineage, "commonZxid" | "hasConflict"> {
+  const zxidsInBoth = [...ownBranch.times.keys()].filter((zxid) => other.times.has(zxid));
   let lastShared = initialZxid;
   for (const zxid of zxidsInBoth.toSorted((a, b) => a - b)) {
-    if (own.times.get(zxid) !== other.times.get(zxid)) return { common: lastShared, hasConflict: true };
+    if (ownBranch.times.get(zxid) !== other.times.get(zxid))
+      return { commonZxid: lastShared, hasConflict: true };
     lastShared = zxid;
   }
 
   // All standalone servers write in the same epoch, so the rest of that one can differ.
   const epoch = epochOf(lastShared);
-  if (epoch === standaloneEpoch) return { common: lastShared, hasConflict: false };
-  return { common: Math.min(lastInEpoch(own, epoch), lastInEpoch(other, epoch)), hasConflict: false };
+  if (epoch === standaloneEpoch) return { commonZxid: lastShared, hasConflict: false };
+  return {
+    commonZxid: Math.min(lastInEpoch(ownBranch, epoch), lastInEpoch(other, epoch)),
+    hasConflict: false,
+  };
 }
 
-function lastInEpoch({ times, newest }: Branch, epoch: number): Zxid {
-  if (epochOf(newest) === epoch) return newest;
+function lastInEpoch({ times, newestZxid }: Branch, epoch: number): Zxid {
+  if (epochOf(newestZxid) === epoch) return newestZxid;
   return newestOf([...times.keys()].filter((zxid) => epochOf(zxid) === epoch));
 }
 
@@ -139,11 +144,11 @@ function isMatched(comparison: Comparison, path: string): boolean {
 
 /** True if `other` has provably gone past the last write of this unmatched znode. */
 function isSkipped(comparison: Comparison, path: string): boolean {
-  const { other, ownTree, otherTree, common } = comparison;
+  const { other, ownTree, otherTree, commonZxid } = comparison;
   const writeZxid = ownTree.node(path)!.mzxid;
   // In the example, their log jumps from 1:2 to 2:1, over 1:3.
   const isJumpedOver = other.jumps.some(({ from, to }) => from < writeZxid && writeZxid < to);
-  if (writeZxid > common && isJumpedOver) return true;
+  if (writeZxid > commonZxid && isJumpedOver) return true;
   // The ACL may have changed after `writeZxid`, at a zxid that they have not reached.
   if (mayLackAclChange(comparison, path)) return false;
   // They have reached that zxid, and no later change can have hidden the write.
@@ -214,7 +219,7 @@ function tooManyToBeDeleted(
   unmatched: readonly string[],
 ): readonly string[] {
   // They need only have the creates that were committed, and that their tree has reached.
-  const dueUpTo = Math.min(own.committed, other.zxid);
+  const dueUpTo = Math.min(own.committedZxid, other.zxid);
   const absent = unmatched.filter(
     (path) => otherTree.node(path) === undefined && ownTree.node(path)!.czxid <= dueUpTo,
   );

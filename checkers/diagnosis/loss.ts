@@ -60,8 +60,8 @@ function isLossProven(
   return servers.length > 1 && servers.every(hasRefusedClient);
 }
 
-function newestZxidOf({ newest, status, log }: ExaminedServer): Zxid {
-  return newestOf([newest, status?.zxid, log?.facts?.zxid].filter((zxid) => zxid !== undefined));
+function newestZxidOf({ newestZxid, status, log }: ExaminedServer): Zxid {
+  return newestOf([newestZxid, status?.zxid, log?.facts?.zxid].filter((zxid) => zxid !== undefined));
 }
 
 /** A server's log says that this zxid once existed. */

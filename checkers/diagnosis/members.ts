@@ -56,9 +56,9 @@ function findStandaloneServers(servers: readonly ExaminedServer[]): readonly Fin
 }
 
 /** A standalone server writes in epoch 0, and has no epoch file. */
-function hasStandaloneDisk({ newest = initialZxid, disk, start }: ExaminedServer): boolean {
-  if (start?.starts !== "yes" || newest === initialZxid) return false;
-  return epochOf(newest) === standaloneEpoch && disk?.currentEpoch === undefined;
+function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedServer): boolean {
+  if (start?.starts !== "yes" || newestZxid === initialZxid) return false;
+  return epochOf(newestZxid) === standaloneEpoch && disk?.currentEpoch === undefined;
 }
 
 function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {

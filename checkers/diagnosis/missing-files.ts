@@ -24,14 +24,14 @@ export function missingFilesOf(server: ExaminedServer): MissingFiles | undefined
  * operator forgot. We assume the second, unless there is a sign of the first.
  */
 function seemsToHaveNoLog(
-  { status, newest = initialZxid, hasEmptyFolder }: ExaminedServer,
+  { status, newestZxid = initialZxid, hasEmptyFolder }: ExaminedServer,
   disk: ServerDisk,
 ): boolean {
   if (status?.zxid !== undefined) {
     // The given files have all that the server reported, so it needs no log.
-    if (status.zxid === newest) return true;
+    if (status.zxid === newestZxid) return true;
     // A later transaction must be in a log. A zxid with the counter 0 only begins an epoch, and is in none.
-    if (status.zxid > newest && counterOf(status.zxid) > 0) return false;
+    if (status.zxid > newestZxid && counterOf(status.zxid) > 0) return false;
   }
 
   const settings = (disk.configurations ?? []).join("\n");

@@ -8,11 +8,11 @@ import type { GivenServer } from "./server.ts";
  */
 export function nextRelease(
   server: GivenServer,
-  all: readonly GivenServer[],
+  allServers: readonly GivenServer[],
   asked: string | undefined,
 ): string {
-  const releaseOfAnyServer = all.map(lastReleaseOf).find((release) => release !== undefined);
-  return asked ?? lastReleaseOf(server) ?? releaseOfAnyServer ?? likelyRelease(all);
+  const releaseOfAnyServer = allServers.map(lastReleaseOf).find((release) => release !== undefined);
+  return asked ?? lastReleaseOf(server) ?? releaseOfAnyServer ?? likelyRelease(allServers);
 }
 
 function lastReleaseOf({ status, log }: GivenServer): string | undefined {
@@ -20,8 +20,8 @@ function lastReleaseOf({ status, log }: GivenServer): string | undefined {
 }
 
 /** Guesses from the disks alone. It matters whether they are from 3.4, which starts without a snapshot. */
-function likelyRelease(all: readonly GivenServer[]): string {
-  const disks = all.flatMap(({ disk }) => disk ?? []);
+function likelyRelease(allServers: readonly GivenServer[]): string {
+  const disks = allServers.flatMap(({ disk }) => disk ?? []);
   const snapshots = disks.flatMap((disk) => disk.snapshots);
   const hasOnlyOldSnapshots = snapshots.length > 0 && snapshots.every(hasOldFormat);
   return hasOnlyOldSnapshots && !disks.some(logsDigests) ? "3.4.14" : defaultRelease;

@@ -39,10 +39,10 @@ export function checkOneHistory(
 function describeTails(replicas: Replicas): string {
   // The replicas are sorted by their votes, so the first one would win an election.
   const leader = replicas.all[0]!;
-  const others = replicas.all.filter(({ branch }) => !replicas.contains(leader.branch, branch));
-  return others.length === 0
+  const otherReplicas = replicas.all.filter(({ branch }) => !replicas.contains(leader.branch, branch));
+  return otherReplicas.length === 0
     ? ""
-    : `; ${leader.name} may lack the last writes of ${namesOf(others)}, which may never have been committed`;
+    : `; ${leader.name} may lack the last writes of ${namesOf(otherReplicas)}, which may never have been committed`;
 }
 
 function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }: DiskDivergence): Finding {

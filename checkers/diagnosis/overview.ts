@@ -40,9 +40,9 @@ export function overviewOf(server: ExaminedServer): ServerOverview {
   };
 }
 
-function lastZxidOnDisk({ start, newest }: ExaminedServer): number | undefined {
+function lastZxidOnDisk({ start, newestZxid }: ExaminedServer): number | undefined {
   if (start?.starts === "yes") return start.zxid;
-  return start?.starts === "no" ? newest : undefined;
+  return start?.starts === "no" ? newestZxid : undefined;
 }
 
 /** How many znodes the server would load. Its tree is needed only if transactions follow the snapshot. */

@@ -25,7 +25,12 @@ function has(log: Log, options: DiskOptions = {}): Given & { readonly disk: Serv
 }
 const broken = (log: Log, behind: Log = []): Given =>
   has(log, {
-    end: { kind: "damaged", offset: 99, reason: "checksum", behind: { records: behind, more: false } },
+    end: {
+      kind: "damaged",
+      offset: 99,
+      reason: "checksum",
+      salvaged: { records: behind, isIncomplete: false },
+    },
   });
 /** Only a snapshot is left of this log. */
 const purged = (zxid: number, log: Log): Given => has(log.slice(-1), { snapshots: [snap(zxid, log)] });

@@ -50,8 +50,8 @@ const blockingKinds: ReadonlySet<Finding["kind"]> = new Set([
 export function planRepair(replicas: Replicas, evidence: RepairEvidence): readonly RepairStep[] {
   const { divergences, violations, missing } = evidence;
   const losses = divergences.filter(({ kind }) => kind !== "unrelated-disks");
-  const damaged = replicas.all.filter((replica) => isDamaged(replica, violations));
-  if (damaged.length === 0 && losses.length === 0) return [];
+  const damagedReplicas = replicas.all.filter((replica) => isDamaged(replica, violations));
+  if (damagedReplicas.length === 0 && losses.length === 0) return [];
 
   const steps: RepairStep[] = [{ kind: "copy" }];
   // These znodes are only in old files that no server loads, so no synchronization brings them back.
@@ -59,9 +59,9 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
     if (isReplaced) steps.push({ kind: "extract", server: holder, files, znodes });
   }
   const curableLosses = losses.filter(({ isReplaced }) => !isReplaced);
-  if (damaged.length === 0 && curableLosses.length === 0) return steps;
+  if (damagedReplicas.length === 0 && curableLosses.length === 0) return steps;
 
-  const repair = chooseRepair(replicas, damaged, curableLosses, evidence);
+  const repair = chooseRepair(replicas, damagedReplicas, curableLosses, evidence);
   const needed = filesNeededFor(repair, missing, replicas);
   if (needed.length > 0) return [...steps, { kind: "collect", missing: needed }];
   return [...steps, ...repair];
@@ -70,13 +70,13 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
 /** A repair that only stops and starts servers changes no disk, so it needs no files of empty servers. */
 function filesNeededFor(
   repair: readonly RepairStep[],
-  missing: readonly MissingFiles[],
+  missingFiles: readonly MissingFiles[],
   replicas: Replicas,
 ): readonly MissingFiles[] {
   const onlyRestarts = repair.every(({ kind }) => kind === "stop" || kind === "start");
-  if (!onlyRestarts) return missing;
+  if (!onlyRestarts) return missingFiles;
   const emptyServers = names(replicas.all.filter(hasOnlyMyid));
-  return missing.filter((files) => !("server" in files && emptyServers.includes(files.server)));
+  return missingFiles.filter((files) => !("server" in files && emptyServers.includes(files.server)));
 }
 
 /**
@@ -85,20 +85,22 @@ function filesNeededFor(
  */
 function chooseRepair(
   replicas: Replicas,
-  damaged: readonly DiskReplica[],
+  damagedReplicas: readonly DiskReplica[],
   losses: readonly DiskDivergence[],
   evidence: RepairEvidence,
 ): readonly RepairStep[] {
   const source = replicas.all.find(
-    (replica) => !damaged.includes(replica) && isSource(replica, replicas, evidence),
+    (replica) => !damagedReplicas.includes(replica) && isSource(replica, replicas, evidence),
   );
-  if (source === undefined) return salvage(replicas, damaged);
+  if (source === undefined) return salvage(replicas, damagedReplicas);
 
   const serversWithLoss = new Set(losses.flatMap(({ lacking }) => lacking));
   const isBroken = (replica: DiskReplica): boolean =>
-    damaged.includes(replica) || serversWithLoss.has(replica.name);
-  const others = replicas.all.filter((replica) => replica !== source);
-  const targets = others.filter((replica) => isBroken(replica) || !canFollow(replica, source, replicas));
+    damagedReplicas.includes(replica) || serversWithLoss.has(replica.name);
+  const otherReplicas = replicas.all.filter((replica) => replica !== source);
+  const targets = otherReplicas.filter(
+    (replica) => isBroken(replica) || !canFollow(replica, source, replicas),
+  );
   return resynchronize(source, targets, replicas);
 }
 
@@ -115,7 +117,7 @@ function isSource(
   replicas: Replicas,
   { violations }: RepairEvidence,
 ): boolean {
-  const loadsWholeHistory = start?.starts === "yes" && start.zxid === branch.newest;
+  const loadsWholeHistory = start?.starts === "yes" && start.zxid === branch.newestZxid;
   if (!isVoter || !loadsWholeHistory) return false;
   if (violations.some(({ kind }) => blockingKinds.has(kind))) return false;
 
@@ -135,10 +137,10 @@ function isSource(
  * And a leader sends only what follows a server's last zxid, so both must have the same history up to there.
  */
 function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas): boolean {
-  const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
+  const { commonZxid, hasConflict } = replicas.lineage(replica.branch, source.branch);
   const sourceWinsElection = byVote(source, replica) <= 0;
   const isEmpty = replica.branch.times.size === 0;
-  const sharesPast = common > initialZxid;
+  const sharesPast = commonZxid > initialZxid;
   return sourceWinsElection && !hasConflict && (sharesPast || isEmpty);
 }
 
@@ -152,17 +154,17 @@ function resynchronize(
   const serving = targets.filter(isServing);
   if (serving.length > 0) return [{ kind: "stop", servers: names(serving) }, { kind: "diagnose" }];
 
-  const kept = replicas.all.filter((replica) => replica !== source && !targets.includes(replica));
+  const keptReplicas = replicas.all.filter((replica) => replica !== source && !targets.includes(replica));
   const withData = targets.filter((replica) => !hasOnlyMyid(replica));
   // Exactly a quorum starts first, so that no leader is elected without the source.
-  const candidates = [source, ...kept, ...targets].filter(({ isVoter }) => isVoter);
+  const candidates = [source, ...keptReplicas, ...targets].filter(({ isVoter }) => isVoter);
   const first = candidates.slice(0, replicas.quorum);
-  const later = replicas.all.filter((replica) => !first.includes(replica));
+  const laterReplicas = replicas.all.filter((replica) => !first.includes(replica));
   const steps: readonly (RepairStep & { readonly servers: readonly string[] })[] = [
     { kind: "stop", servers: names(targets) },
     { kind: "move-aside", servers: names(withData), source: source.name },
     { kind: "start", servers: names(first) },
-    { kind: "start", servers: names(later) },
+    { kind: "start", servers: names(laterReplicas) },
   ];
   return steps.filter(({ servers }) => servers.length > 0);
 }
@@ -175,9 +177,9 @@ function isServing({ status }: DiskReplica): boolean {
  * No disk can replace the others. The history that most servers share stays, and the znodes of the others are
  * read from copies.
  */
-function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly RepairStep[] {
+function salvage(replicas: Replicas, damagedReplicas: readonly DiskReplica[]): readonly RepairStep[] {
   const countContainedDisks = (replica: DiskReplica): number => {
-    if (damaged.includes(replica)) return 0;
+    if (damagedReplicas.includes(replica)) return 0;
     return replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
   };
   const main = maxBy(replicas.all, countContainedDisks)!;
@@ -186,7 +188,7 @@ function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly 
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));
   const steps: RepairStep[] = [{ kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) }];
   for (const { name, branch } of holders) {
-    const znodes = replicas.lineage(branch, main.branch).unmatched;
+    const znodes = replicas.lineage(branch, main.branch).unmatchedPaths;
     if (znodes.length > 0) steps.push({ kind: "extract", server: name, files: branch.files, znodes });
   }
   if (steps.some(({ kind }) => kind === "extract")) steps.push({ kind: "diagnose" });

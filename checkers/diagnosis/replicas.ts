@@ -36,10 +36,10 @@ export class Replicas {
     this.all = servers.flatMap((server) => asReplica(server, membership) ?? []).toSorted(byVote);
   }
 
-  /** How much of the history `own` is in the history `other`. */
-  lineage(own: Branch, other: Branch): Lineage {
-    const lineagesOfOwn = getOrCreate(this.#lineages, own, () => new Map<Branch, Lineage>());
-    return getOrCreate(lineagesOfOwn, other, () => compareBranches(own, other));
+  /** How much of the history `ownBranch` is in the history `other`. */
+  lineage(ownBranch: Branch, other: Branch): Lineage {
+    const lineagesOfOwn = getOrCreate(this.#lineages, ownBranch, () => new Map<Branch, Lineage>());
+    return getOrCreate(lineagesOfOwn, other, () => compareBranches(ownBranch, other));
   }
 
   /** True if there is proof that `source` can replace `target`. */
@@ -56,7 +56,7 @@ export class Replicas {
  * Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate).
  */
 export function byVote(one: DiskReplica, other: DiskReplica): number {
-  return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
+  return other.epoch - one.epoch || other.branch.newestZxid - one.branch.newestZxid;
 }
 
 interface Membership {
@@ -78,7 +78,7 @@ function inferMembership(
 
 function isStandalone(servers: readonly ExaminedServer[]): boolean {
   if (servers.length !== 1) return false;
-  const newest = servers[0]?.newest ?? initialZxid;
+  const newest = servers[0]?.newestZxid ?? initialZxid;
   return newest > initialZxid && epochOf(newest) === standaloneEpoch;
 }
 
@@ -96,6 +96,6 @@ function asReplica(server: ExaminedServer, { isVoter }: Membership): DiskReplica
   if (disk === undefined || !isWhole) return undefined;
 
   const branch = currentBranch(disk);
-  const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
+  const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newestZxid));
   return { ...server, disk, branch, epoch, isVoter: isVoter(server) };
 }

@@ -32,13 +32,13 @@ export interface ExaminedServer extends GivenServer {
   /** Undefined without a disk. */
   readonly start: StartOutlook | undefined;
   /** The newest zxid anywhere on its disk, even where the server would not read it. */
-  readonly newest: Zxid | undefined;
+  readonly newestZxid: Zxid | undefined;
 }
 
 export function newestOnDisk(disk: ServerDisk): Zxid {
   const inLogs = runsOf(disk).flatMap(({ runs, end }) => [
     ...runs.map(({ to }) => to),
-    ...(end.behind?.records ?? []).map(({ transaction }) => transaction.header.zxid),
+    ...(end.salvaged?.records ?? []).map(({ transaction }) => transaction.header.zxid),
   ]);
   return [
     ...inLogs,

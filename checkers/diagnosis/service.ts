@@ -53,29 +53,30 @@ export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): 
 }
 
 /** The finding for a server that shows no sign of serving; undefined if nothing speaks against it either. */
-function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding | undefined {
-  const { name: server, log, status } = given;
+function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServer[]): Finding | undefined {
+  const { name: server, log, status } = givenServer;
   const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
-  const explanation = explanationFor(given, all);
+  const explanation = explanationFor(givenServer, allServers);
   const loggedBy = explanation?.server === server ? undefined : explanation?.server;
   const details = { server, reason: explanation?.quote ?? last?.reason, loggedBy };
   const kind = "not-serving";
-  if (last?.state === "has failed") return violationOn([given], { kind: "server-down", details });
+  if (last?.state === "has failed") return violationOn([givenServer], { kind: "server-down", details });
 
   if (last?.state === "joins") {
     const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
     if (failedJoins > joining.failuresMax)
-      return violationOn([given], { kind, details: { ...details, case: "cannot-join", failedJoins } });
-    if (forMs > joining.msMax && !hasFoundLeader(given))
-      return violationOn([given], { kind, details: { ...details, case: "without-leader", forMs } });
+      return violationOn([givenServer], { kind, details: { ...details, case: "cannot-join", failedJoins } });
+    if (forMs > joining.msMax && !hasFoundLeader(givenServer))
+      return violationOn([givenServer], { kind, details: { ...details, case: "without-leader", forMs } });
     const repeatsQuorumError =
       explanation?.kind === "unusual" && explanation.isOfQuorum && explanation.count > joining.failuresMax;
-    if (repeatsQuorumError && !all.some(isServing)) return violationOn([given], { kind, details });
+    if (repeatsQuorumError && !allServers.some(isServing))
+      return violationOn([givenServer], { kind, details });
   }
 
-  if (status?.role === "none") return violationOn([given], { kind, details });
+  if (status?.role === "none") return violationOn([givenServer], { kind, details });
   if (last === undefined) return undefined;
   // A log that shows no state is no cause for doubt, as long as another server shows that the ensemble works.
-  if (last.state === "unknown" && all.some(isServing)) return undefined;
+  if (last.state === "unknown" && allServers.some(isServing)) return undefined;
   return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
 }

@@ -55,7 +55,7 @@ function adviceFor({ start, log, disk }: ExaminedServer): string | undefined {
     return "It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.";
 
   if (state !== "has failed") return undefined;
-  const refusal = Object.values(refusalKinds).find(({ logged }) => logged?.test(reason));
+  const refusal = Object.values(refusalKinds).find(({ logPattern }) => logPattern?.test(reason));
   return refusal && describeRemedy(refusal);
 }
 

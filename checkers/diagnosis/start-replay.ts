@@ -17,7 +17,7 @@ import { type StartConditions, type StartProblem, hasStartBehavior, refuseStart 
 /** All logs in their order. A malformed file with the name of a log counts as damaged at its first byte. */
 export function allLogs(disk: ServerDisk): readonly LogRuns[] {
   const logs = [...runsOf(disk)];
-  for (const { path, reason } of disk.strange ?? []) {
+  for (const { path, reason } of disk.malformedFiles ?? []) {
     // "log.100000001.bak" matches, too.
     const hex = /^log\.([0-9a-f]+)/.exec(fileName(path))?.[1];
     if (hex === undefined) continue;
@@ -103,7 +103,7 @@ function checkLogEnd(
   const isHeaderTorn = offset === 0;
   if (isHeaderTorn) {
     if (deletesIfEmpty && end.isEmpty === true) return undefined;
-    const hasLaterRecords = end.behind !== undefined;
+    const hasLaterRecords = end.salvaged !== undefined;
     return hasLaterRecords ? badLog : { ...badLog, kind: "empty-log" };
   }
 

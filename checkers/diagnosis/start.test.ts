@@ -17,7 +17,7 @@ import { predictStart } from "./start.ts";
 const sound = s1([11, 12]);
 const strange = (path: string, more = {}, disk = sound): ServerDisk => ({
   ...disk,
-  strange: [{ path, reason: "", ...more }],
+  malformedFiles: [{ path, reason: "", ...more }],
 });
 const snapshots = (...each: readonly Partial<SnapshotFile>[]): ServerDisk => ({
   ...sound,
@@ -107,7 +107,11 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
   ["the same before 3.9.3", "empty-log", logs(empty), on("3.9.2")],
   ["an empty log before another", "empty-log", logs(empty, file([12]))],
   ["a torn header", "empty-log", logs(file([], header))],
-  ["records behind it", "bad-log", logs(file([], { ...header, behind: { records: [], more: true } }))],
+  [
+    "records behind it",
+    "bad-log",
+    logs(file([], { ...header, salvaged: { records: [], isIncomplete: true } })),
+  ],
   ["a long end of a session", "long-record", logs(long(3e6))],
   ["the same within its limit", "at 1:1", logs(long(3e6)), { maxBufferBytes: 1.5e6 }],
   ["a long request, with an unknown limit", "unknown", logs(long(3e6, false))],

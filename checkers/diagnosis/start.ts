@@ -68,7 +68,7 @@ function checkNumberFile(
   disk: ServerDisk,
   name: "myid" | "currentEpoch" | "acceptedEpoch",
 ): StartProblem | undefined {
-  const file = disk.strange?.find(({ path }) => fileName(path) === name);
+  const file = disk.malformedFiles?.find(({ path }) => fileName(path) === name);
   if (file === undefined) return undefined;
   if (file.isUnread === true) return { starts: "unknown", reason: file.reason };
   return refuseStart(name === "myid" ? "myid" : "epoch", { file: file.path, reason: file.reason });
@@ -120,15 +120,15 @@ function checkStartWithoutSnapshot(
   release: string,
 ): StartProblem | undefined {
   const newestTried = snapshots.findLast(({ isSkipped }) => isSkipped !== true);
-  const newest = newestTried ?? snapshots.at(-1);
+  const newestFile = newestTried ?? snapshots.at(-1);
   const reason =
-    newest === undefined
+    newestFile === undefined
       ? "it has transaction logs and no snapshot"
-      : `no snapshot is valid: ${newest.invalid ?? newest.invalidLastPart}`;
+      : `no snapshot is valid: ${newestFile.invalid ?? newestFile.invalidLastPart}`;
   if (newestTried !== undefined) return refuseStart("bad-snapshots", { file: newestTried.path, reason });
 
   const needsSnapshot = logs.length > 0 && hasStartBehavior(release, "requiresSnapshot");
-  return needsSnapshot ? refuseStart("no-snapshot", { file: newest?.path, reason }) : undefined;
+  return needsSnapshot ? refuseStart("no-snapshot", { file: newestFile?.path, reason }) : undefined;
 }
 
 /** The replay fails if a transaction needs an ACL that is missing from the snapshot's table of ACLs. */

@@ -24,21 +24,24 @@ const shownMax = 5;
 /** How the znodes of each server differ from those of the newest, in sentences. */
 export function differingZnodes(
   servers: readonly ExaminedServer[],
-  newest: ExaminedServer,
+  newestServer: ExaminedServer,
 ): readonly string[] {
-  const tree = treeAtStart(newest);
+  const tree = treeAtStart(newestServer);
   if (tree === undefined) return [];
   return servers.flatMap((server) => {
-    const other = server === newest ? undefined : treeAtStart(server);
+    const other = server === newestServer ? undefined : treeAtStart(server);
     if (other === undefined) return [];
-    const differences = [...treeDifferences({ name: newest.name, tree }, { name: server.name, tree: other })];
+    const differences = [
+      ...treeDifferences({ name: newestServer.name, tree }, { name: server.name, tree: other }),
+    ];
 
     // Differences in metadata are spelled out only if there are no others.
     const inContent = differences.filter(({ field }) => field === "missing" || field === "data");
-    const shown = (inContent.length > 0 ? inContent : differences).slice(0, shownMax);
-    const sentences = shown.map((difference) => describeTreeDifference(difference));
-    const omitted = differences.length - shown.length;
-    if (omitted > 0) sentences.push(`${omitted} more znodes differ between ${namesOf([newest, server])}`);
+    const shownDifferences = (inContent.length > 0 ? inContent : differences).slice(0, shownMax);
+    const sentences = shownDifferences.map((difference) => describeTreeDifference(difference));
+    const omitted = differences.length - shownDifferences.length;
+    if (omitted > 0)
+      sentences.push(`${omitted} more znodes differ between ${namesOf([newestServer, server])}`);
     return sentences;
   });
 }

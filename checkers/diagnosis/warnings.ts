@@ -58,11 +58,14 @@ function groupsOf({ name, log }: GivenServer): readonly ServerWarnings[] {
  * The warning that best explains why a server does not serve. Sometimes only the other end of a connection
  * logs it.
  */
-export function explanationFor(server: GivenServer, all: readonly GivenServer[]): ServerWarnings | undefined {
+export function explanationFor(
+  server: GivenServer,
+  allServers: readonly GivenServer[],
+): ServerWarnings | undefined {
   const state = server.log?.facts?.last.state;
   const candidates = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
   // Only a server that tries to join depends on what the others do with its connections.
-  if (state === "joins") candidates.push(...quorumWarningsOfPeers(server, all));
+  if (state === "joins") candidates.push(...quorumWarningsOfPeers(server, allServers));
 
   const [best] = bestFirst(candidates, (group) => {
     const explainsExit = state === "has failed" && group.isFatal && group.hasException;
@@ -83,10 +86,13 @@ export function explanationFor(server: GivenServer, all: readonly GivenServer[])
 }
 
 /** The unusual warnings about the quorum that the others began to log while this server tried to join. */
-function quorumWarningsOfPeers(server: GivenServer, all: readonly GivenServer[]): readonly ServerWarnings[] {
+function quorumWarningsOfPeers(
+  server: GivenServer,
+  allServers: readonly GivenServer[],
+): readonly ServerWarnings[] {
   const joinStartMs = server.log?.facts?.last.sinceMs;
   if (joinStartMs === undefined) return [];
-  const groups = all.filter((other) => other !== server).flatMap(groupsOf);
+  const groups = allServers.filter((other) => other !== server).flatMap(groupsOf);
   return groups
     .filter(({ kind, isOfQuorum }) => kind === "unusual" && isOfQuorum)
     .filter(({ firstMs = 0 }) => firstMs >= joinStartMs);

@@ -7,7 +7,7 @@ import { makeValueLog } from "./states/value-log.ts";
 import { dependsOnMore } from "./steps/attempt.ts";
 import { makeSharedMemory } from "./storage/shared-memory.ts";
 import { watch } from "./watch-search.ts";
-import type { Explored } from "./whole-graph.ts";
+import type { ExploredSpace } from "./whole-graph.ts";
 
 /**
  * The work (see `PlainRun.work`) of about ten seconds. Unlike a time, it gives the same result on a busy
@@ -26,7 +26,7 @@ const processorMaxMs = 60_000;
  * show whether that is too much work. Then it gives up, and returns undefined. Throws what the audit throws.
  */
 export async function auditAllIfCheap(
-  firstSearch: Explored,
+  firstSearch: ExploredSpace,
   options: ExplorationOptions,
 ): Promise<BreadthFirst | undefined> {
   const values = makeValueLog();

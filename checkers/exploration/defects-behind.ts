@@ -75,7 +75,7 @@ function isBrokenAgain(model: Model<unknown>, { initial, steps, property }: Coun
   let before: unknown;
   let state: unknown = decodeValue(initial);
   for (const { action: name, parameters } of steps) {
-    const action = model.actions.find((each) => each.name === name);
+    const action = model.actions.find((action) => action.name === name);
     const next = action && take(action, state, parameters.map(decodeValue));
     if (next === undefined) return false;
     before = state;

@@ -19,7 +19,7 @@ export async function exploreEachDefect(
   const initialParameters = completeParameters(definition, options.parameters ?? {}, options.variant);
   const endAtMs = performance.now() + (options.timeMs ?? Number.POSITIVE_INFINITY);
   const counterexamples: Counterexample[] = [];
-  const violated: Verdict[] = [];
+  const violatedVerdicts: Verdict[] = [];
   let parameters = initialParameters;
   for (;;) {
     const timeLeft = options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) };
@@ -28,7 +28,7 @@ export async function exploreEachDefect(
     const { counterexample } = result;
     if (counterexample !== null) {
       counterexamples.push(counterexample);
-      violated.push(...result.verdicts.filter(({ name }) => name === counterexample.property));
+      violatedVerdicts.push(...result.verdicts.filter(({ name }) => name === counterexample.property));
     }
 
     const [defectToRepair] = defects;
@@ -38,8 +38,8 @@ export async function exploreEachDefect(
     }
 
     const verdicts = result.verdicts.map((last): Verdict => {
-      const violations = violated.filter(({ name }) => name === last.name);
-      const issues = violations.flatMap((each) => each.issues ?? []);
+      const violations = violatedVerdicts.filter(({ name }) => name === last.name);
+      const issues = violations.flatMap((verdict) => verdict.issues ?? []);
       if (violations.length === 0) return last;
       return issues.length === 0 ? violations[0]! : { ...violations[0]!, issues };
     });

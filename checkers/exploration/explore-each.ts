@@ -19,12 +19,12 @@ export async function exploreEach(
   const model = buildModel(definition, options);
   const order = options.properties ?? propertiesOf(model);
   const endAtMs = performance.now() + (options.timeMs ?? 0);
-  const violated: Verdict[] = [];
+  const violatedVerdicts: Verdict[] = [];
   const counterexamples: Counterexample[] = [];
   let { deadlock = false } = options;
 
   for (;;) {
-    const broken = violated.map(({ name }) => name);
+    const broken = violatedVerdicts.map(({ name }) => name);
     const result = await explore(definition, {
       ...options,
       deadlock,
@@ -34,22 +34,24 @@ export async function exploreEach(
 
     const { counterexample, verdicts } = result;
     const newlyViolated = verdicts.filter(({ name }) => name === counterexample?.property);
-    violated.push(...newlyViolated);
+    violatedVerdicts.push(...newlyViolated);
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
 
     // "No property" is not reported if the properties are gone only because they were violated.
-    const others = verdicts.filter(
-      (each) => !newlyViolated.includes(each) && (violated.length === 0 || each.name !== noProperty),
+    const otherVerdicts = verdicts.filter(
+      (verdict) =>
+        !newlyViolated.includes(verdict) && (violatedVerdicts.length === 0 || verdict.name !== noProperty),
     );
     // A complete search can violate several properties of the whole graph, but has only one counterexample.
-    const isLast = result.ending !== "violation" && others.every(({ verdict }) => verdict !== "violated");
+    const isLast =
+      result.ending !== "violation" && otherVerdicts.every(({ verdict }) => verdict !== "violated");
     if (!isLast) continue;
 
     const position = ({ name }: Verdict): number => order.indexOf(name);
-    const all = [...violated, ...others].toSorted((a, b) => position(a) - position(b));
+    const allVerdicts = [...violatedVerdicts, ...otherVerdicts].toSorted((a, b) => position(a) - position(b));
     const [first = null] = counterexamples;
     const notChecked = result.notChecked.filter(({ name }) => !broken.includes(name));
-    return { ...result, verdicts: all, notChecked, counterexample: first, counterexamples };
+    return { ...result, verdicts: allVerdicts, notChecked, counterexample: first, counterexamples };
   }
 }

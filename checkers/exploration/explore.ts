@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { InputError, messageOf } from "../../model/errors.ts";
 import { equal, type Model, type ModelDefinition } from "../../model/specification/index.ts";
-import { enter, leave } from "../running-calls.ts";
+import { enterCall, leaveCall } from "../running-calls.ts";
 import { auditAllIfCheap } from "./audit-all.ts";
 import type { EndedExploration } from "./findings/ended.ts";
 import type { ExplorationResult } from "./findings/result.ts";
@@ -29,7 +29,7 @@ import { CheckpointReader } from "./storage/resume.ts";
 import { makeSharedMemory, type SharedMemory } from "./storage/shared-memory.ts";
 import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
-import { checkWholeGraph, type Explored } from "./whole-graph.ts";
+import { checkWholeGraph, type ExploredSpace } from "./whole-graph.ts";
 
 /*
  * The stages of an exploration:
@@ -226,15 +226,15 @@ async function searchBreadthFirst(
   // Reads values that only workers have met. They are needed only to show what was found.
   if (findings.length > 0) program.catchUp();
   const { visited, frontier, parentBytes } = mainSearch;
-  const { unexpanded } = frontier;
+  const { unexpandedCount } = frontier;
   return conclude(options, {
     program,
     memory,
     visited,
     elapsedMs: performance.now() - started,
-    violation: chosenViolation(program, memory, findings, unexpanded),
+    violation: chosenViolation(program, memory, findings, unexpandedCount),
     seconds,
-    unexpanded,
+    unexpanded: unexpandedCount,
     visitedBytes: visited.bytes + parentBytes,
     frontierBytes: frontier.bytes,
   });
@@ -247,7 +247,7 @@ interface FinishedSearch extends Pick<
 > {
   readonly program: Program;
   readonly memory: SharedMemory;
-  readonly visited: Explored["visited"];
+  readonly visited: ExploredSpace["visited"];
   /** Unlike `seconds`, this leaves out the time before a resumed checkpoint. */
   readonly elapsedMs: number;
 }
@@ -258,7 +258,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
   const { view, symmetry, deadlock, workers } = settingsOf(options);
   const { mode = "breadth-first" } = options;
   const control = new ControlBlock(memory.control);
-  const explored: Explored = {
+  const explored: ExploredSpace = {
     program,
     visited,
     elapsedMs,
@@ -267,10 +267,20 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
   };
 
   const audited = await completeAudit(explored, control, options);
-  const checked = await checkWholeGraph(audited, options);
+  const checkedResults = await checkWholeGraph(audited, options);
   program.auditor.finish();
   if (audited.program !== program) audited.program.auditor.finish();
-  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...searchResult, ...checked });
+  return summarise({
+    program,
+    memory,
+    mode,
+    view,
+    symmetry,
+    deadlock,
+    workers,
+    ...searchResult,
+    ...checkedResults,
+  });
 }
 
 /**
@@ -278,10 +288,10 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
  * count of audited states in `control`. Returns the repeated search, or else the given one.
  */
 async function completeAudit(
-  explored: Explored,
+  explored: ExploredSpace,
   control: ControlBlock,
   options: ExplorationOptions,
-): Promise<Explored> {
+): Promise<ExploredSpace> {
   const { isComplete, isInMemory, visited, program } = explored;
   if (options.audit !== undefined || options.mode === "simulation") return explored;
   if (!isComplete || !isInMemory) return explored;
@@ -342,7 +352,7 @@ export function buildModel(
   checkVariant(definition, options.variant);
   const parameters = completeParameters(definition, options.parameters ?? {}, options.variant);
 
-  enter("build");
+  enterCall("build");
   try {
     const model = definition.build(parameters, options.variant);
     checkModel(model);
@@ -363,7 +373,7 @@ export function buildModel(
       error,
     );
   } finally {
-    leave();
+    leaveCall();
   }
 }
 
@@ -390,7 +400,7 @@ async function referenceOf(
 
 async function isBuiltIn(name: string): Promise<boolean> {
   const { models } = await import("../../model/registry.ts");
-  return models.some((each) => each.name === name);
+  return models.some((definition) => definition.name === name);
 }
 
 async function searchOnThisThread(search: BreadthFirst): Promise<readonly ViolatingStep[]> {

@@ -32,7 +32,7 @@ export * from "./findings/result.ts";
 export * from "./states/show-value.ts";
 export * from "./findings/space-time.ts";
 export * from "./findings/trace.ts";
-export { enter, leave } from "../running-calls.ts";
+export { enterCall, leaveCall } from "../running-calls.ts";
 export { blameModel } from "./steps/attempt.ts";
 export { placeOfError, placeOfFunction, shownPath } from "./steps/source-place.ts";
 export { whyFalse } from "./conditions/why-false.ts";

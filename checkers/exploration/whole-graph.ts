@@ -1,6 +1,6 @@
 import type { Model } from "../../model/index.ts";
 import { isEnding } from "../running-calls.ts";
-import type { GraphResults, TemporalResult, Unchecked } from "./findings/ended.ts";
+import type { GraphResults, TemporalResult, WhyUnchecked } from "./findings/ended.ts";
 import { conditionsOf } from "./graph/fairness.ts";
 import { checkTemporalProperty } from "./graph/temporal-properties.ts";
 import { checkRecoverable } from "./graph/recoverability.ts";
@@ -10,7 +10,7 @@ import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";
 import { makeSharedMemory } from "./storage/shared-memory.ts";
-import type { Visited } from "./storage/visited.ts";
+import type { VisitedSet } from "./storage/visited.ts";
 import { watch } from "./watch-search.ts";
 
 /*
@@ -19,13 +19,14 @@ import { watch } from "./watch-search.ts";
  * temporal (something eventually happens).
  *
  * The graph is expensive, so it is built only when the first property needs it. If time or memory runs out,
- * `Uncheckable` is thrown. The property is then `Unchecked`, with the reason, and the other verdicts stand.
+ * `Uncheckable` is thrown. The property is then `WhyUnchecked`, with the reason, and the other verdicts
+ * stand.
  */
 
 /** A search that has ended. */
-export interface Explored {
+export interface ExploredSpace {
   readonly program: Program;
-  readonly visited: Visited;
+  readonly visited: VisitedSet;
   /** Whether all states were explored. */
   readonly isComplete: boolean;
   readonly isInMemory: boolean;
@@ -55,7 +56,7 @@ type Switch = "recoverability" | "liveness";
  * in their order.
  */
 export async function checkWholeGraph(
-  explored: Explored,
+  explored: ExploredSpace,
   options: ExplorationOptions,
 ): Promise<GraphResults> {
   const { program, visited } = explored;
@@ -82,7 +83,7 @@ export async function checkWholeGraph(
  * `exploredGraph` returns the graph of the first search, which serves unless that search has merged states.
  */
 async function checkTemporalProperties(
-  explored: Explored,
+  explored: ExploredSpace,
   options: ExplorationOptions,
   exploredGraph: () => StateGraph,
   throwIfStopped: () => void,
@@ -121,9 +122,9 @@ async function checkTemporalProperties(
 
 function whyUnchecked(
   option: Switch,
-  { visited, isComplete, isInMemory }: Explored,
+  { visited, isComplete, isInMemory }: ExploredSpace,
   options: ExplorationOptions,
-): Unchecked | undefined {
+): WhyUnchecked | undefined {
   if (options[option] === false) return { why: "switched off", option };
   if (!isComplete) return { why: "incomplete" };
   if (!isInMemory) return { why: "impossible", reason: "the states did not fit into memory; raise --memory" };
@@ -131,13 +132,13 @@ function whyUnchecked(
   return isForced || visited.distinct <= statesMax ? undefined : tooMany(option);
 }
 
-function tooMany(option: Switch, how: "" | " without a view" | " without symmetry" = ""): Unchecked {
+function tooMany(option: Switch, how: "" | " without a view" | " without symmetry" = ""): WhyUnchecked {
   const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
   return { why: "impossible", reason };
 }
 
 /** A function that throws Uncheckable once the time is up or the user has interrupted the command. */
-function makeStopCheck({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOptions): () => void {
+function makeStopCheck({ elapsedMs }: ExploredSpace, { timeMs, signal }: ExplorationOptions): () => void {
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   return () => {
     if (isEnding() || signal?.aborted === true)
@@ -148,9 +149,9 @@ function makeStopCheck({ elapsedMs }: Explored, { timeMs, signal }: ExplorationO
 
 /** Explores all states once more, without symmetry and without a view. */
 async function exploreUnmerged(
-  explored: Explored,
+  explored: ExploredSpace,
   options: ExplorationOptions,
-): Promise<Explored | Unchecked> {
+): Promise<ExploredSpace | WhyUnchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
   // An orbit is the states that symmetry merges into one. The search is not tried if the estimate is far
   // above the limit.
@@ -213,7 +214,7 @@ function once<T>(compute: () => T): () => T {
   };
 }
 
-function unlessUncheckable<T>(evaluate: () => T): T | Unchecked {
+function unlessUncheckable<T>(evaluate: () => T): T | WhyUnchecked {
   try {
     return evaluate();
   } catch (error) {

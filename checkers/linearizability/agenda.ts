@@ -29,12 +29,12 @@ export class BreadthFirstAgenda implements Agenda {
   #level: number = 0;
   #pending: number = 0;
 
-  push(configurations: readonly number[], store: Configurations, used: UsedSets): void {
+  push(configurations: readonly number[], store: Configurations, usedSets: UsedSets): void {
     for (const configuration of configurations) {
       const level = store.level(configuration);
       let bySize = this.#levels.get(level);
       if (bySize === undefined) this.#levels.set(level, (bySize = []));
-      const size = used.size(store.used(configuration));
+      const size = usedSets.size(store.used(configuration));
       while (bySize.length <= size) bySize.push([]);
       bySize[size]!.push(configuration);
       this.#pending++;

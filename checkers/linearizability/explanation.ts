@@ -62,8 +62,8 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   const oracle = new Oracle(check.specification, performance.now() + timeMs);
   const { operations, specification } = check;
   const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
-  const unexplained = operations[earliest]!;
-  const prefix = upTo(operations, unexplained.return);
+  const unexplainedOperation = operations[earliest]!;
+  const prefix = upTo(operations, unexplainedOperation.return);
   const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
     indexes.map((index) => operations[index]!);
 
@@ -73,19 +73,19 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
 
   const states = from.map((state) => describeState(state as State, specification));
   const longestOrders = oracle.longest(prefix, earliest).map(operationsAt);
-  const others = minimal.filter((other) => other !== unexplained);
+  const otherOperations = minimal.filter((other) => other !== unexplainedOperation);
   const overlaps = (other: TimedOperation): boolean =>
-    other.call < unexplained.return && other.return > unexplained.call;
+    other.call < unexplainedOperation.return && other.return > unexplainedOperation.call;
 
   return {
     details: {
-      earliest: referToCall(unexplained, specification),
-      others: others.map((other) => referToCall(other, specification)),
+      earliest: referToCall(unexplainedOperation, specification),
+      others: otherOperations.map((other) => referToCall(other, specification)),
       states,
     },
-    earliest: unexplained,
+    earliest: unexplainedOperation,
     isEarliest,
-    concurrent: operations.filter((other) => other !== unexplained && overlaps(other)),
+    concurrent: operations.filter((other) => other !== unexplainedOperation && overlaps(other)),
     longest: longestOrders.map((order) => linearizationOf(order, specification)),
     minimal,
     from: states,

@@ -16,7 +16,7 @@ import type { Oracle } from "./oracle.ts";
 
 const noCut = rankBeforeAll;
 
-export interface Minimised {
+export interface MinimalFailure {
   /** Indexes of the operations that are needed for the failure, ascending. */
   readonly kept: readonly number[];
   /** False if time ran out before the set was minimal. */
@@ -47,7 +47,7 @@ export function minimise<State>(
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): Minimised {
+): MinimalFailure {
   return (
     minimiseRecent(operations, earliest, oracle) ?? minimiseWhole(operations, earliest, involved, oracle)
   );
@@ -58,7 +58,7 @@ function minimiseWhole<State>(
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): Minimised {
+): MinimalFailure {
   const candidates = [...operations.keys()].filter(
     (index) => index !== earliest && hasResponse(operations[index]!),
   );
@@ -97,7 +97,7 @@ function minimiseRecent<State>(
   operations: readonly TimedOperation[],
   earliest: number,
   oracle: Oracle<State>,
-): Minimised | undefined {
+): MinimalFailure | undefined {
   const statesByLevel = oracle.statesByLevel(operations);
   if (statesByLevel === undefined) return undefined;
   const returns = operations.filter(isAnswered).map((operation) => operation.return);
@@ -120,7 +120,7 @@ function minimiseAfterCut<State>(
   earliest: number,
   { cut, from }: { readonly cut: number; readonly from: readonly State[] },
   oracle: Oracle<State>,
-): Minimised | undefined {
+): MinimalFailure | undefined {
   if (from.length > statesMax || operations[earliest]!.call <= cut) return undefined;
 
   const recentIndexes = [...operations.keys()].filter((index) => operations[index]!.return > cut);
@@ -197,8 +197,8 @@ function relaxAllExcept<State>(
 ): TimedOperation[] {
   const keeps = new Set(kept);
   const result: TimedOperation[] = [];
-  operations.forEach((operation, at) => {
-    if (keeps.has(at)) result.push(operation);
+  operations.forEach((operation, index) => {
+    if (keeps.has(index)) result.push(operation);
     else if (oracle.specification.readOnly?.(operation) !== true)
       result.push({ ...operation, return: Infinity, result: undefined });
   });

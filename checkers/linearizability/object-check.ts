@@ -29,7 +29,7 @@ const searchAlgorithm: Algorithm = {
   source: "Wing & Gong, JPDC 1993; Lowe, Concurrency & Computation 29, 2017",
 };
 
-interface Prepared {
+interface PreparedCheck {
   readonly search: Search;
   /** For each operation of the search: its index among the object's operations. */
   readonly indexes: Int32Array;
@@ -39,7 +39,7 @@ interface Prepared {
 export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
   readonly specification: SequentialSpecification<State>;
-  #prepared: Prepared | undefined;
+  #prepared: PreparedCheck | undefined;
   #lastFinding: ObjectFinding | undefined;
   /** True until the specialised algorithms have had their one try. */
   #useSpecialised: boolean;
@@ -82,17 +82,17 @@ export class ObjectCheck<State> {
 
   /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
   #runEach(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
-    const undecided: ObjectCheck<unknown>[] = [];
+    const undecidedChecks: ObjectCheck<unknown>[] = [];
     let last: ObjectFinding | undefined;
-    for (const [at, check] of checks.entries()) {
-      const share = (deadline - performance.now()) / (at === checks.length - 1 ? 1 : 2);
+    for (const [index, check] of checks.entries()) {
+      const share = (deadline - performance.now()) / (index === checks.length - 1 ? 1 : 2);
       const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
       if (finding.verdict === "holds") return finding;
-      if (finding.verdict === "unknown") undecided.push(check);
+      if (finding.verdict === "unknown") undecidedChecks.push(check);
       // The history is violated only if every beginning is, so `unknown` takes precedence.
       if (finding.verdict === "unknown" || last?.verdict !== "unknown") last = finding;
     }
-    this.#beginnings = undecided;
+    this.#beginnings = undecidedChecks;
     return last as ObjectFinding;
   }
 
@@ -111,13 +111,13 @@ export class ObjectCheck<State> {
     return { ...decision, algorithm, configurations: 0 };
   }
 
-  #prepare(): Prepared {
+  #prepare(): PreparedCheck {
     const { problem, indexes } = buildProblem(this.operations, this.specification);
     return { search: new Search(problem), indexes };
   }
 
   #toFinding(result: SearchResult): ObjectFinding {
-    const { indexes, search } = this.#prepared as Prepared;
+    const { indexes, search } = this.#prepared as PreparedCheck;
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {
       const order = result.order.map((at) => indexes[at]!);

@@ -149,9 +149,9 @@ function hasInvocationAfterTiedCompletion(events: readonly Event[]): boolean {
   return false;
 }
 
-function doubleInvocationError(event: Event, earlier: Event, locate: Locate): InputError {
+function doubleInvocationError(event: Event, earlierEvent: Event, locate: Locate): InputError {
   return new InputError(
-    `${locate(event)}: process ${event.process} invokes ${event.f} while its ${earlier.f} (${locate(earlier)}) is open`,
+    `${locate(event)}: process ${event.process} invokes ${event.f} while its ${earlierEvent.f} (${locate(earlierEvent)}) is open`,
     "A process has one operation at a time; complete the first with ok, fail or info, or give the second another process.",
   );
 }

@@ -82,8 +82,8 @@ export class Oracle<State> {
     const { result, indexes } = this.#search(operations, this.specification, { exact: true });
     if (result.outcome === "violated") return result.longest.map((order) => order.map((at) => indexes[at]!));
     // The search gave no orders. A specialised checker may find one if that operation need not have happened.
-    const explained = operations.map((operation, at) =>
-      at === earliest ? { ...operation, return: Infinity } : operation,
+    const explained = operations.map((operation, index) =>
+      index === earliest ? { ...operation, return: Infinity } : operation,
     );
     const decision = decideSpecialised(this.specification, explained)?.decision;
     return decision?.verdict === "holds" ? [decision.order] : [];
@@ -93,7 +93,7 @@ export class Oracle<State> {
     operations: readonly TimedOperation[],
     specification: SequentialSpecification<State>,
     { exact }: { readonly exact: boolean },
-  ): Searched {
+  ): OracleSearch {
     const { problem, indexes } = buildProblem(operations, specification);
     const deadline = Math.min(this.#deadline, performance.now() + oneQuestionMs);
     const search = new Search(problem, exact);
@@ -102,7 +102,7 @@ export class Oracle<State> {
   }
 }
 
-interface Searched {
+interface OracleSearch {
   readonly search: { statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> };
   readonly result: SearchResult;
   /** For each operation of the search, its index among the given ones. */

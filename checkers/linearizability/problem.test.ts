@@ -15,7 +15,7 @@ const laidOut = <State>(
 test("answered operations reuse slots, equal unanswered ones form a class, and unanswered reads are left out", () => {
   const history = new HistoryBuilder().invoke(0, "read").invoke(1, "write", 1).invoke(2, "write", 2);
   history.invoke(3, "read").ok(3, 1).invoke(4, "write", 1).invoke(3, "read").ok(2, 2).ok(3, 2);
-  const { levels, moves, unanswered } = laidOut(history, register);
+  const { levels, moves, unansweredClasses } = laidOut(history, register);
   const write = { index: 1, slot: 0 };
   const firstRead = { index: 2, slot: 1 };
   const secondRead = { index: 4, slot: 1 };
@@ -25,7 +25,7 @@ test("answered operations reuse slots, equal unanswered ones form a class, and u
     { completing: secondRead, open: [secondRead], newReads: [] },
   ]);
   expect(moves).toMatchObject([{ kind: "unanswered" }, write, firstRead, secondRead]);
-  expect(unanswered).toMatchObject([
+  expect(unansweredClasses).toMatchObject([
     {
       members: [
         { operation: 0, level: 0 },
@@ -45,8 +45,8 @@ test.each([
     .invoke(2, "cas", [1, 2])
     .invoke(0, "read")
     .ok(0, 2);
-  const { unanswered } = laidOut(history, { ...register, dataType });
-  expect(unanswered.map(({ isInexhaustible }) => isInexhaustible)).toEqual(expected);
+  const { unansweredClasses } = laidOut(history, { ...register, dataType });
+  expect(unansweredClasses.map(({ isInexhaustible }) => isInexhaustible)).toEqual(expected);
 });
 
 test("an unanswered write is useful from the level on at which something can follow it", () => {

@@ -21,9 +21,9 @@ export interface Problem<State> {
   readonly transitions: StateTable<State>;
   readonly levels: readonly HistoryLevel[];
   /** The number of 32-bit words that the slots need. */
-  readonly words: number;
+  readonly slotWords: number;
   /** In the order in which the classes first appear. */
-  readonly unanswered: readonly UnansweredClass[];
+  readonly unansweredClasses: readonly UnansweredClass[];
   /** By `moveId`. */
   readonly moves: readonly SearchMove[];
 }
@@ -54,7 +54,7 @@ export interface UnansweredClass {
   readonly kind: "unanswered";
   readonly moveId: number;
   readonly call: CallClass;
-  /** Its position in `Problem.unanswered`. */
+  /** Its position in `Problem.unansweredClasses`. */
   readonly index: number;
   /** Its operations in call order, each with the level in which it was called. */
   readonly members: { readonly operation: number; readonly level: number }[];
@@ -81,17 +81,17 @@ export interface NumberedProblem {
 
 /** Lays out operations, which must be in call order. Unanswered reads have no effect and are left out. */
 export function buildProblem<State>(
-  all: readonly TimedOperation[],
+  allOperations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
 ): NumberedProblem {
   const classes = new CallClasses(specification);
   const isRegister = specification.dataType === "register" || specification.dataType === "cas-register";
-  const lastReturn = lastReturnOf(all);
+  const lastReturn = lastReturnOf(allOperations);
   const builder = new LevelBuilder({ isRegister });
 
   const originalIndexes: number[] = [];
-  for (let originalIndex = 0; originalIndex < all.length; originalIndex++) {
-    const operation = all[originalIndex]!;
+  for (let originalIndex = 0; originalIndex < allOperations.length; originalIndex++) {
+    const operation = allOperations[originalIndex]!;
     const call = classes.classOf(operation);
     if (call.isReadOnly && !isAnswered(operation)) continue;
 
@@ -100,7 +100,7 @@ export function buildProblem<State>(
     originalIndexes.push(originalIndex);
   }
 
-  const operations = originalIndexes.map((index) => all[index]!);
+  const operations = originalIndexes.map((index) => allOperations[index]!);
   const restricted =
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const transitions = new StateTable(restricted, classes.calls);
@@ -143,8 +143,13 @@ class LevelBuilder {
 
   finish(): Omit<Problem<unknown>, "transitions"> {
     while (this.#open.length > 0) this.#endLevel();
-    const words = Math.max(1, Math.ceil(this.#slotCount / 32));
-    return { levels: this.#levels, words, unanswered: [...this.#unanswered.values()], moves: this.#moves };
+    const slotWords = Math.max(1, Math.ceil(this.#slotCount / 32));
+    return {
+      levels: this.#levels,
+      slotWords,
+      unansweredClasses: [...this.#unanswered.values()],
+      moves: this.#moves,
+    };
   }
 
   #addAnswered(index: number, call: CallClass, returnRank: number): void {

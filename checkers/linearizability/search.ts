@@ -29,15 +29,16 @@ export class Search {
   /** True until the search has stopped counting the inexhaustible classes. It does that at most once. */
   #mayAbstract: boolean;
   /** The number of configurations that a strategy may expand in its next turn. */
-  #turn: number;
+  #turnBudget: number;
   /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
 
   /** `countsAll` never abstracts, so that `longest` and `level` are exact. */
   constructor(problem: Problem<unknown>, countsAll: boolean = false) {
     this.#problem = problem;
-    this.#mayAbstract = !countsAll && problem.unanswered.some(({ isInexhaustible }) => isInexhaustible);
-    this.#turn = Math.max(firstTurn, 2 * problem.levels.length);
+    this.#mayAbstract =
+      !countsAll && problem.unansweredClasses.some(({ isInexhaustible }) => isInexhaustible);
+    this.#turnBudget = Math.max(firstTurn, 2 * problem.levels.length);
     this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#uncountedClasses);
   }
 
@@ -47,14 +48,14 @@ export class Search {
       const { strategy, result } = this.#takeTurns(budget);
       if (result === undefined) {
         if (this.#mayAbstract) this.#restartWithoutCounting();
-        else this.#turn *= 2;
+        else this.#turnBudget *= 2;
         continue;
       }
 
       const configurations = this.#configurationsBefore + result.configurations;
       if (result.outcome !== "holds") return { ...result, configurations };
 
-      const overusedClasses = strategy.overused();
+      const overusedClasses = strategy.overusedClasses();
       if (overusedClasses.length === 0) return { ...result, order: strategy.linearization(), configurations };
       for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
       this.#restart();
@@ -69,7 +70,7 @@ export class Search {
 
   /** Gives each strategy one turn, until one has a result. */
   #takeTurns(budget: Budget): { strategy: SearchStrategy<unknown>; result: SearchResult | undefined } {
-    const result = this.#depthFirst.run(this.#turn, budget);
+    const result = this.#depthFirst.run(this.#turnBudget, budget);
     if (result !== undefined) return { strategy: this.#depthFirst, result };
 
     this.#breadthFirst ??= new SearchStrategy(
@@ -77,12 +78,12 @@ export class Search {
       new BreadthFirstAgenda(),
       this.#uncountedClasses,
     );
-    return { strategy: this.#breadthFirst, result: this.#breadthFirst.run(this.#turn, budget) };
+    return { strategy: this.#breadthFirst, result: this.#breadthFirst.run(this.#turnBudget, budget) };
   }
 
   #restartWithoutCounting(): void {
-    for (const unanswered of this.#problem.unanswered) {
-      if (unanswered.isInexhaustible) this.#uncountedClasses.add(unanswered);
+    for (const unansweredClass of this.#problem.unansweredClasses) {
+      if (unansweredClass.isInexhaustible) this.#uncountedClasses.add(unansweredClass);
     }
     this.#mayAbstract = false;
     this.#restart();
@@ -92,7 +93,7 @@ export class Search {
     this.#configurationsBefore += this.#depthFirst.configurations + (this.#breadthFirst?.configurations ?? 0);
     this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#uncountedClasses);
     this.#breadthFirst = undefined;
-    this.#turn = firstTurn;
+    this.#turnBudget = firstTurn;
   }
 
   /** The operation whose completion ends a level. */

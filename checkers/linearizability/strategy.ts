@@ -84,11 +84,11 @@ export class SearchStrategy<State> {
     this.#problem = problem;
     this.#agenda = agenda;
     this.#uncountedClasses = uncountedClasses;
-    this.#store = new Configurations(problem.words, this.#usedSets);
+    this.#store = new Configurations(problem.slotWords, this.#usedSets);
     this.#paths = new SearchPaths(problem, this.#store);
     this.#usefulness = new Usefulness(problem);
     this.#builder = new SuccessorBuilder(problem);
-    this.#row = new ConfigurationRow(problem.words);
+    this.#row = new ConfigurationRow(problem.slotWords);
 
     this.#builder.start();
     this.#storeSuccessor(noConfiguration, noMove, nothingUsed);
@@ -123,7 +123,7 @@ export class SearchStrategy<State> {
   }
 
   /** After `holds`: the classes that the linearization uses more often than they were called by then. */
-  overused(): UnansweredClass[] {
+  overusedClasses(): UnansweredClass[] {
     return this.#paths.overusedClasses(this.#goal!);
   }
 

@@ -37,7 +37,7 @@ export class SuccessorBuilder<State> {
   readonly #replay: PathReplay | undefined;
 
   constructor(problem: Problem<State>, replay?: PathReplay) {
-    this.row = new ConfigurationRow(problem.words);
+    this.row = new ConfigurationRow(problem.slotWords);
     this.#problem = problem;
     this.#replay = replay;
   }

@@ -125,7 +125,7 @@ function words(lengthMax: number, goal: string): Ordering<number> {
       return word.join("");
     },
     steps: () => (word.length < lengthMax ? [0, 1] : []),
-    take: (step) => word.push(step) > 0,
+    tryStep: (step) => word.push(step) > 0,
     undo: () => assert.notEqual(word.pop(), undefined),
     linearization: () => word,
   };

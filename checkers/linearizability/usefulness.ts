@@ -29,7 +29,7 @@ export class Usefulness<State> {
 
   constructor(problem: Problem<State>) {
     this.#problem = problem;
-    this.#unresolved = problem.unanswered.filter(({ call }) => call.isOverwrite);
+    this.#unresolved = problem.unansweredClasses.filter(({ call }) => call.isOverwrite);
   }
 
   /** Unanswered classes, other than those that overwrite, that lead from one state to another. */
@@ -39,7 +39,7 @@ export class Usefulness<State> {
   }
 
   #findChanging(state: number): readonly UnansweredClass[] {
-    return this.#problem.unanswered.filter(({ call }) => {
+    return this.#problem.unansweredClasses.filter(({ call }) => {
       if (call.isOverwrite) return false;
       const next = this.#problem.transitions.next(state, call.id);
       return next !== impossible && next !== state;

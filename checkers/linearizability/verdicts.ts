@@ -46,7 +46,7 @@ export function buildVerdict<State>(
   specification: SequentialSpecification<State>,
   operations: number,
 ): LinearizabilityVerdict {
-  const verdicts = objects.map((object, at) => objectVerdict(object, findings[at]));
+  const verdicts = objects.map((object, index) => objectVerdict(object, findings[index]));
   return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
 }
 
@@ -65,10 +65,10 @@ function untestedResult<State>(
 
   const operations = objects.flatMap(({ check }) => check.operations);
   if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
-  const answered = operations.filter(isAnswered);
-  if (answered.length === 0)
+  const answeredOperations = operations.filter(isAnswered);
+  if (answeredOperations.length === 0)
     return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
-  const functions = [...new Set(answered.map(({ f }) => f))].join(" and ");
+  const functions = [...new Set(answeredOperations.map(({ f }) => f))].join(" and ");
   const detail = `only ${functions} was answered, which is possible at any time, so nothing was tested`;
   return { vacuous: true, detail };
 }
@@ -140,16 +140,16 @@ function describeObjects(objects: readonly ObjectVerdict[], operations: number):
   const describe = ({ key, detail }: ObjectVerdict): string =>
     key === undefined ? detail : `key ${key}: ${detail}`;
 
-  const [violated, ...others] = objects.filter(({ verdict }) => verdict === "violated");
-  if (violated !== undefined) {
+  const [violatedVerdict, ...otherVerdicts] = objects.filter(({ verdict }) => verdict === "violated");
+  if (violatedVerdict !== undefined) {
     const scope = isIndependent ? `, ${keys}` : "";
-    return `${scope}: ${describe(violated)}${describeOtherViolations(others)}`;
+    return `${scope}: ${describe(violatedVerdict)}${describeOtherViolations(otherVerdicts)}`;
   }
 
-  const undecided = objects.filter(({ verdict }) => verdict === "unknown");
-  if (undecided[0] !== undefined) {
+  const undecidedVerdicts = objects.filter(({ verdict }) => verdict === "unknown");
+  if (undecidedVerdicts[0] !== undefined) {
     const total = isIndependent ? keys : objects.length;
-    return `: ${undecided.length} of ${total} undecided; ${describe(undecided[0])}`;
+    return `: ${undecidedVerdicts.length} of ${total} undecided; ${describe(undecidedVerdicts[0])}`;
   }
 
   const scope = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
@@ -157,11 +157,11 @@ function describeObjects(objects: readonly ObjectVerdict[], operations: number):
   return `: ${operationsText(operations)}${scope} can be linearized; the order was found (${algorithms}) and verified`;
 }
 
-function describeOtherViolations(others: readonly ObjectVerdict[]): string {
-  if (others.length === 0) return "";
-  const keys = others.slice(0, keysNamedMax).map(({ key }) => key);
-  const more = others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : "";
-  return `; also violated: ${others.length === 1 ? "key" : "keys"} ${keys.join(", ")}${more}`;
+function describeOtherViolations(otherVerdicts: readonly ObjectVerdict[]): string {
+  if (otherVerdicts.length === 0) return "";
+  const keys = otherVerdicts.slice(0, keysNamedMax).map(({ key }) => key);
+  const more = otherVerdicts.length > keysNamedMax ? ` and ${otherVerdicts.length - keysNamedMax} more` : "";
+  return `; also violated: ${otherVerdicts.length === 1 ? "key" : "keys"} ${keys.join(", ")}${more}`;
 }
 
 function combineVerdicts<State>(
@@ -171,9 +171,9 @@ function combineVerdicts<State>(
   untested: UntestedResult | undefined,
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
-  const violated = objects.filter((object) => object.verdict === "violated");
-  const [broken] = violated;
-  const undecided = objects.filter((object) => object.verdict === "unknown");
+  const violatedVerdicts = objects.filter((object) => object.verdict === "violated");
+  const [brokenVerdict] = violatedVerdicts;
+  const undecidedVerdicts = objects.filter((object) => object.verdict === "unknown");
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
     meaning:
@@ -182,19 +182,22 @@ function combineVerdicts<State>(
     detail: `${specification.name}${describeObjects(objects, operations)}`,
     ...(outcome === "holds" ? untested : {}),
     findings: [],
-    coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },
+    coverage: {
+      examined: operationsIn(objects) - operationsIn(undecidedVerdicts),
+      skipped: operationsIn(undecidedVerdicts),
+    },
     counts: {
       operations,
       objects: objects.length,
-      undecided: undecided.length,
-      violated: violated.length,
+      undecided: undecidedVerdicts.length,
+      violated: violatedVerdicts.length,
     },
     objects,
   };
   defineLazy(verdict, "evidence", () => ({ objects: objects.map(toEvidence) }));
-  if (broken !== undefined) {
-    defineLazy(verdict, "findings", () => violated.map(findingOf));
-    defineLazy(verdict, "violation", () => violationOf(broken));
+  if (brokenVerdict !== undefined) {
+    defineLazy(verdict, "findings", () => violatedVerdicts.map(findingOf));
+    defineLazy(verdict, "violation", () => violationOf(brokenVerdict));
   }
   return verdict;
 }
@@ -233,20 +236,20 @@ function operationsIn(objects: readonly ObjectVerdict[]): number {
   return objects.reduce((sum, { operations }) => sum + operations, 0);
 }
 
-function findingOf(broken: ObjectVerdict): Finding {
-  const { events, earliest } = violationOf(broken);
+function findingOf(brokenVerdict: ObjectVerdict): Finding {
+  const { events, earliest } = violationOf(brokenVerdict);
   const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
   return toFinding({
     kind: "not-linearizable",
-    details: broken.explanation!.details,
+    details: brokenVerdict.explanation!.details,
     at: earliest,
     with: events,
     blame: blameOneOf(servers),
   });
 }
 
-function violationOf(broken: ObjectVerdict): Violation {
-  const explanation = broken.explanation as Explanation;
+function violationOf(brokenVerdict: ObjectVerdict): Violation {
+  const explanation = brokenVerdict.explanation as Explanation;
   const events = explanation.minimal.flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );

@@ -31,7 +31,9 @@ export function refuteOrder<State>(
     states = successorStates(states, operation, specification);
     if (states.length === 0) return `operation ${at} is impossible in its place`;
   }
-  const missing = operations.findIndex((operation, at) => operation.return !== Infinity && placed[at] === 0);
+  const missing = operations.findIndex(
+    (operation, index) => operation.return !== Infinity && placed[index] === 0,
+  );
   return missing === -1 ? undefined : `operation ${missing} was answered and has no place`;
 }
 

@@ -41,10 +41,10 @@ function checkOf({ name, as, verdict: wanted, initial }: HistoryGuarantee): Chec
 /** The verdicts of one pass, for the guarantees that share it. */
 const passes = new WeakMap<NamedCheck, WeakMap<readonly Event[], readonly Verdict[]>>();
 
-function cachedVerdicts(named: NamedCheck, events: readonly Event[]): readonly Verdict[] {
-  const known = passes.get(named) ?? new WeakMap<readonly Event[], readonly Verdict[]>();
-  passes.set(named, known);
-  const verdicts = known.get(events) ?? named.check(events);
+function cachedVerdicts(namedCheck: NamedCheck, events: readonly Event[]): readonly Verdict[] {
+  const known = passes.get(namedCheck) ?? new WeakMap<readonly Event[], readonly Verdict[]>();
+  passes.set(namedCheck, known);
+  const verdicts = known.get(events) ?? namedCheck.check(events);
   known.set(events, verdicts);
   return verdicts;
 }

@@ -88,10 +88,10 @@ export function historyObserver(
 ): (now: unknown) => void {
   const seen = new Set<string>();
   return (now) => {
-    const recorded = recordedIn(model, now);
-    if (!isWorthChecking(recorded)) return;
-    const key = canonical(recorded as Value);
-    if (!seen.has(key)) visit(eventsOf(recorded));
+    const recordedSets = recordedIn(model, now);
+    if (!isWorthChecking(recordedSets)) return;
+    const key = canonical(recordedSets as Value);
+    if (!seen.has(key)) visit(eventsOf(recordedSets));
     seen.add(key);
   };
 }
@@ -103,8 +103,8 @@ export function historyObserver(
 export function withGuarantees(model: Model<unknown>): Model<unknown> {
   const guarantees = (model.history?.guarantees ?? []).map((guarantee) => {
     const tally = new Tally(guarantee);
-    return historyInvariant(model, guarantee.name, (recorded) => {
-      const outcome = tally.classify(eventsOf(recorded));
+    return historyInvariant(model, guarantee.name, (recordedSets) => {
+      const outcome = tally.classify(eventsOf(recordedSets));
       return outcome === "vacuous" ? vacuous : outcome !== "violated";
     });
   });
@@ -117,7 +117,7 @@ export function modelSeeking(model: Model<unknown>, tally: Tally, outcome: Histo
   const invariant = historyInvariant(
     model,
     name,
-    (recorded) => tally.classify(eventsOf(recorded)) !== outcome,
+    (recordedSets) => tally.classify(eventsOf(recordedSets)) !== outcome,
   );
   const { history: _, ...rest } = model;
   return { ...rest, invariants: [invariant], stepProperties: [], recoverable: [], temporalProperties: [] };
@@ -138,8 +138,8 @@ function historyInvariant(
     name,
     parameters: [[]],
     holds: (now) => {
-      const recorded = recordedIn(model, now);
-      return isWorthChecking(recorded) ? evaluate(recorded) : vacuous;
+      const recordedSets = recordedIn(model, now);
+      return isWorthChecking(recordedSets) ? evaluate(recordedSets) : vacuous;
     },
   };
 }

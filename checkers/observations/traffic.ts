@@ -55,8 +55,8 @@ function findVanishedEphemerals({
     if (type === "NodeDeleted" && !deletedPaths.has(path)) byPath.set(path, index);
   }
   const bySession = new Map<string, number>();
-  for (const { createsEphemeral, created, session } of creates) {
-    const index = byPath.get(created);
+  for (const { createsEphemeral, createdPath, session } of creates) {
+    const index = byPath.get(createdPath);
     if (createsEphemeral && index !== undefined) bySession.set(session, index);
   }
   return bySession;

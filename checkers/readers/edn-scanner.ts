@@ -5,11 +5,11 @@ import type { StringPool } from "./texts.ts";
 
 /** Text that is not valid EDN: the message says what was expected, and `at` is the offset in the text. */
 export class EdnError extends Error {
-  readonly at: number;
+  readonly offset: number;
   constructor(message: string, at: number) {
     super(message);
     this.name = "EdnError";
-    this.at = at;
+    this.offset = at;
   }
 }
 

@@ -44,7 +44,7 @@ export function extentOf(text: string): "nothing" | "part" | "whole" {
     parser.readForm();
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;
-    return error.at >= text.length ? "part" : "whole";
+    return error.offset >= text.length ? "part" : "whole";
   }
   return "whole";
 }
@@ -140,7 +140,7 @@ class Parser {
 
   #readKey(namespace: string | undefined): string {
     const scanner = this.#scanner;
-    if (scanner.code === ascii.colon) return qualified(scanner.readKeyword("without colon"), namespace);
+    if (scanner.code === ascii.colon) return qualifyKey(scanner.readKeyword("without colon"), namespace);
 
     const form = this.#readInnerForm();
     return typeof form === "string" ? form : JSON.stringify(form);
@@ -224,7 +224,7 @@ function setField(map: { [key: string]: Json }, key: string, value: Json): void 
 }
 
 /** A key with the namespace of its map; `_/name` says that it has none. */
-function qualified(name: string, namespace: string | undefined): string {
+function qualifyKey(name: string, namespace: string | undefined): string {
   if (namespace === undefined) return name;
   if (name.startsWith("_/")) return name.slice(2);
   return name.includes("/") ? name : `${namespace}/${name}`;

@@ -6,10 +6,10 @@ import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { Lines } from "./lines.ts";
 
 /** An event before all events are known, sorted and numbered. */
-type Unnumbered = { -readonly [field in keyof Event]: Event[field] };
+type UnnumberedEvent = { -readonly [field in keyof Event]: Event[field] };
 
 interface LocatedEvent {
-  readonly event: Unnumbered;
+  readonly event: UnnumberedEvent;
   /** As written in the file. */
   readonly time: number | string;
   readonly file: string;
@@ -38,7 +38,7 @@ const firstRevision = 1;
 export class EtcdReportReader implements HistoryReader {
   #file: string;
   #lines: Lines;
-  readonly #located: LocatedEvent[] = [];
+  readonly #events: LocatedEvent[] = [];
   readonly #files: Set<string> = new Set();
 
   constructor(file: string) {
@@ -59,7 +59,7 @@ export class EtcdReportReader implements HistoryReader {
 
   end(): ParsedHistory {
     this.#lines.end((line) => this.#readLine(line));
-    const located = this.#located;
+    const located = this.#events;
     if (located.length === 0)
       throw this.#inputError("there is no operation; expected etcd's report", { line: 1 });
 
@@ -122,8 +122,8 @@ export class EtcdReportReader implements HistoryReader {
   }
 
   #addEvent(time: number | string, { process, type, f, value }: Omit<Event, "index" | "time">): void {
-    const event: Unnumbered = { index: 0, time: 0, process, type, f, value: withoutZeros(value) };
-    this.#located.push({ event, time, file: this.#file, line: this.#lines.line });
+    const event: UnnumberedEvent = { index: 0, time: 0, process, type, f, value: withoutZeros(value) };
+    this.#events.push({ event, time, file: this.#file, line: this.#lines.line });
   }
 
   #inputError(what: string, { line }: { readonly line: number } = this.#lines): InputError {
@@ -137,7 +137,7 @@ export class EtcdReportReader implements HistoryReader {
 /** Merges the clients' events into one history, in place, and gives each its `time` and `index`. */
 function sortAndNumber(located: LocatedEvent[]): void {
   const times = inNanoseconds(located.map(({ time }) => time));
-  for (const [at, { event }] of located.entries()) event.time = times[at]!;
+  for (const [index, { event }] of located.entries()) event.time = times[index]!;
   located.sort(inOrder);
   // Clocks that count from 1970 now start at the first client's first call. Another client may have begun
   // earlier, so all times are shifted until none is negative.

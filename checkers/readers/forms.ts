@@ -8,15 +8,15 @@ export interface TopForm {
 }
 
 /** In EDN, these begin a form that ends with a later bracket than the first: a discarded form, metadata. */
-const prefixed = /^(?:#_|#?\^)/;
+const prefixPattern = /^(?:#_|#?\^)/;
 /** Characters that cannot end a form or a text, or hide such an end. */
-const plain = /[^"\\;()[\]{}]*/y;
+const plainTextPattern = /[^"\\;()[\]{}]*/y;
 
-/** The offset of the next character that is not `plain`. */
+/** The offset of the next character that is not `plainTextPattern`. */
 function skipPlain(text: string, from: number): number {
-  plain.lastIndex = from;
-  plain.test(text);
-  return plain.lastIndex;
+  plainTextPattern.lastIndex = from;
+  plainTextPattern.test(text);
+  return plainTextPattern.lastIndex;
 }
 
 /** A form that has begun. It may span lines. */
@@ -56,7 +56,7 @@ export class TopForms {
   }
 
   /** What is still open at the end of the file, and the line where it began. */
-  get unfinished(): { readonly what: string; readonly line: number } | undefined {
+  get unfinishedForm(): { readonly what: string; readonly line: number } | undefined {
     const form = this.#form;
     if (form !== undefined && extentOf(form.text) !== "nothing") {
       return { what: form.isInString ? "a text" : "a map", line: form.line };
@@ -90,7 +90,7 @@ export class TopForms {
 
   /** All brackets of the form are closed. It stays open if they were only those of a prefix. */
   #emitIfWhole({ text, line }: OpenForm, take: (form: TopForm) => void): void {
-    const extent = prefixed.test(text) ? extentOf(text) : "whole";
+    const extent = prefixPattern.test(text) ? extentOf(text) : "whole";
     if (extent === "part") return;
 
     this.#form = undefined;

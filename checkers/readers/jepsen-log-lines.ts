@@ -9,14 +9,14 @@
 export const operation: RegExp =
   /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s,{}]+)(?:\s+(.*))?$/;
 /** Knossos's older files have each operation in brackets: `[0 :invoke :read nil]`. */
-export const bracketed: RegExp = /^\s*\[\s*(:?[\w.-]+\s+:(?:invoke|ok|fail|info)\s.*)\]\s*$/;
+export const bracketedLine: RegExp = /^\s*\[\s*(:?[\w.-]+\s+:(?:invoke|ok|fail|info)\s.*)\]\s*$/;
 /** A log with one JSON object on each line, which Jepsen writes on demand. */
-export const structured: RegExp = /^\{\s*"(?:@timestamp|message)"/;
+export const jsonLine: RegExp = /^\{\s*"(?:@timestamp|message)"/;
 
 /** Whether one of these lines shows an operation, or belongs to a log in which one may follow. */
 export function isJepsenLog(beginning: string): boolean {
   const isLogLine = /^(?:INFO|WARN|ERROR)\s|\t(?:INFO|WARN|ERROR)\t\[|\bjepsen\.[\w.]+(?:\s+-|:)?\s/;
   return beginning
     .split(/\r?\n/)
-    .some((line) => [operation, bracketed, isLogLine, structured].some((form) => form.test(line)));
+    .some((line) => [operation, bracketedLine, isLogLine, jsonLine].some((form) => form.test(line)));
 }

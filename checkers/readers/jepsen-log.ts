@@ -5,7 +5,7 @@ import type { EventType, Json } from "../../model/index.ts";
 import { EdnError, parseFirstEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
-import { bracketed, operation, structured } from "./jepsen-log-lines.ts";
+import { bracketedLine, operation, jsonLine } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
 import { StringPool } from "./texts.ts";
 
@@ -52,7 +52,7 @@ export class JepsenLogReader implements HistoryReader {
 
   #readLine(coloured: string): void {
     const text = coloured.includes("\u001B") ? stripVTControlCharacters(coloured) : coloured;
-    const message = structured.test(text) ? messageOf(text) : (bracketed.exec(text)?.[1] ?? text);
+    const message = jsonLine.test(text) ? messageOf(text) : (bracketedLine.exec(text)?.[1] ?? text);
     const match = operation.exec(message);
     if (match === null) return;
     const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];

@@ -57,17 +57,17 @@ export class JepsenMapsReader implements HistoryReader {
 
   /** Throws if the file ends within a form, unless that is only a torn last line. Returns the warnings. */
   #checkEndOfFile(): string[] {
-    const { unfinished, isList } = this.#forms;
-    if (unfinished === undefined) return [];
-    const problem = `the file ends within ${unfinished.what} that begins here`;
+    const { unfinishedForm, isList } = this.#forms;
+    if (unfinishedForm === undefined) return [];
+    const problem = `the file ends within ${unfinishedForm.what} that begins here`;
 
     // A program that writes one event on each line may have been cut off in the last one.
     const isJsonLines = this.#format === "jepsen-json" && !isList;
-    const lacksOnlyLastLine = unfinished.line === this.#lines.line && this.#list.length > 0;
+    const lacksOnlyLastLine = unfinishedForm.line === this.#lines.line && this.#list.length > 0;
     if (isJsonLines && lacksOnlyLastLine)
-      return [`${this.#file}:${unfinished.line}: ${problem}; it was left out`];
+      return [`${this.#file}:${unfinishedForm.line}: ${problem}; it was left out`];
 
-    throw this.#inputError(unfinished.line, `${problem}; expected its end`);
+    throw this.#inputError(unfinishedForm.line, `${problem}; expected its end`);
   }
 
   #readLine(text: string): void {
@@ -94,7 +94,7 @@ export class JepsenMapsReader implements HistoryReader {
     } catch (error) {
       if (error instanceof SyntaxError) throw this.#inputError(line, "this is not valid JSON");
       if (!(error instanceof EdnError)) throw error;
-      const linesBefore = text.slice(0, error.at).match(/\n/g)?.length ?? 0;
+      const linesBefore = text.slice(0, error.offset).match(/\n/g)?.length ?? 0;
       throw this.#inputError(line + linesBefore, `this is not valid EDN: ${error.message}`);
     }
   }

@@ -12,11 +12,13 @@ export function inKeyOrder(value: Json, depth: number = 0): Json {
   if (Array.isArray(value)) {
     if (value.every((item) => typeof item !== "object" || item === null)) return value;
     const items = (value as readonly Json[]).map((item) => inKeyOrder(item, depth + 1));
-    return items.some((item, at) => item !== value[at]) ? items : value;
+    return items.some((item, index) => item !== value[index]) ? items : value;
   }
   const fields = Object.entries(value as { readonly [name: string]: Json });
   const ordered = fields.map(([name, field]) => [name, inKeyOrder(field, depth + 1)] as const);
-  const isSorted = fields.every(([name], at) => at === 0 || name > (fields[at - 1] as [string, Json])[0]);
-  if (isSorted && ordered.every(([, field], at) => field === fields[at]?.[1])) return value;
+  const isSorted = fields.every(
+    ([name], index) => index === 0 || name > (fields[index - 1] as [string, Json])[0],
+  );
+  if (isSorted && ordered.every(([, field], index) => field === fields[index]?.[1])) return value;
   return Object.fromEntries(ordered.sort(([one], [other]) => (one < other ? -1 : 1)));
 }

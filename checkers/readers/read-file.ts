@@ -133,8 +133,8 @@ async function readFile(path: string, format: Format | "auto"): Promise<FileHist
 async function readReport(directory: string, clients: readonly string[]): Promise<FileHistory> {
   const { EtcdReportReader } = await import("./etcd-report.ts");
   const reader = new EtcdReportReader(clients[0] as string);
-  for (const [at, file] of clients.entries()) {
-    if (at > 0) reader.nextFile(file);
+  for (const [index, file] of clients.entries()) {
+    if (index > 0) reader.nextFile(file);
     for await (const chunk of unpackedChunksOf(file)) reader.write(chunk);
   }
   return { ...reader.end(), file: directory };

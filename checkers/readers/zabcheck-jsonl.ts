@@ -13,7 +13,7 @@ export class ZabcheckReader implements HistoryReader {
   readonly #lines: HistoryLines;
   readonly #events: Event[] = [];
   /** The line of each event. */
-  readonly #places: number[] = [];
+  readonly #lineNumbers: number[] = [];
   #excerpt: EventList | undefined;
 
   constructor(file: string) {
@@ -31,7 +31,7 @@ export class ZabcheckReader implements HistoryReader {
           }
           rules.check(event);
           this.#events.push(event);
-          this.#places.push(this.#lines.line);
+          this.#lineNumbers.push(this.#lines.line);
         },
       },
     );
@@ -47,7 +47,7 @@ export class ZabcheckReader implements HistoryReader {
     const more = { ...(partial && { partial }), ...(declared && { declared }) };
     if (this.#excerpt !== undefined) return { ...this.#excerpt.end("zabcheck", warnings), ...more };
     const events = this.#events;
-    const places = this.#places;
+    const places = this.#lineNumbers;
     const locate = ({ index }: Pick<Event, "index">): string => {
       const at = firstThat(events.length, (other) => (events[other] as Event).index >= index);
       return `${this.#file}:${places[at] ?? "?"}`;

@@ -22,7 +22,7 @@ interface ListRead {
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
   const order = new GuaranteeCheck("list-order", "All clients see the appends to a list in the same order.");
-  const kept = new GuaranteeCheck(
+  const keptCheck = new GuaranteeCheck(
     "list-nothing-lost",
     "Every element whose append was acknowledged stays in its list.",
   );
@@ -42,7 +42,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
   const reads = operations.flatMap((operation) => parseListRead(operation, lists));
   for (const read of reads) {
     checkElements(read, appends, order);
-    if (read.isFinal) checkKept(read, acknowledged.get(read.list) ?? [], kept);
+    if (read.isFinal) checkKept(read, acknowledged.get(read.list) ?? [], keptCheck);
   }
   for (const [list, readsOfList] of groupBy(reads, (read) => read.list)) {
     const byLength = readsOfList.toSorted((a, b) => a.elements.length - b.elements.length);
@@ -53,7 +53,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
 
   return [
     order.verdict("every read shows a prefix of one order, which respects real time", "reads"),
-    kept.verdict("the final reads have every acknowledged element", "final reads"),
+    keptCheck.verdict("the final reads have every acknowledged element", "final reads"),
   ];
 }
 
@@ -86,12 +86,12 @@ function checkElements(
         path: list,
       });
     else if (append.completion?.type === "fail") {
-      const others = [append.invocation, append.completion, invocation];
+      const otherEvents = [append.invocation, append.completion, invocation];
       order.broken({
         kind: "refused-list-element",
         details: { element, list },
         at: completion,
-        with: others,
+        with: otherEvents,
         path: list,
       });
     }
@@ -101,16 +101,16 @@ function checkElements(
 /** A final read has every element whose append was acknowledged before the read began. */
 function checkKept(
   { list, elements, invocation, completion }: ListRead,
-  acknowledged: readonly Operation[],
-  kept: GuaranteeCheck,
+  acknowledgedOperations: readonly Operation[],
+  keptCheck: GuaranteeCheck,
 ): void {
-  kept.checked();
+  keptCheck.checked();
   const present = new Set(elements);
-  for (const append of acknowledged) {
+  for (const append of acknowledgedOperations) {
     const element = field(append, "element");
     if (present.has(element) || (append.completion?.index ?? 0) > invocation.index) continue;
     const others = [append.invocation, append.completion, invocation];
-    kept.broken({
+    keptCheck.broken({
       kind: "lost-list-element",
       details: { element, list },
       at: completion,
@@ -126,16 +126,21 @@ function checkPrefixes(byLength: readonly ListRead[], order: GuaranteeCheck): vo
   for (const [i, read] of byLength.entries()) {
     const longer = byLength[i + 1];
     if (longer === undefined) return;
-    const at = read.elements.findIndex((element, k) => element !== longer.elements[k]);
-    if (at === -1) continue;
-    const [earlier, later] =
+    const index = read.elements.findIndex((element, k) => element !== longer.elements[k]);
+    if (index === -1) continue;
+    const [earlierRead, laterRead] =
       read.completion.index < longer.completion.index ? [read, longer] : [longer, read];
     order.broken({
       kind: "lists-diverge",
-      details: { list: read.list, position: at, one: earlier.elements[at]!, other: later.elements[at]! },
-      at: later.completion,
-      with: [earlier.invocation, earlier.completion, later.invocation],
-      blame: blameOneOf([earlier.completion.server, later.completion.server]),
+      details: {
+        list: read.list,
+        position: index,
+        one: earlierRead.elements[index]!,
+        other: laterRead.elements[index]!,
+      },
+      at: laterRead.completion,
+      with: [earlierRead.invocation, earlierRead.completion, laterRead.invocation],
+      blame: blameOneOf([earlierRead.completion.server, laterRead.completion.server]),
       path: read.list,
     });
   }
@@ -152,22 +157,27 @@ function checkRealTime(
   order: GuaranteeCheck,
 ): void {
   // Among the appends of the elements so far, the one that began last.
-  let latest: Operation | undefined;
+  let latestOperation: Operation | undefined;
   for (const element of elements) {
     const append = appends.get(keyOf(list, element));
     if (append === undefined) continue;
     const { completion, invocation } = append;
-    if (latest !== undefined && completion?.type === "ok" && completion.index < latest.invocation.index) {
+    if (
+      latestOperation !== undefined &&
+      completion?.type === "ok" &&
+      completion.index < latestOperation.invocation.index
+    ) {
       order.broken({
         kind: "list-against-real-time",
-        details: { element, list, behind: field(latest, "element") },
-        at: latest.completion ?? latest.invocation,
-        with: [invocation, completion, latest.invocation],
+        details: { element, list, behind: field(latestOperation, "element") },
+        at: latestOperation.completion ?? latestOperation.invocation,
+        with: [invocation, completion, latestOperation.invocation],
         blame: unknownBlame,
         path: list,
       });
     }
-    if (latest === undefined || invocation.index > latest.invocation.index) latest = append;
+    if (latestOperation === undefined || invocation.index > latestOperation.invocation.index)
+      latestOperation = append;
   }
 }
 

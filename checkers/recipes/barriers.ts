@@ -177,7 +177,7 @@ function reportEarlyPass(
   { key, operations, size, doubt }: Phase,
   operation: Operation,
   arrived: number,
-  late: readonly Event[],
+  lateEvents: readonly Event[],
 ): BrokenGuarantee {
   const completion = operation.completion!;
   const mayBeRetry = operations.some((other) => mayBeRetriedBy(other, operation));
@@ -191,7 +191,7 @@ function reportEarlyPass(
       size,
     },
     at: completion,
-    with: [operation.invocation, ...late],
+    with: [operation.invocation, ...lateEvents],
     blame: unknownBlame,
     doubt: doubt ?? (mayBeRetry ? "unanswered-arrival" : undefined),
   };

@@ -41,9 +41,9 @@ export function checkWritesBySearch(
   isRegister: (path: string) => boolean,
 ): Verdict {
   const calls = asVersionedRegisters(history, isRegister);
-  const found = linearizable(calls, versionedRegister("absent"), searchOptions);
+  const verdict = linearizable(calls, versionedRegister("absent"), searchOptions);
   return {
-    ...withOriginals(withZnodePaths(found, pathIn), byIndex(history)),
+    ...withOriginals(withZnodePaths(verdict, pathIn), byIndex(history)),
     name: "writes-by-search",
     meaning: "Some order of the writes to each znode explains all their responses and the final reads.",
   };
@@ -91,9 +91,9 @@ const readFunctions: ReadonlySet<string> = new Set(["getData", "read", "contains
  */
 function withZnodePaths(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
   // Each object that is not linearizable has one finding, in the same order.
-  const unexplained = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
-  const findings = verdict.findings.map((finding, at) => {
-    const { f, argument } = unexplained[at]!;
+  const unexplainedOperations = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
+  const findings = verdict.findings.map((finding, index) => {
+    const { f, argument } = unexplainedOperations[index]!;
     return { ...finding, path: pathOf(argument), blame: readFunctions.has(f) ? finding.blame : unknownBlame };
   });
   return { ...verdict, findings };
@@ -130,9 +130,9 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
 
 /** Checks compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkCasBySearch(history: readonly Event[], initial: string): Verdict {
-  const found = linearizable(asCasRegisters(history), partitionByPath(casRegister(initial)), searchOptions);
+  const verdict = linearizable(asCasRegisters(history), partitionByPath(casRegister(initial)), searchOptions);
   return {
-    ...withOriginals(withZnodePaths(found, pathIn), byIndex(history)),
+    ...withOriginals(withZnodePaths(verdict, pathIn), byIndex(history)),
     name: "cas-by-search",
     meaning: "Some order of the compare-and-sets explains all their responses and the final reads.",
   };
@@ -182,11 +182,11 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   const origins = asSet(history, parent);
   // A final list becomes many calls, so the events need new numbers.
   const events = origins.map(({ call }, index) => ({ ...call, index }));
-  const found = linearizable(events, setOfValues(), searchOptions);
+  const verdict = linearizable(events, setOfValues(), searchOptions);
   const originals = origins.map(({ origin }) => origin);
   return {
     ...withOriginals(
-      withZnodePaths(found, (name) => childPath(parent, String(name))),
+      withZnodePaths(verdict, (name) => childPath(parent, String(name))),
       originals,
     ),
     name: "set-by-search",
@@ -207,7 +207,7 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
   const elements = new Set<string>();
   // The processes whose current operation concerns the set.
   const open = new Set<number | string>();
-  const relevant: Event[] = [];
+  const relevantEvents: Event[] = [];
   for (const event of history) {
     if (event.type === "invoke") {
       const kind = kindOfSetCall(event, parent);
@@ -215,11 +215,11 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
       else open.add(event.process);
       if (kind === "change") elements.add(nodeName(pathIn(event.value)));
     }
-    if (open.has(event.process)) relevant.push(event);
+    if (open.has(event.process)) relevantEvents.push(event);
   }
 
   // A list asks about every element, so all of them must be known first.
-  return relevant.flatMap((origin): readonly DerivedCall[] => {
+  return relevantEvents.flatMap((origin): readonly DerivedCall[] => {
     if (origin.f === "sync+getChildren")
       return asContainsCalls(origin, elements).map((call) => ({ call, origin }));
     return [{ call: changeOfSet(origin), origin }];

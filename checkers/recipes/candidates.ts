@@ -7,7 +7,7 @@ export interface Candidacy {
   readonly sequence: number;
   readonly createdAt: Zxid;
   /** True if that is its exact zxid. Otherwise only its order among the answered operations is known. */
-  readonly exact: boolean;
+  readonly isZxidExact: boolean;
 }
 
 /** Every candidate below `parent` that the history created. */
@@ -19,8 +19,8 @@ export function candidaciesBelow(
   for (const [path, list] of changes) {
     const sequence = sequenceNumber(nodeName(path));
     if (sequence === undefined || parentPath(path) !== parent) continue;
-    for (const { type, zxid, exact } of list)
-      if (type === "created") candidacies.push({ path, sequence, createdAt: zxid, exact });
+    for (const { type, zxid, isZxidExact } of list)
+      if (type === "created") candidacies.push({ path, sequence, createdAt: zxid, isZxidExact });
   }
   return candidacies;
 }
@@ -37,7 +37,7 @@ export function findDecreasingNumbers(
   const found: (readonly [Candidacy, Candidacy])[] = [];
   let greatest: Candidacy | undefined;
   let ended = 0;
-  for (const candidacy of sortByCreation(candidacies.filter(({ exact }) => exact))) {
+  for (const candidacy of sortByCreation(candidacies.filter(({ isZxidExact }) => isZxidExact))) {
     for (; ended < endings.length && (endings[ended] as Zxid) < candidacy.createdAt; ended++)
       greatest = undefined;
     if (greatest === undefined || countFrom(greatest.sequence, candidacy.sequence) > 0) greatest = candidacy;

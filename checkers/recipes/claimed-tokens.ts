@@ -24,14 +24,14 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
     if (token === undefined) continue;
     guarantee.checked();
     const floor = known.get(clientOfProgram(process)) ?? -Infinity;
-    const same = seen.get(token);
+    const sameEvent = seen.get(token);
     // After a disconnection, a client can take up its role again.
-    if (same !== undefined && same.process !== process)
+    if (sameEvent !== undefined && sameEvent.process !== process)
       guarantee.broken({
         kind: "repeated-token",
-        details: { process, other: same.process, token },
+        details: { process, other: sameEvent.process, token },
         at: event,
-        with: [same],
+        with: [sameEvent],
         blame: unknownBlame,
       });
     else if (token < floor)

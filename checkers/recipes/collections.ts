@@ -96,13 +96,13 @@ function checkLost(
     const { name, enqueues } = element;
     // Equal elements cannot be told apart, so they are counted. With n dequeues, enqueue n + 1 was lost.
     const enqueuedBefore = enqueues.filter((operation) => operation.return < empty.call);
-    const lost = enqueuedBefore[element.dequeues.length];
-    if (lost === undefined) continue;
+    const lostOperation = enqueuedBefore[element.dequeues.length];
+    if (lostOperation === undefined) continue;
     guarantee.broken({
       kind: "lost-queue-element",
-      details: { case: "queue-found-empty", element: name, put: placeOfEvent(lost.completion!) },
+      details: { case: "queue-found-empty", element: name, put: placeOfEvent(lostOperation.completion!) },
       at: empty.completion as Event,
-      with: [lost.completion, empty.invocation],
+      with: [lostOperation.completion, empty.invocation],
       blame: unknownBlame,
     });
   }

@@ -18,13 +18,13 @@ interface ConfigurationRead {
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
   const written = new Map<number, Event>();
-  const acknowledged: Event[] = [];
+  const acknowledgedEvents: Event[] = [];
   const reads: ConfigurationRead[] = [];
   const caughtUp: ConfigurationRead[] = [];
   for (const { f, invocation, completion } of pairOperations(events)) {
     if (f === "write" && typeof invocation.value === "number") {
       written.set(invocation.value, invocation);
-      if (completion?.type === "ok") acknowledged.push(completion);
+      if (completion?.type === "ok") acknowledgedEvents.push(completion);
     }
     if ((f !== "read" && f !== "catch-up") || completion?.type !== "ok") continue;
     const read = parseRead(completion);
@@ -32,7 +32,7 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     reads.push(read);
     if (f === "catch-up") caughtUp.push(read);
   }
-  return [checkOrder(reads, written), checkCaughtUp(caughtUp, acknowledged)];
+  return [checkOrder(reads, written), checkCaughtUp(caughtUp, acknowledgedEvents)];
 }
 
 /** `written` has the invocation of each write, by its number. */
@@ -75,20 +75,25 @@ function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<nu
   return order.verdict("every value was written, and later versions are later writes", "reads");
 }
 
-function checkCaughtUp(caughtUp: readonly ConfigurationRead[], acknowledged: readonly Event[]): Verdict {
+function checkCaughtUp(
+  caughtUp: readonly ConfigurationRead[],
+  acknowledgedEvents: readonly Event[],
+): Verdict {
   const last = new GuaranteeCheck(
     "configuration-last",
     "Every client eventually has the latest configuration.",
   );
   for (const { number, event } of caughtUp) {
     last.checked();
-    const missed = acknowledged.find(({ value, index }) => index < event.index && Number(value) > number);
-    if (missed !== undefined)
+    const missedEvent = acknowledgedEvents.find(
+      ({ value, index }) => index < event.index && Number(value) > number,
+    );
+    if (missedEvent !== undefined)
       last.broken({
         kind: "stale-configuration",
-        details: { read: number, written: Number(missed.value) },
+        details: { read: number, written: Number(missedEvent.value) },
         at: event,
-        with: [missed],
+        with: [missedEvent],
       });
   }
   return last.verdict("every reader that has caught up has the last acknowledged version", "readers");

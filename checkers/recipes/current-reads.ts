@@ -63,14 +63,14 @@ function replacements(
   }
 
   // Sweep backwards in time. Of the writes that began after a value was written, `first` ended first.
-  const later = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
+  const laterOperations = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
   const values = [...writtenBy].toSorted(([, a], [, b]) => b - a);
   const found = new Map<string, Operation>();
   let next = 0;
   let first: Operation | undefined;
   for (const [value, since] of values) {
-    for (; later[next] !== undefined && later[next]!.invocation.index > since; next++) {
-      const write = later[next]!;
+    for (; laterOperations[next] !== undefined && laterOperations[next]!.invocation.index > since; next++) {
+      const write = laterOperations[next]!;
       if (first === undefined || completionOf(write).index < completionOf(first).index) first = write;
     }
     if (first !== undefined) found.set(value, first);

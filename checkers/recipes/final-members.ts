@@ -24,7 +24,7 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
   );
   const settling = events.find((event) => isSettling(event, "settling"));
   const doubt = doubtFromHindrance(hindranceOf(events));
-  const { catchUps, begun, ended } = classifyEvents(events);
+  const { catchUps, invocations, completions } = classifyEvents(events);
   const summary = "the final lists contain exactly the members";
   if (settling === undefined) return guarantee.verdict(summary, "lists");
 
@@ -33,10 +33,10 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
   for (const event of events) {
     const { f, value } = event;
     const isBeforeSettling = event.index < settling.index;
-    const decidesState = f === "gone" || ended.has(event);
+    const decidesState = f === "gone" || completions.has(event);
     if (decidesState && isBeforeSettling) {
       certain.set(String(value), { belongs: f === "join", event });
-    } else if (decidesState || begun.has(event)) {
+    } else if (decidesState || invocations.has(event)) {
       // A list may or may not show a change that is in progress, or that comes this late.
       certain.delete(String(value));
     }
@@ -63,18 +63,18 @@ interface GroupEvents {
   /** The invocation of each successful catch-up, by its completion. */
   readonly catchUps: Map<Event, Event>;
   /** The invocations of joins and leaves. */
-  readonly begun: Set<Event>;
+  readonly invocations: Set<Event>;
   /** Their successful completions. */
-  readonly ended: Set<Event>;
+  readonly completions: Set<Event>;
 }
 
 function classifyEvents(events: readonly Event[]): GroupEvents {
-  const group: GroupEvents = { catchUps: new Map(), begun: new Set(), ended: new Set() };
+  const group: GroupEvents = { catchUps: new Map(), invocations: new Set(), completions: new Set() };
   for (const { f, invocation, completion } of pairOperations(events)) {
     if (f === "catch-up" && completion?.type === "ok") group.catchUps.set(completion, invocation);
     if (f !== "join" && f !== "leave") continue;
-    group.begun.add(invocation);
-    if (completion?.type === "ok") group.ended.add(completion);
+    group.invocations.add(invocation);
+    if (completion?.type === "ok") group.completions.add(completion);
   }
   return group;
 }

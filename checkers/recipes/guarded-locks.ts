@@ -66,10 +66,10 @@ export function checkGuardReaders(
     readEvents(events).answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
     ({ session, path }) => `${session} ${path}`,
   );
-  for (const { lock, shared, from, until } of certainHolds(events)) {
+  for (const { lock, shared, from, endIndex } of certainHolds(events)) {
     const guard = shared ? guardOf(String(JSON.parse(lock))) : undefined;
     const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];
-    const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < until);
+    const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < endIndex);
     const [first] = within;
     if (first?.stat === undefined || within.length < 2) continue;
     guarantee.checked();

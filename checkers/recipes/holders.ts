@@ -63,7 +63,7 @@ function describeTolerated(durationsMs: readonly number[]): string {
 function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
   let openTenures: Tenure[] = [];
   for (const newer of tenures) {
-    openTenures = openTenures.filter((older) => endIndex(older) > newer.begin.index);
+    openTenures = openTenures.filter((olderTenure) => endIndex(olderTenure) > newer.begin.index);
     for (const older of openTenures) {
       if (!excludeEachOther(older, newer)) continue;
       const firstToEnd = endIndex(older) < endIndex(newer) ? older : newer;

@@ -43,21 +43,25 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
     "one-lowest-candidate",
     "At any time one candidate has the lowest number.",
   );
-  const created = withAcknowledgedCreates(candidacies, history, parent);
-  lowest.checked(created.length);
+  const createdCandidacies = withAcknowledgedCreates(candidacies, history, parent);
+  lowest.checked(createdCandidacies.length);
   const parentDeletedAt = (changes.get(parent) ?? [])
     .filter(({ type }) => type === "deleted")
     .map(({ zxid }) => zxid);
-  const decreases = findDecreasingNumbers(created, parentDeletedAt);
+  const decreases = findDecreasingNumbers(createdCandidacies, parentDeletedAt);
 
   // A create may have no response, so a finding points to the first event that has reached its zxid.
   const advancing = decreases.length === 0 ? [] : eventsWithNewZxid(events);
   const zxids = advancing.map(({ zxid }) => zxid as Zxid);
-  for (const [{ path, sequence, createdAt }, earlier] of decreases) {
-    const isRepeated = sequence === earlier.sequence && path !== earlier.path;
+  for (const [{ path, sequence, createdAt }, earlierCandidacy] of decreases) {
+    const isRepeated = sequence === earlierCandidacy.sequence && path !== earlierCandidacy.path;
     lowest.broken({
       kind: isRepeated ? "repeated-sequence-number" : "falling-sequence-number",
-      details: { case: isRepeated ? "equal-candidates" : "falling-candidates", path, earlier: earlier.path },
+      details: {
+        case: isRepeated ? "equal-candidates" : "falling-candidates",
+        path,
+        earlier: earlierCandidacy.path,
+      },
       at: advancing[firstAtLeast(zxids, createdAt)] ?? events.at(-1),
       blame: unknownBlame,
       path,
@@ -78,11 +82,11 @@ function withAcknowledgedCreates(
 
   for (const step of history.answered) {
     if (step.op !== "create" || !hasSucceededWithZxid(step)) continue;
-    const path = step.created;
+    const path = step.createdPath;
     const sequence = sequenceNumber(nodeName(path));
     if (sequence === undefined || parentPath(path) !== parent) continue;
 
-    const candidacy: Candidacy = { path, sequence, createdAt: step.zxid, exact: true };
+    const candidacy: Candidacy = { path, sequence, createdAt: step.zxid, isZxidExact: true };
     if (!byKey.has(keyOf(candidacy))) byKey.set(keyOf(candidacy), candidacy);
   }
   return [...byKey.values()];

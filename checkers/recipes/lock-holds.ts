@@ -26,7 +26,7 @@ export interface Hold {
   readonly owner: string;
   readonly from: Event;
   /** The index of its end; Infinity if it was never released. */
-  readonly until: number;
+  readonly endIndex: number;
   /** The event that ended it, if there is a separate one. */
   readonly end: Event | undefined;
   /** The first release that undid a later acquire of the same owner and left this one in place. */
@@ -100,13 +100,13 @@ function ownerResolver(): (call: LockCall, process: number | string, session: st
 /** Pairs each release with its owner's latest acquire. The result is what the clients believed. */
 export function collectHolds(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
   const holds: Hold[] = [];
-  const open = new OpenHolds();
+  const openHolds = new OpenHolds();
   for (const operation of operations) {
     const { action, isRefused, completion } = operation;
     if (isRefused || completion?.type === "fail") continue;
     // A hold must be certain. So an unanswered release ends one, but an unanswered acquire begins none.
-    if (action === "release") open.release(operation);
-    else if (completion?.type === "ok") holds.push(open.acquire(operation, completion));
+    if (action === "release") openHolds.release(operation);
+    else if (completion?.type === "ok") holds.push(openHolds.acquire(operation, completion));
   }
 
   const losses = lossesOf(events);
@@ -128,7 +128,7 @@ class OpenHolds {
       process,
       owner,
       from,
-      until: Infinity,
+      endIndex: Infinity,
       end: undefined,
       innerRelease: undefined,
     };
@@ -144,7 +144,7 @@ class OpenHolds {
 
     const innermost = stack.pop();
     if (innermost === undefined) return;
-    innermost.until = invocation.index;
+    innermost.endIndex = invocation.index;
     innermost.end = invocation;
     for (const outer of stack) outer.innerRelease ??= invocation;
   }
@@ -162,7 +162,7 @@ function upToLoss(hold: Hold, losses: ReadonlyMap<number | string, Losses>): Hol
   let shortest = hold;
   for (const owner of [hold.process, hold.from.session ?? hold.process]) {
     const end = lossAfter(losses.get(owner), hold.from.index);
-    if (end !== undefined && end.index < shortest.until) shortest = { ...hold, until: end.index, end };
+    if (end !== undefined && end.index < shortest.endIndex) shortest = { ...hold, endIndex: end.index, end };
   }
   return shortest;
 }
@@ -180,7 +180,7 @@ export function limitToLiveSessions(holds: readonly Hold[], events: readonly Eve
 
     const lastSign = lastSignBySession.get(session);
     if (lastSign === undefined || lastSign < grantIndex) return [];
-    return [lastSign < hold.until ? { ...hold, until: lastSign, end: undefined } : hold];
+    return [lastSign < hold.endIndex ? { ...hold, endIndex: lastSign, end: undefined } : hold];
   });
 }
 
@@ -188,12 +188,12 @@ export function limitToLiveSessions(holds: readonly Hold[], events: readonly Eve
  * True after "acquire, acquire, release". A lock that counts acquires is then still held, but any other is
  * free, and the history does not say which kind it is.
  */
-export function isPartlyReleased({ innerRelease, until }: Hold): boolean {
-  return innerRelease !== undefined && until === Infinity;
+export function isPartlyReleased({ innerRelease, endIndex }: Hold): boolean {
+  return innerRelease !== undefined && endIndex === Infinity;
 }
 
 /** A hold that is partly released is certain only until its first release. */
 export function certainPart(hold: Hold): Hold {
   if (hold.innerRelease === undefined || !isPartlyReleased(hold)) return hold;
-  return { ...hold, until: hold.innerRelease.index, end: hold.innerRelease };
+  return { ...hold, endIndex: hold.innerRelease.index, end: hold.innerRelease };
 }

@@ -117,15 +117,15 @@ class Holders {
     const holds = hold.shared ? this.#readers : this.#writers;
     const sameOwner = holds.findIndex(({ owner }) => owner === hold.owner);
     if (sameOwner === -1) holds.push(hold);
-    else if ((holds[sameOwner] as Hold).until < hold.until) holds[sameOwner] = hold;
-    holds.sort((a, b) => b.until - a.until);
+    else if ((holds[sameOwner] as Hold).endIndex < hold.endIndex) holds[sameOwner] = hold;
+    holds.sort((a, b) => b.endIndex - a.endIndex);
     if (holds.length > 2) holds.pop();
   }
 
   /** A hold of another owner that had the lock when this hold began. */
   findConflict({ shared, owner, from }: Hold): Hold | undefined {
     const holds = shared ? this.#writers : [...this.#writers, ...this.#readers];
-    return holds.find((other) => other.owner !== owner && other.until > from.index);
+    return holds.find((other) => other.owner !== owner && other.endIndex > from.index);
   }
 }
 

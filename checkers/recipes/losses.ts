@@ -22,11 +22,11 @@ export function lossesOf(events: readonly Event[]): ReadonlyMap<number | string,
     const process = event.process === lossesProcess ? processOf(event.value) : event.process;
     for (const owner of [process, event.session]) {
       if (owner === undefined) continue;
-      const known = losses.get(owner);
-      if (known === undefined) losses.set(owner, { events: [event], indexes: [event.index] });
+      const knownLosses = losses.get(owner);
+      if (knownLosses === undefined) losses.set(owner, { events: [event], indexes: [event.index] });
       else {
-        known.events.push(event);
-        known.indexes.push(event.index);
+        knownLosses.events.push(event);
+        knownLosses.indexes.push(event.index);
       }
     }
   }

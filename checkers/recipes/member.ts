@@ -5,9 +5,9 @@ import type { DetailsOf } from "../sentences/index.ts";
 /** The states that a list of members may show. */
 export interface VisibleStates {
   /** No state from before this event. */
-  readonly since: number;
+  readonly sinceIndex: number;
   /** No state from after this event. */
-  readonly until: number;
+  readonly untilIndex: number;
   /** The state at this zxid; 0 if unknown. */
   readonly zxid: Zxid;
 }
@@ -113,19 +113,22 @@ export class Member {
    *     |-- join --|   |-- leave --|   since ......... until
    *
    * The member is surely absent if a leave began after all its joins were done, and the list must reflect
-   * that leave. It must if the leave was answered before `since`, or is the session's own. If a join overlaps
-   * the leave, either may have come last, and only their zxids can decide.
+   * that leave. It must if the leave was answered before `sinceIndex`, or is the session's own. If a join
+   * overlaps the leave, either may have come last, and only their zxids can decide.
    */
-  findAbsence({ since, until, zxid }: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
-    const lastJoin = this.#joins[this.countJoinsBefore(until) - 1];
-    const answeredLeave = lastWhere(this.#leaveResponses, ({ time }) => time < since)?.lastCalled;
+  findAbsence(
+    { sinceIndex, untilIndex, zxid }: VisibleStates,
+    ownLeave: Operation | undefined,
+  ): Absence | undefined {
+    const lastJoin = this.#joins[this.countJoinsBefore(untilIndex) - 1];
+    const answeredLeave = lastWhere(this.#leaveResponses, ({ time }) => time < sinceIndex)?.lastCalled;
     for (const leave of [ownLeave, answeredLeave]) {
       if (leave === undefined) continue;
       const followsAllJoins = lastJoin === undefined || lastJoin.allDoneBy < callTime(leave);
       if (followsAllJoins) return { operation: leave, why: "left" };
     }
 
-    const knowsAllZxids = zxid > 0 && this.#firstJoinWithoutZxid > until;
+    const knowsAllZxids = zxid > 0 && this.#firstJoinWithoutZxid > untilIndex;
     return knowsAllZxids ? this.#findAbsenceAt(zxid) : undefined;
   }
 

@@ -95,10 +95,10 @@ class MembershipCheck {
   }
 
   run(): GuaranteeCheck {
-    const answered = this.#operations.filter(({ completion }) => completion?.type === "ok");
-    answered.sort((a, b) => completionOf(a).index - completionOf(b).index);
+    const answeredOperations = this.#operations.filter(({ completion }) => completion?.type === "ok");
+    answeredOperations.sort((a, b) => completionOf(a).index - completionOf(b).index);
 
-    for (const operation of answered) {
+    for (const operation of answeredOperations) {
       const session = this.#sessionOf(operation);
       if (isWrite(operation)) session.noteWrite(operation);
       if (operation.f === "members") {
@@ -112,9 +112,9 @@ class MembershipCheck {
   }
 
   /**
-   * A list shows one state of the group, from between the times `since` and `until`. Say that a joins and
-   * leaves, and then b joins. The list [a] is merely stale. But [a, b] is wrong: b moves `since` past a's
-   * leave.
+   * A list shows one state of the group, from between the times `sinceIndex` and `until`. Say that a joins
+   * and leaves, and then b joins. The list [a] is merely stale. But [a, b] is wrong: b moves `sinceIndex`
+   * past a's leave.
    */
   #checkList(list: Operation, session: Session, names: ReadonlySet<string>): void {
     this.#guarantee.checked();
@@ -123,29 +123,30 @@ class MembershipCheck {
 
     // If requests of a session overlap, their order is unknown, so what the session has seen proves nothing.
     const isSequential = session.lastResponseTime < list.invocation.index;
-    let since = isSequential ? session.freshness : beforeHistory;
+    let sinceIndex = isSequential ? session.freshness : beforeHistory;
     // The list's state is no older than the first join of any member in it.
-    for (const member of members.values()) since = Math.max(since, member.firstBegun);
+    for (const member of members.values()) sinceIndex = Math.max(sinceIndex, member.firstBegun);
 
     const possibleNames = new Set<string>();
     for (const [name, member] of members) {
       const ownLeave = isSequential ? session.leaves.get(name) : undefined;
-      const absence = member.findAbsence({ since, until, zxid }, ownLeave);
+      const absence = member.findAbsence({ sinceIndex, untilIndex: until, zxid }, ownLeave);
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
         const details = { member: name, why: absence.why, shownBy: placeOfEvent(completion ?? invocation) };
-        this.#broken({ kind: "absent-member-listed", details }, list, [invocation, completion]);
+        this.#addViolation({ kind: "absent-member-listed", details }, list, [invocation, completion]);
         continue;
       }
 
       possibleNames.add(name);
       if (isSequential && !session.noteAppearance(name, member, until)) {
-        this.#broken({ kind: "member-returns", details: { member: name } }, list);
+        this.#addViolation({ kind: "member-returns", details: { member: name } }, list);
       }
     }
 
-    session.freshness = Math.max(session.freshness, since);
-    if (isSequential) session.previousList = { names: possibleNames, freshness: since, responseTime: until };
+    session.freshness = Math.max(session.freshness, sinceIndex);
+    if (isSequential)
+      session.previousList = { names: possibleNames, freshness: sinceIndex, responseTime: until };
   }
 
   /** The members of a list that had begun to join. It reports the others. */
@@ -154,7 +155,7 @@ class MembershipCheck {
     for (const name of names) {
       const member = this.#members.get(name);
       if (member !== undefined && member.firstBegun < completionOf(list).index) members.set(name, member);
-      else this.#broken({ kind: "member-never-joined", details: { member: name } }, list);
+      else this.#addViolation({ kind: "member-never-joined", details: { member: name } }, list);
     }
     return members;
   }
@@ -165,7 +166,7 @@ class MembershipCheck {
     if (count > 0) this.#guarantee.count("members missing from stale lists", count);
   }
 
-  #broken(
+  #addViolation(
     report: RuleReport,
     { invocation, completion }: Operation,
     others: readonly (Event | undefined)[] = [],

@@ -24,7 +24,7 @@ export class MissingMembers {
     for (const { joinedAt } of joined) this.#staying.add(this.#positionOf(joinedAt), 1);
   }
 
-  countMissing({ invocation, completion }: Operation, listed: readonly Member[]): number {
+  countMissing({ invocation, completion }: Operation, listedMembers: readonly Member[]): number {
     const answered = completion?.index ?? Infinity;
     for (; this.#leftCount < this.#byLeaveTime.length; this.#leftCount++) {
       const { joinedAt, leavesAt } = this.#byLeaveTime[this.#leftCount]!;
@@ -33,7 +33,7 @@ export class MissingMembers {
     }
 
     let missing = this.#staying.sumBefore(this.#positionOf(invocation.index));
-    for (const { joinedAt, leavesAt } of listed)
+    for (const { joinedAt, leavesAt } of listedMembers)
       if (joinedAt < invocation.index && leavesAt > answered) missing--;
     return missing;
   }

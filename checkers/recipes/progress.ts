@@ -148,9 +148,11 @@ function pendingProgramRequest(
 ): OwedResponse | undefined {
   const program = programOf(events);
   if (program === undefined) return undefined;
-  const open = events.findLast(({ process, f }) => f === "unanswered" && clientOfProgram(process) === client);
-  if (open === undefined && operation !== "lead") return undefined;
-  return { command: program.command, request: open && String(open.value) };
+  const openEvent = events.findLast(
+    ({ process, f }) => f === "unanswered" && clientOfProgram(process) === client,
+  );
+  if (openEvent === undefined && operation !== "lead") return undefined;
+  return { command: program.command, request: openEvent && String(openEvent.value) };
 }
 
 /** The ephemeral znodes that the final reads show, and their owners. */

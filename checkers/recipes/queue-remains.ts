@@ -121,8 +121,8 @@ export function resolvedQueue(
     lateCompletions.push({ event: { ...renamed, type: "ok", value, time }, origin: completion });
   }
 
-  const kept = events.filter((origin) => byOrigin.has(origin));
-  return [...kept.map((origin) => ({ event: byOrigin.get(origin)!, origin })), ...lateCompletions];
+  const keptEvents = events.filter((origin) => byOrigin.has(origin));
+  return [...keptEvents.map((origin) => ({ event: byOrigin.get(origin)!, origin })), ...lateCompletions];
 }
 
 /** The inferred outcome of an unanswered operation on the element `value`. */

@@ -103,6 +103,6 @@ export class SessionEnds {
 /**
  * Only a successful write proves that a session lives, because a server that is cut off still answers reads.
  */
-function provesLife({ outcome, hasPosition, op }: Step): boolean {
-  return outcome === "ok" && hasPosition && op !== "closeSession";
+function provesLife({ outcome, hasOwnZxid, op }: Step): boolean {
+  return outcome === "ok" && hasOwnZxid && op !== "closeSession";
 }

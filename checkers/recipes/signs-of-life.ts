@@ -8,7 +8,7 @@ import { readEvents } from "../zookeeper/history/read-events.ts";
  */
 export function signsOfLife(events: readonly Event[]): ReadonlyMap<string, number> {
   const alive = new Map<string, number>();
-  for (const { session, hasPosition, invokedAt } of readEvents(events).steps)
-    if (hasPosition) alive.set(session, Math.max(invokedAt, alive.get(session) ?? -1));
+  for (const { session, hasOwnZxid, invokedAt } of readEvents(events).steps)
+    if (hasOwnZxid) alive.set(session, Math.max(invokedAt, alive.get(session) ?? -1));
   return alive;
 }

@@ -26,11 +26,11 @@ export interface UniqueIdsOptions {
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
   const unique = new GuaranteeCheck("unique-ids", "No id is issued twice.");
   const byId = new Map<string, Operation>();
-  const answered = pairOperations(events).filter(
+  const answeredOperations = pairOperations(events).filter(
     ({ f, completion }) => f === "generate" && completion?.type === "ok" && completion.value !== null,
   );
 
-  for (const operation of answered) {
+  for (const operation of answeredOperations) {
     const completion = operation.completion as Event;
     const id = JSON.stringify(completion.value);
     unique.checked();
@@ -48,7 +48,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
   }
 
   const verdicts = [unique.verdict("no id is issued twice", "ids")];
-  if (options.increasing === true) verdicts.push(checkIncreasing(answered, options));
+  if (options.increasing === true) verdicts.push(checkIncreasing(answeredOperations, options));
   return verdicts;
 }
 

@@ -51,10 +51,10 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
 
   const clients = { isForeign: foreign !== undefined };
   const exchanges = collectExchanges(events, clients);
-  const [oldest, ...others] = traits;
+  const [oldest, ...otherTraits] = traits;
   const { mismatches, checked, skipped } = replay(log, exchanges, oldest, foreign);
   const keyOf = ({ topic, key }: ResponseMismatch): string => `${topic} ${key}`;
-  const keysInOtherReleases = others.map((release) => {
+  const keysInOtherReleases = otherTraits.map((release) => {
     // A replay changes its log's tree and its exchanges, so each release gets new ones.
     const result = replay(committedLog(disks)!, collectExchanges(events, clients), release, foreign);
     return new Set(result.mismatches.map(keyOf));

@@ -70,17 +70,17 @@ class LogReplay {
   readonly #responses: ResponseChecker;
   #isTreeVerified: boolean;
   /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
-  readonly #foreign: ForeignClients | undefined;
+  readonly #foreignClients: ForeignClients | undefined;
   /** For such clients: the paths whose watch events an ACL may hide. */
-  readonly #restricted: RestrictedPaths | undefined;
+  readonly #restrictedPaths: RestrictedPaths | undefined;
   /** The request of the last transaction, if the history has it. */
   #lastWrite: AppliedWrite | undefined;
   /** The transaction that is being applied, to which the model's watch events belong. */
   #currentZxid: Zxid = noTransaction;
 
   constructor(log: CommittedLog, traits: ServerTraits, foreign: ForeignClients | undefined) {
-    this.#foreign = foreign;
-    this.#restricted = foreign && new RestrictedPaths(log.start);
+    this.#foreignClients = foreign;
+    this.#restrictedPaths = foreign && new RestrictedPaths(log.start);
     this.#log = log;
     this.#traits = traits;
     this.#isTreeVerified = log.start.lastProcessedZxid === initialZxid;
@@ -103,14 +103,14 @@ class LogReplay {
   }
 
   run(exchanges: readonly Exchange[]): LogReplayResult {
-    const isForeign = this.#foreign !== undefined;
+    const isForeign = this.#foreignClients !== undefined;
     const requestOf = isForeign ? writesByZxid(exchanges) : writesByHeader(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? initialZxid;
-    const answered = exchanges
+    const answeredExchanges = exchanges
       .filter(({ completion }) => isResponse(completion))
       .toSorted((a, b) => zxidOf(a) - zxidOf(b));
 
-    const responses = new SortedCursor(answered, zxidOf);
+    const responses = new SortedCursor(answeredExchanges, zxidOf);
     for (const record of this.#log.records) {
       const { header } = record.transaction;
       while (responses.nextKey < header.zxid) this.#checkExchange(responses.take());
@@ -130,7 +130,7 @@ class LogReplay {
     const { header, body } = transaction;
     this.#checkTransaction(transaction, exchange);
 
-    this.#restricted?.note(body);
+    this.#restrictedPaths?.note(body);
     this.#currentZxid = header.zxid;
     const response = this.#server.apply(header, body);
     this.#currentZxid = noTransaction;
@@ -199,7 +199,7 @@ class LogReplay {
 
   #compareEvents(exchange: Exchange): void {
     const { completion } = exchange;
-    const isChecked = (path: string): boolean => this.#restricted?.has(path) !== true;
+    const isChecked = (path: string): boolean => this.#restrictedPaths?.has(path) !== true;
     const expectedEvents = exchange.connectionState.expectedEvents.filter(({ event }) =>
       isChecked(event.path),
     );

@@ -37,7 +37,7 @@ export function checkRequestOrder(
   const requestOf = writesByHeader(exchanges);
   // By session: of its logged writes so far, the one that it sent last.
   const newest = new Map<string, Exchange>();
-  const late: LateWrite[] = [];
+  const lateWrites: LateWrite[] = [];
   const endOfSession = new Map<string, Zxid>();
   for (const { header, body } of records.map(({ transaction }) => transaction)) {
     if (body.type === "closeSession" && !endOfSession.has(header.session))
@@ -53,10 +53,10 @@ export function checkRequestOrder(
     guarantee.checked();
     const isInOrder = previous.invocation.index < exchange.invocation.index;
     if (isInOrder) newest.set(header.session, exchange);
-    else late.push({ exchange, zxid: header.zxid, after: previous });
+    else lateWrites.push({ exchange, zxid: header.zxid, after: previous });
   }
 
-  for (const write of late) {
+  for (const write of lateWrites) {
     const { exchange, zxid, after } = write;
     const hasEnded = zxid > (endOfSession.get(exchange.connectionState.session) ?? Infinity);
     guarantee.broken({
@@ -89,7 +89,7 @@ function hasGrowingXids(writes: readonly Exchange[]): boolean {
   const xids = writes
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(({ completion }) => completion.xid ?? 0);
-  return xids.every((xid, at) => xid > (xids[at - 1] ?? 0));
+  return xids.every((xid, index) => xid > (xids[index - 1] ?? 0));
 }
 
 /**

@@ -54,7 +54,7 @@ export class TransactionChecker {
   readonly #traits: ServerTraits;
   readonly #quotas: Quotas;
   /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
-  readonly #foreign: ForeignClients | undefined;
+  readonly #foreignClients: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
   /** The global sessions; undefined if the log does not begin with the ensemble. */
   readonly #globalSessions: Set<string> | undefined;
@@ -63,7 +63,7 @@ export class TransactionChecker {
   readonly #parentsOfExpired = new Set<string>();
 
   constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas, foreign?: ForeignClients) {
-    this.#foreign = foreign;
+    this.#foreignClients = foreign;
     const { features, extendedTypes } = traits;
     this.#tree = tree;
     this.#globalSessions = tree.lastProcessedZxid === initialZxid ? new Set() : undefined;
@@ -96,7 +96,7 @@ export class TransactionChecker {
 
   #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit | undefined {
     if (!isWrite(exchange.request)) return undefined;
-    const foreign = this.#foreign;
+    const foreign = this.#foreignClients;
     const request =
       foreign === undefined ? exchange.request : comparable(exchange.request, foreign, "history");
     const refusal = refusalIn(body);
@@ -194,7 +194,7 @@ export class TransactionChecker {
 
     if (this.#tree.containers.has(path)) {
       const hasHadChild = node.creates > 0;
-      return hasHadChild || this.#foreign !== undefined ? "right" : wrong("unused");
+      return hasHadChild || this.#foreignClients !== undefined ? "right" : wrong("unused");
     }
 
     if (!this.#tree.ttls.has(path)) return wrong("persistent");

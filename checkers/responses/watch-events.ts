@@ -21,11 +21,11 @@ export function differenceOfEvents(
   for (const group of groupBy(expected, ({ cause }) => cause).values()) {
     const sent = unmatched.splice(0, group.length);
     for (const { event } of group) {
-      const at = sent.findIndex(
+      const index = sent.findIndex(
         ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
       );
-      if (at === -1) return { missed: event, sent: sent[0] };
-      sent.splice(at, 1);
+      if (index === -1) return { missed: event, sent: sent[0] };
+      sent.splice(index, 1);
     }
   }
   const [surplus] = unmatched;

@@ -32,7 +32,7 @@ export class AclReplay {
   }
 
   /** The znodes that had no ACL when a change needed it, or have none at the end. */
-  get harmed(): readonly string[] {
+  get pathsWithoutAcl(): readonly string[] {
     return [...this.#failed, ...[...this.#idByPath.keys()].filter((path) => this.#lacksAcl(path))];
   }
 

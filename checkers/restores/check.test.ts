@@ -158,7 +158,7 @@ test.each([
 ])("a replay that replaces the missing id %i takes the ACL from %j", (id, harmed) => {
   const bodies = [create("/a", 1), create("/b", 2, aclOf("b")), setAcl("/a", "a")];
   const changes = logOf(bodies.slice(1)).flatMap(({ transaction }) => changesOf(transaction));
-  expect(new AclReplay(fuzzy(1, bodies, { "/a": id }).readAcls!(), changes).harmed).toEqual(harmed);
+  expect(new AclReplay(fuzzy(1, bodies, { "/a": id }).readAcls!(), changes).pathsWithoutAcl).toEqual(harmed);
 });
 
 test.each<[string, number, TransactionBody]>([

@@ -93,13 +93,13 @@ export function describeRepairStep(step: RepairStep): string {
   }
 }
 
-function describeMissing(missing: MissingFiles): string {
-  if (missing.part === "dataLogDir")
-    return `the dataLogDir of ${missing.server} (or an empty folder datalog, if it has no logs)`;
-  if (missing.part === "dataDir") return `the whole dataDir of ${missing.server}`;
+function describeMissing(missingFiles: MissingFiles): string {
+  if (missingFiles.part === "dataLogDir")
+    return `the dataLogDir of ${missingFiles.server} (or an empty folder datalog, if it has no logs)`;
+  if (missingFiles.part === "dataDir") return `the whole dataDir of ${missingFiles.server}`;
   return {
     configuration: "zoo.cfg",
     voters: "the disks of all voters",
     unread: "the files that were not read",
-  }[missing.part];
+  }[missingFiles.part];
 }

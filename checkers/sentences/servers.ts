@@ -102,7 +102,7 @@ export const complaintsMax = 100;
 /** The record of a known defect says what the lines of its own patterns mean. */
 function asRecorded(kind: LogFindingKind): (lines: LogLines) => string {
   const signatures = serverDefects.flatMap(({ logPatterns = [] }) => logPatterns);
-  return logs(signatures.find((each) => each.kind === kind)!.summary);
+  return logs(signatures.find((signature) => signature.kind === kind)!.summary);
 }
 
 function logs(sentence: string): (lines: LogLines) => string {

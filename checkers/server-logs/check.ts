@@ -99,10 +99,10 @@ function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContex
   const { server } = log;
   const clock = logClock(events, zeroMs ?? 0);
   const ofEvents = [...symptomEvents].flatMap(([eventKind, symptom]) => {
-    const matching = log.events.filter(({ kind }) => kind === eventKind);
-    const [first] = matching;
+    const matchingEvents = log.events.filter(({ kind }) => kind === eventKind);
+    const [first] = matchingEvents;
     if (first === undefined) return [];
-    return [{ ...symptom, timeMs: first.timeMs, count: matching.length, issue: undefined }];
+    return [{ ...symptom, timeMs: first.timeMs, count: matchingEvents.length, issue: undefined }];
   });
 
   return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) =>

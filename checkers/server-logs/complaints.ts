@@ -55,7 +55,7 @@ const commitFailed: Classification = { kind: "commit-failed", severity: "undecid
  * cause. Any other error is an unknown one.
  *
  * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". The
- * mutable fields remember enough of the earlier entries to count it once, so `take` needs them in order.
+ * mutable fields remember enough of the earlier entries to count it once, so `read` needs them in order.
  */
 export class Complaints {
   readonly #explains: Explains;
@@ -95,10 +95,10 @@ export class Complaints {
     return this.#ordinary;
   }
 
-  take(entry: LogEntry): void {
+  read(entry: LogEntry): void {
     const { message, text, exceptions } = entry;
     if (message.startsWith("New election. ")) this.#elections++;
-    this.#snapshotWarnings.take(entry);
+    this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
     if (receivedSnapshot.test(message)) this.#hasDiverged = false;
     else this.#hasDiverged ||= digestMismatch.test(message);

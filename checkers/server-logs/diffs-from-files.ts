@@ -7,16 +7,16 @@ import type { LoggedTrigger } from "./triggers.ts";
  * wrong in that range. The sender is a leader or an observer master.
  */
 export class DiffsFromFiles {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   /** The zxid and the time of the last snapshot that this server received. */
   #snapshot: Zxid = 0;
   #snapshotMs: number | undefined;
-  /** True if the last synchronization from log files is the last one in `all`. */
+  /** True if the last synchronization from log files is the last one in `triggers`. */
   #isNewest = false;
   /** The last zxid of each learner, by its myid. */
   readonly #lastZxids = new Map<string, Zxid>();
 
-  take({ message, timeMs }: LogEntry): void {
+  read({ message, timeMs }: LogEntry): void {
     const [, snapshot] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (snapshot !== undefined) {
       this.#snapshot = Number.parseInt(snapshot, 16);
@@ -29,13 +29,13 @@ export class DiffsFromFiles {
 
     // The sender found a gap in its files, and sends a snapshot instead. The message does not name the
     // learner.
-    if (message.startsWith("Detected gap between end of txnlog") && this.#isNewest) this.all.pop();
+    if (message.startsWith("Detected gap between end of txnlog") && this.#isNewest) this.triggers.pop();
     if (/^Detected gap between|^Use txnlog/.test(message)) this.#isNewest = false;
 
     const [, learner = ""] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
     const after = this.#lastZxids.get(learner) ?? Infinity;
     if (after >= this.#snapshot) return;
-    this.all.push({
+    this.triggers.push({
       kind: "diff-across-snapshot",
       zxids: { after, to: this.#snapshot },
       timeMs: this.#snapshotMs,

@@ -8,22 +8,22 @@ import type { LoggedTrigger } from "./triggers.ts";
  * moment.
  */
 export class EarlyExpiries {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   #starting: ServerEvent | undefined;
-  #expired = 0;
+  #expiredCount = 0;
 
   /** `events` are those that this entry reports. */
-  take({ message }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ message }: LogEntry, events: readonly ServerEvent[]): void {
     if (events.length > 0) {
       this.#starting = events.find(({ kind }) => kind === "leads");
-      this.#expired = 0;
+      this.#expiredCount = 0;
     }
     const { epoch, timeMs } = this.#starting ?? {};
     if (epoch === undefined) return;
-    if (message.startsWith("Expiring session ")) this.#expired++;
+    if (message.startsWith("Expiring session ")) this.#expiredCount++;
     if (message !== "Peer state changed: leading - broadcast") return;
-    const zxids = { after: makeZxid(epoch, 0), to: makeZxid(epoch, this.#expired) };
-    if (this.#expired > 0) this.all.push({ kind: "expiry-in-start", timeMs, zxids });
+    const zxids = { after: makeZxid(epoch, 0), to: makeZxid(epoch, this.#expiredCount) };
+    if (this.#expiredCount > 0) this.triggers.push({ kind: "expiry-in-start", timeMs, zxids });
     this.#starting = undefined;
   }
 }

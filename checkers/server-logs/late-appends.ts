@@ -11,13 +11,13 @@ const voteOfObserver = 2 ** 63;
  * stopped.
  */
 export class LateAppends {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   #hasLogThread = false;
   /** Its last vote, if a log thread still ran then. */
   #vote: { readonly zxid: Zxid; readonly timeMs: number | undefined } | undefined;
 
   /** `events` are those that this entry reports. */
-  take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     if (message.startsWith("Configuring CommitProcessor with")) this.#hasLogThread = true;
     if (message === "SyncRequestProcessor exited!" || events.some(({ kind }) => kind === "starts"))
       this.#hasLogThread = false;
@@ -33,6 +33,6 @@ export class LateAppends {
     const [, repeated, last] = /^Current zxid (\d+) is <= (\d+)/.exec(message) ?? [];
     if (this.#vote === undefined || Number(repeated) !== this.#vote.zxid + 1) return;
     const zxids = { after: this.#vote.zxid, to: Number(last) };
-    this.all.push({ kind: "append-after-term", timeMs: this.#vote.timeMs, zxids });
+    this.triggers.push({ kind: "append-after-term", timeMs: this.#vote.timeMs, zxids });
   }
 }

@@ -14,39 +14,39 @@ const afterEndMs = 5000;
  * later term.
  */
 export class LateCommits {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   /** How many CommitProcessor threads have started and not ended. */
   #running = 0;
   /** How many of the running threads belong to an earlier term. */
-  #late = 0;
+  #staleThreads = 0;
   #endedMs = -Infinity;
 
   /** `events` are those that this entry reports. */
-  take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     if (events.some(({ kind }) => kind === "starts")) {
       this.#running = 0;
-      this.#late = 0;
+      this.#staleThreads = 0;
     }
     if (/^Configuring CommitProcessor with \w+ worker threads/.test(message)) this.#running++;
-    if (/^(FOLLOWING|LEADING|OBSERVING)$/.test(message)) this.#late = this.#running;
+    if (/^(FOLLOWING|LEADING|OBSERVING)$/.test(message)) this.#staleThreads = this.#running;
     if (timeMs === undefined) return;
 
     const [, replayMs] = /^[1-9]\d* txns loaded in (\d+) ms/.exec(message) ?? [];
     if (replayMs !== undefined) {
       const beganMs = timeMs - Number(replayMs);
-      this.#late = this.#running;
+      this.#staleThreads = this.#running;
       if (this.#running > 0 || this.#endedMs > beganMs) this.#add(beganMs, timeMs);
     }
 
     if (message !== "CommitProcessor exited loop!" || this.#running === 0) return;
     this.#running--;
     this.#endedMs = timeMs;
-    if (this.#late === 0) return;
-    this.#late--;
+    if (this.#staleThreads === 0) return;
+    this.#staleThreads--;
     this.#add(timeMs - beforeEndMs, timeMs);
   }
 
   #add(timeMs: number, endMs: number): void {
-    this.all.push({ kind: "commit-outlives-term", timeMs, untilMs: endMs + afterEndMs });
+    this.triggers.push({ kind: "commit-outlives-term", timeMs, untilMs: endMs + afterEndMs });
   }
 }

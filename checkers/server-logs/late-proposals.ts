@@ -10,28 +10,28 @@ const beforeEndMs = 100;
  * that term.
  */
 export class LateProposals {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   #running = 0;
   /** How many of the running threads belong to an earlier term, while the server leads. */
-  #late = 0;
+  #staleThreads = 0;
 
   /** `events` are those that this entry reports. */
-  take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     if (events.some(({ kind }) => kind === "starts")) this.#running = 0;
     if (/^PrepRequestProcessor \(sid:\d+\) started/.test(message)) this.#running++;
-    if (message === "LEADING") this.#late = this.#running;
+    if (message === "LEADING") this.#staleThreads = this.#running;
     if (message === "LOOKING") this.#endTerm(timeMs);
 
     if (message !== "PrepRequestProcessor exited loop!" || this.#running === 0) return;
     this.#running--;
-    if (this.#late === 0 || timeMs === undefined) return;
-    this.#late--;
-    this.all.push({ kind: "proposal-outlives-term", timeMs: timeMs - beforeEndMs });
+    if (this.#staleThreads === 0 || timeMs === undefined) return;
+    this.#staleThreads--;
+    this.triggers.push({ kind: "proposal-outlives-term", timeMs: timeMs - beforeEndMs });
   }
 
   #endTerm(untilMs: number | undefined): void {
-    this.#late = 0;
+    this.#staleThreads = 0;
     // A trigger that has an end already keeps it.
-    for (const [at, trigger] of this.all.entries()) this.all[at] = { untilMs, ...trigger };
+    for (const [index, trigger] of this.triggers.entries()) this.triggers[index] = { untilMs, ...trigger };
   }
 }

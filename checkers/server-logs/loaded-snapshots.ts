@@ -13,13 +13,14 @@ export interface LoadedSnapshot {
 }
 
 /** Updates the list of loaded snapshots from one entry of a server's log. */
-export function noteLoadedSnapshot(loaded: LoadedSnapshot[], { message, timeMs }: LogEntry): void {
+export function noteLoadedSnapshot(loadedSnapshots: LoadedSnapshot[], { message, timeMs }: LogEntry): void {
   const [, received, hex] =
     /^(?:Reading snapshot .*snapshot\.|(Getting) a snapshot from leader 0x)([0-9a-f]+)/.exec(message) ?? [];
   if (hex !== undefined)
-    loaded.push({ timeMs, zxid: Number.parseInt(hex, 16), isReceived: received !== undefined });
-  if (loaded.length === 0) return;
+    loadedSnapshots.push({ timeMs, zxid: Number.parseInt(hex, 16), isReceived: received !== undefined });
+  if (loadedSnapshots.length === 0) return;
   const [, end] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
-  if (end !== undefined) loaded.push({ ...loaded.pop()!, finishedAt: Number(end) });
-  if (message.startsWith("Ignoring acl ")) loaded.push({ ...loaded.pop()!, lacksAcl: true });
+  if (end !== undefined) loadedSnapshots.push({ ...loadedSnapshots.pop()!, finishedAt: Number(end) });
+  if (message.startsWith("Ignoring acl "))
+    loadedSnapshots.push({ ...loadedSnapshots.pop()!, lacksAcl: true });
 }

@@ -59,7 +59,7 @@ const stackLine = /^\s+(at |\.\.\. \d+ (more|common frames))/;
  *         at ...Follower.followLeader(...)    still belongs to entry 1
  */
 export class LogEntries {
-  readonly #take: (entry: LogEntry) => void;
+  readonly #onEntry: (entry: LogEntry) => void;
   /** True once a line began with a time. */
   hasEntries = false;
   #line = 0;
@@ -70,7 +70,7 @@ export class LogEntries {
   readonly #drafts: Draft[] = [];
 
   constructor(take: (entry: LogEntry) => void) {
-    this.#take = take;
+    this.#onEntry = take;
   }
 
   write(text: string): void {
@@ -85,7 +85,7 @@ export class LogEntries {
   }
 
   end(): void {
-    for (const { entry } of this.#drafts.splice(0)) this.#take(entry);
+    for (const { entry } of this.#drafts.splice(0)) this.#onEntry(entry);
   }
 
   /**

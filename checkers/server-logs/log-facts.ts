@@ -14,7 +14,7 @@ export interface LastState {
 }
 
 /**
- * What a log shows of its server, besides errors. `take` gets the entries in order. The usual states are:
+ * What a log shows of its server, besides errors. `read` gets the entries in order. The usual states are:
  *
  *     starts --> joins <--> serves     and from each of them: has failed, has stopped
  *
@@ -40,7 +40,7 @@ export class LogFacts {
   /** The role that it last announced. `last` has it only once the server serves. */
   #role: LastState["role"];
 
-  take(entry: LogEntry): void {
+  read(entry: LogEntry): void {
     const { text, message, timeMs } = entry;
     this.lastTimeMs = timeMs ?? this.lastTimeMs;
     // "[myid:2]", "[myid=2]" or "My id = 2".

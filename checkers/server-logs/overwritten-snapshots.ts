@@ -6,13 +6,13 @@ import type { LoggedTrigger } from "./triggers.ts";
  * that snapshot had.
  */
 export class OverwrittenSnapshots {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   /** The zxid of the last snapshot that the server read or wrote. */
   #last: number | undefined;
   /** That zxid, while the server writes a second snapshot with it. */
   #overwriting: number | undefined;
 
-  take({ message, timeMs }: LogEntry): void {
+  read({ message, timeMs }: LogEntry): void {
     const [, verb, hex] = /^(Reading snapshot|Snapshotting:) .*snapshot\.([0-9a-f]+)/.exec(message) ?? [];
     if (hex !== undefined) {
       const zxid = Number.parseInt(hex, 16);
@@ -24,7 +24,7 @@ export class OverwrittenSnapshots {
     const [, loaded] = /^Snapshot loaded in .* highest zxid is (0x[0-9a-f]+)/.exec(message) ?? [];
     if (loaded === undefined || this.#overwriting === undefined) return;
     const zxids = { after: Number(loaded), to: this.#overwriting };
-    if (zxids.after < zxids.to) this.all.push({ kind: "snapshot-overwritten", timeMs, zxids });
+    if (zxids.after < zxids.to) this.triggers.push({ kind: "snapshot-overwritten", timeMs, zxids });
     this.#overwriting = undefined;
   }
 }

@@ -82,12 +82,12 @@ export async function readServerLines(
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
-    const reported = events.take(entry);
-    for (const detector of detectors) detector.take(entry, reported);
-    facts.take(entry);
-    warnings.take(entry, facts.last.state);
+    const reported = events.read(entry);
+    for (const detector of detectors) detector.read(entry, reported);
+    facts.read(entry);
+    warnings.read(entry, facts.last.state);
     noteLoadedSnapshot(loaded, entry);
-    complaints.take(entry);
+    complaints.read(entry);
     for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
 
@@ -98,7 +98,7 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: detectors.flatMap(({ all }) => all),
+    triggers: detectors.flatMap(({ triggers }) => triggers),
     loaded,
     facts,
     milestones: [...reached],
@@ -120,8 +120,8 @@ async function readEmbeddedLines(
 
 /** A state machine that finds the triggers of some known defects in the entries of one log. */
 interface TriggerDetector {
-  readonly all: readonly LoggedTrigger[];
-  take(entry: LogEntry, events: readonly ServerEvent[]): void;
+  readonly triggers: readonly LoggedTrigger[];
+  read(entry: LogEntry, events: readonly ServerEvent[]): void;
 }
 
 function createTriggerDetectors(): readonly TriggerDetector[] {

@@ -9,16 +9,16 @@ const relayMsMax = 5000;
  * master.
  */
 export class RelayedSessions {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   #master: number | undefined;
 
-  take({ message, timeMs }: LogEntry): void {
+  read({ message, timeMs }: LogEntry): void {
     const [, id] = /^Observing new leader sid=(\d+)/.exec(message) ?? [];
     if (id !== undefined) this.#master = Number(id);
     if (message === "LOOKING") this.#master = undefined;
     const [, session] = /^Revalidating client: (0x[0-9a-f]+)/.exec(message) ?? [];
     if (session === undefined || this.#master === undefined || timeMs === undefined) return;
-    this.all.push({
+    this.triggers.push({
       kind: "session-relayed",
       timeMs,
       untilMs: timeMs + relayMsMax,

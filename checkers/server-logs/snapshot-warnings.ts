@@ -25,7 +25,7 @@ export class SnapshotWarnings {
   /** The name of the snapshot that the server has begun to write, and not finished. */
   #unfinishedSnapshot: string | undefined;
 
-  take({ message, timeMs }: LogEntry): void {
+  read({ message, timeMs }: LogEntry): void {
     const [, received] = receivedSnapshot.exec(message) ?? [];
     if (received !== undefined) {
       this.#receivedZxid = Number.parseInt(received, 16);

@@ -28,7 +28,7 @@ export class TermDiskErrors {
   }
 
   /** The kinds that an exception shows, and that this term has not had yet. */
-  take(
+  read(
     exception: string,
     entry: LogEntry,
     { isSynchronizing }: { readonly isSynchronizing: boolean },

@@ -48,18 +48,18 @@ export class TermTriggers {
   #lastDiff: ZxidRange | undefined;
   readonly #diskErrors = new TermDiskErrors();
 
-  get all(): readonly LoggedTrigger[] {
+  get triggers(): readonly LoggedTrigger[] {
     return this.#triggers;
   }
 
   /** `events` are those that this entry reports. */
-  take(entry: LogEntry, events: readonly ServerEvent[]): void {
+  read(entry: LogEntry, events: readonly ServerEvent[]): void {
     const { message, exceptions, timeMs } = entry;
     for (const event of events) this.#takeEvent(event);
     this.#takeLogFile(message, timeMs);
 
     for (const text of exceptions.map(textOfException)) {
-      const diskErrors = this.#diskErrors.take(text, entry, { isSynchronizing: this.#sync !== undefined });
+      const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
       for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
       if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#refusedLeader(timeMs);

@@ -24,7 +24,7 @@ import type { LoggedTrigger } from "./triggers.ts";
  *     snapshot-lost              a later load reads a snapshot that lacks the unlogged transactions
  */
 export class Truncations {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   /** The time of the current entry. */
   #timeMs: number | undefined;
   /** The time of the server's last start. */
@@ -44,7 +44,7 @@ export class Truncations {
   readonly #snapshots = new SnapshotActivity();
 
   /** `events` are those that this entry reports. */
-  take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     this.#timeMs = timeMs;
     for (const event of events) this.#takeEvent(event);
     this.#takeSnapshot(message);
@@ -80,7 +80,7 @@ export class Truncations {
   }
 
   #takeSnapshot(message: string): void {
-    this.#snapshots.take(message);
+    this.#snapshots.read(message);
     if (message.startsWith("Snapshot taken in ")) this.#finishSnapshot();
     const isOrdinaryLoad = message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
     if (isOrdinaryLoad) this.#reportLostSnapshot();
@@ -98,7 +98,7 @@ export class Truncations {
   /** If the server has loaded an older snapshot than that one, its log cannot supply the rest. */
   #reportLostSnapshot(): void {
     if (this.#unloggedRange === undefined || this.#snapshots.lastReadZxid >= this.#unloggedRange.to) return;
-    this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unloggedRange });
+    this.triggers.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unloggedRange });
     this.#unloggedRange = undefined;
   }
 
@@ -139,7 +139,7 @@ export class Truncations {
   }
 
   #add(kind: TriggerKind, zxids?: ZxidRange): void {
-    this.all.push({ kind, timeMs: this.#timeMs, zxids });
+    this.triggers.push({ kind, timeMs: this.#timeMs, zxids });
   }
 }
 
@@ -154,7 +154,7 @@ class SnapshotActivity {
     return this.lastReadZxid === this.#lateZxid;
   }
 
-  take(message: string): void {
+  read(message: string): void {
     this.#writingZxid = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#writingZxid;
     this.lastReadZxid = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.lastReadZxid;
     if (message === "Shutting down" && this.#writingZxid !== undefined) this.#lateZxid = this.#writingZxid;

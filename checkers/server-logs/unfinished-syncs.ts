@@ -22,7 +22,7 @@ interface IncompleteVote {
  * patterns come from logs of 3.8.7.
  */
 export class UnfinishedSyncs {
-  readonly all: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   /** How many logged transactions it has not applied. It is `counterMax` until a line has the number. */
   #unappliedMax = 0;
   /** True while the election of the last trigger lasts. */
@@ -30,7 +30,7 @@ export class UnfinishedSyncs {
   /** It waits here until a later line shows its epoch. */
   #vote: IncompleteVote | undefined;
 
-  take({ message, timeMs }: LogEntry): void {
+  read({ message, timeMs }: LogEntry): void {
     this.#takeEndOfElection(message);
     this.#takeSyncProgress(message);
     this.#takeVote(message, timeMs);
@@ -41,7 +41,7 @@ export class UnfinishedSyncs {
     // A server that dies in that election reads its disk again, and votes with all of it. So the trigger is
     // withdrawn.
     const hasRestarted = message.startsWith("Reading configuration from");
-    if (hasRestarted && this.#isElecting) this.all.pop();
+    if (hasRestarted && this.#isElecting) this.triggers.pop();
     if (hasRestarted || /^(FOLLOWING|LEADING)$/.test(message)) this.#isElecting = false;
   }
 
@@ -71,7 +71,7 @@ export class UnfinishedSyncs {
     const epoch = Number(hexEpoch);
     const appliedInEpoch = epochOf(vote.zxid) === epoch ? counterOf(vote.zxid) : 0;
     const lastLogged = makeZxid(epoch, Math.min(appliedInEpoch + vote.unappliedMax, counterMax));
-    this.all.push({
+    this.triggers.push({
       kind: "vote-without-logged",
       zxids: { after: vote.zxid, to: lastLogged },
       timeMs: vote.timeMs,

@@ -53,7 +53,7 @@ export class WarningGroups {
   }
 
   /** `state` is that of the server after the entry. */
-  take(entry: LogEntry, state: LastState["state"]): void {
+  read(entry: LogEntry, state: LastState["state"]): void {
     const hasJustFailed = state === "has failed" && this.#state !== "has failed";
     const countIn = (group: WarningGroup): void => {
       group.count++;
@@ -104,8 +104,8 @@ export class WarningGroups {
 
     const root = exception === undefined ? "" : rootCause(exception);
     const template = [kind, isChecked, templateOf(message), templateOf(root)].join(" ");
-    const known = this.#groups.get(template);
-    if (known !== undefined) return known;
+    const knownGroup = this.#groups.get(template);
+    if (knownGroup !== undefined) return knownGroup;
 
     if (this.#groups.size >= groupsMax) this.#evictGroup();
     const group = {

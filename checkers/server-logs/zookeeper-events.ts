@@ -49,7 +49,7 @@ export class ZookeeperEvents {
   }
 
   /** Returns the events that this entry reports. */
-  take({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
+  read({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
     this.#trackRelease(message);
     const voteZxid = hexIn(message, /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/);
     if (voteZxid !== undefined) this.#ownZxid = voteZxid;

@@ -35,12 +35,12 @@ export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
   const conflicts: DiskFinding[] = [];
   const newestShared = newestSharedZxids(ensemble);
-  for (const logged of loggedAnywhere(ensemble.servers)) {
+  for (const loggedHolders of loggedAnywhere(ensemble.servers)) {
     ranges.next();
-    conflicts.push(...checkSameTransaction(logged, ensemble));
-    if (logged.copies.length === ensemble.servers.length) continue;
+    conflicts.push(...checkSameTransaction(loggedHolders, ensemble));
+    if (loggedHolders.copies.length === ensemble.servers.length) continue;
 
-    const groups = groupServers(logged, ensemble);
+    const groups = groupServers(loggedHolders, ensemble);
     for (const problem of checkMissingOrKept(groups, ensemble)) ranges.add(problem);
     for (const problem of checkPrefixes(groups, newestShared)) ranges.add(problem);
   }
@@ -106,8 +106,10 @@ function checkEpochChange(groups: ServerGroups, ensemble: LoggedEnsemble): Trans
   if (keepers.length === 0 || lost.length === 0) return [];
 
   // The other servers that have passed the zxid may have it in a snapshot, and so complete a quorum.
-  const others = ensemble.servers.filter((server) => !retaining.includes(server) && !lost.includes(server));
-  const snapshotHolders = others.filter((server) => zxid <= reachedZxid(server));
+  const otherLogs = ensemble.servers.filter(
+    (server) => !retaining.includes(server) && !lost.includes(server),
+  );
+  const snapshotHolders = otherLogs.filter((server) => zxid <= reachedZxid(server));
   const mayBeCommitted =
     isQuorum([...retaining, ...snapshotHolders], ensemble) && lost.length < ensemble.quorum;
   if (mayBeCommitted) {
@@ -156,7 +158,7 @@ function missingOn(
 /** Finds the transaction behind the point at which the server stops reading a log, such as a torn record. */
 function findBehindEnd(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
   for (const file of server.disk.logs) {
-    const record = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);
+    const record = file.end.salvaged?.records.find(({ transaction }) => transaction.header.zxid === zxid);
     if (record !== undefined) return { file: file.path, offset: record.offset };
   }
   return undefined;

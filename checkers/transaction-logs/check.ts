@@ -70,7 +70,7 @@ function checkServer(
   return [
     ...checkReadability(server).map((finding) => excuseIfDamaged(finding, damaged)),
     ...checkEpochFiles(server),
-    ...checkZxidOrder(server, ensemble.replaced.get(server) ?? initialZxid),
+    ...checkZxidOrder(server, ensemble.lastReplacedZxids.get(server) ?? initialZxid),
   ];
 }
 
@@ -98,12 +98,12 @@ interface Totals extends LoggedEnsemble {
 }
 
 function countTotals(ensemble: LoggedEnsemble): Totals {
-  const { servers, logged } = ensemble;
+  const { servers, loggedZxids } = ensemble;
   const withLogs = servers.filter((server) => server.entries.length > 0);
   return {
     ...ensemble,
-    // `logged` lacks the older records of a large disk, which were counted but not decoded.
-    transactions: Math.max(logged.length, ...servers.map(({ disk }) => countOfRecords(disk))),
+    // `loggedZxids` lacks the older records of a large disk, which were counted but not decoded.
+    transactions: Math.max(loggedZxids.length, ...servers.map(({ disk }) => countOfRecords(disk))),
     records: sumBy(servers, ({ entries }) => entries.length),
     withLogs,
     hasNothingToCompare: withLogs.length < 2,
@@ -152,21 +152,21 @@ function orderVerdicts(
 }
 
 function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Verdict[] {
-  const { servers, transactions, shared, hasNothingToCompare, serversText } = totals;
-  const coverage = { examined: shared, skipped: transactions - shared };
+  const { servers, transactions, sharedCount, hasNothingToCompare, serversText } = totals;
+  const coverage = { examined: sharedCount, skipped: transactions - sharedCount };
   const isSkimmed = servers.some(({ disk }) => disk.skimmed !== undefined);
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
   return [
     buildVerdict("same-transaction", findings, {
-      detailIfHolds: `${shared} zxids that several servers logged name equal transactions${caveat}`,
+      detailIfHolds: `${sharedCount} zxids that several servers logged name equal transactions${caveat}`,
       coverage,
-      counts: { transactions, shared },
+      counts: { transactions, shared: sharedCount },
       isVacuous: hasNothingToCompare,
     }),
     buildVerdict("prefixes-agree", findings, {
       detailIfHolds: `the logs of ${serversText} agree up to what they share`,
       coverage,
-      counts: { transactions, shared },
+      counts: { transactions, shared: sharedCount },
       isVacuous: hasNothingToCompare,
     }),
   ];
@@ -177,20 +177,20 @@ function nothingMissingVerdict(
   findings: readonly DiskFinding[],
   options: TransactionLogOptions,
 ): Verdict {
-  const { servers, voters, quorum, logged, transactions, withLogs, hasNothingToCompare } = totals;
-  const missing = buildVerdict("nothing-missing", findings, {
+  const { servers, voters, quorum, loggedZxids, transactions, withLogs, hasNothingToCompare } = totals;
+  const missingVerdict = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     counts: { transactions, missing: countViolations(findings, "nothing-missing") },
   });
-  if (!hasNothingToCompare || missing.verdict !== "holds") return missing;
+  if (!hasNothingToCompare || missingVerdict.verdict !== "holds") return missingVerdict;
 
   // One log cannot show that nothing is missing. The exception is a standalone server (epoch 0) with a
   // history: it has no peers to agree with, but it has answered clients.
-  const isInEpochZero = logged.length > 0 && epochOf(logged.at(-1)!) <= 0;
+  const isInEpochZero = loggedZxids.length > 0 && epochOf(loggedZxids.at(-1)!) <= 0;
   const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
-  if (isStandalone && options.history !== undefined) return missing;
-  return { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
+  if (isStandalone && options.history !== undefined) return missingVerdict;
+  return { ...missingVerdict, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
 }
 
 function nothingKeptVerdict(
@@ -212,7 +212,7 @@ function digestsVerdict(
   findings: readonly DiskFinding[],
   trees: readonly RebuiltTree[],
 ): Verdict {
-  const replayed = sumBy(trees, ({ compared }) => compared);
+  const replayed = sumBy(trees, ({ comparedDigestCount }) => comparedDigestCount);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
   return buildVerdict("digests", findings, {
     detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,

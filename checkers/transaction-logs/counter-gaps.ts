@@ -18,8 +18,10 @@ interface CounterGap {
 }
 
 /** Transactions of a leader that nobody logged, though a server logged later ones of the same leader. */
-export function findSkippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
-  return servers.flatMap((server) => counterGaps(server).flatMap((gap) => checkGap(gap, server, logged)));
+export function findSkippedByAll({ servers, loggedZxids }: LoggedEnsemble): DiskFinding[] {
+  return servers.flatMap((server) =>
+    counterGaps(server).flatMap((gap) => checkGap(gap, server, loggedZxids)),
+  );
 }
 
 function counterGaps(server: ServerLog): CounterGap[] {

@@ -2,7 +2,7 @@ import type { ServerDisk, Zxid } from "../../model/index.ts";
 import { afterAllZxids, initialZxid } from "../zxids.ts";
 import { configuredVoters } from "./configuration.ts";
 import type { LoggedRecord } from "./findings.ts";
-import { replacedTo, type ServerLog } from "./server-log.ts";
+import { lastReplacedZxidOf, type ServerLog } from "./server-log.ts";
 
 /** The servers of one ensemble, and what they have in common. */
 export interface LoggedEnsemble {
@@ -12,11 +12,11 @@ export interface LoggedEnsemble {
   /** The size of a quorum. It is based on all voters in the configuration, if one is known. */
   readonly quorum: number;
   /** Every zxid that a server logged, ascending. */
-  readonly logged: readonly Zxid[];
+  readonly loggedZxids: readonly Zxid[];
   /** How many of these were logged by more than one server. */
-  readonly shared: number;
+  readonly sharedCount: number;
   /** For each server, the newest record that another server's snapshot may have replaced (see replacedTo). */
-  readonly replaced: ReadonlyMap<ServerLog, Zxid>;
+  readonly lastReplacedZxids: ReadonlyMap<ServerLog, Zxid>;
 }
 
 /**
@@ -25,14 +25,14 @@ export interface LoggedEnsemble {
  */
 export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readonly string[]): LoggedEnsemble {
   const { voters, quorum } = findVoters(servers, voterNames);
-  const logged: Zxid[] = [];
-  let shared = 0;
+  const loggedZxids: Zxid[] = [];
+  let sharedCount = 0;
   for (const { zxid, copies } of loggedAnywhere(servers)) {
-    logged.push(zxid);
-    if (copies.length > 1) shared += 1;
+    loggedZxids.push(zxid);
+    if (copies.length > 1) sharedCount += 1;
   }
-  const replaced = new Map(servers.map((server) => [server, replacedTo(server)]));
-  return { servers, voters, quorum, logged, shared, replaced };
+  const lastReplacedZxids = new Map(servers.map((server) => [server, lastReplacedZxidOf(server)]));
+  return { servers, voters, quorum, loggedZxids, sharedCount, lastReplacedZxids };
 }
 
 /**
@@ -40,7 +40,7 @@ export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readon
  * later.
  */
 export function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
-  const lastReplaced = ensemble.replaced.get(server) ?? initialZxid;
+  const lastReplaced = ensemble.lastReplacedZxids.get(server) ?? initialZxid;
   return zxid > lastReplaced && !server.late.has(zxid);
 }
 

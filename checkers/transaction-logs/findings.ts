@@ -129,9 +129,13 @@ export interface CheckSummary {
 }
 
 /** Builds one check's verdict from the findings of all checks. */
-export function buildVerdict(name: LogCheck, all: readonly DiskFinding[], compared: CheckSummary): Verdict {
+export function buildVerdict(
+  name: LogCheck,
+  allFindings: readonly DiskFinding[],
+  compared: CheckSummary,
+): Verdict {
   const { detailIfHolds, coverage, counts, isVacuous = false } = compared;
-  const findings = all.filter(({ kind }) => checkOfKind[kind] === name);
+  const findings = allFindings.filter(({ kind }) => checkOfKind[kind] === name);
   const withSeverity = (severity: Severity): readonly DiskFinding[] =>
     findings.filter((finding) => finding.severity === severity);
   const worst = severities.find((severity) => withSeverity(severity).length > 0) ?? "warning";

@@ -90,8 +90,8 @@ function findByRequest(
   const session = normalSession(completion?.session);
   if (session === undefined || completion?.xid === undefined) return undefined;
   const candidates = requests.get(requestKey(session, completion.xid)) ?? [];
-  const matching = candidates.filter(({ record }) => matchesRequest(operation, record));
-  return matching.find(({ zxid }) => zxid === completion.zxid) ?? matching[0];
+  const matchingRecords = candidates.filter(({ record }) => matchesRequest(operation, record));
+  return matchingRecords.find(({ zxid }) => zxid === completion.zxid) ?? matchingRecords[0];
 }
 
 /** Sessions are hex numbers; leading zeros and capitals are ignored. */

@@ -43,11 +43,11 @@ export class TransactionRanges {
       problem.otherServer,
       problem.witnesses,
     ].join(" ");
-    const open = this.#newest.get(key);
-    if (open !== undefined && open.position === this.#position - 1) {
-      open.to = problem.zxid;
-      open.position = this.#position;
-      open.count += 1;
+    const openRange = this.#newest.get(key);
+    if (openRange !== undefined && openRange.position === this.#position - 1) {
+      openRange.to = problem.zxid;
+      openRange.position = this.#position;
+      openRange.count += 1;
       return;
     }
     const range = { first: problem, to: problem.zxid, position: this.#position, count: 1 };

@@ -13,7 +13,7 @@ export interface RebuiltTree {
   /** Digests of the tree at the requested zxids. */
   readonly digests: ReadonlyMap<Zxid, number>;
   /** How many digests that the leader logged were compared. */
-  readonly compared: number;
+  readonly comparedDigestCount: number;
   /** The zxids of the records whose digest is that of the tree. */
   readonly confirmedZxids: readonly Zxid[];
   /** The first record whose digest is not that of the tree. */
@@ -96,7 +96,7 @@ class Rebuilder {
   readonly #fuzzyEnds: ReadonlyMap<SnapshotFile, Zxid>;
   readonly #wrongSnapshots: DiskFinding[] = [];
   readonly #serverName: string;
-  #compared = 0;
+  #comparedDigests = 0;
   readonly #confirmedZxids: Zxid[] = [];
 
   constructor(server: ServerLog) {
@@ -188,7 +188,7 @@ class Rebuilder {
       this.#tree = undefined;
       return;
     }
-    this.#compared += 1;
+    this.#comparedDigests += 1;
     if (Number(digest.value) === this.#tree.digest) {
       this.#confirmedZxids.push(entry.zxid);
       this.#digestState = { kind: "trusted" };
@@ -207,7 +207,7 @@ class Rebuilder {
       server,
       tree: this.#tree,
       digests,
-      compared: this.#compared,
+      comparedDigestCount: this.#comparedDigests,
       confirmedZxids: this.#confirmedZxids,
       mismatch: this.#digestState.kind === "trusted" ? undefined : this.#digestState.mismatch,
       wrongSnapshots: [

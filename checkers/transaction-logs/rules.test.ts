@@ -31,7 +31,7 @@ const ending = (kind: LogEnd["kind"], log: ShortLog = [11], offset = 16): Server
 const behind = (...digits: readonly number[]): LogEnd => ({
   kind: "clean",
   offset: 16,
-  behind: { records: digits.map((each) => at(each)), more: false },
+  salvaged: { records: digits.map((each) => at(each)), isIncomplete: false },
 });
 const twoFiles = (first: ServerDisk, second: ServerDisk): ServerDisk => ({
   ...second,
@@ -94,7 +94,7 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     [
       "a file with other content",
       "ignored-file s1 (warning)",
-      [{ ...s1([11]), strange: [{ path: "myid", reason: "" }] }],
+      [{ ...s1([11]), malformedFiles: [{ path: "myid", reason: "" }] }],
     ],
   ],
   "torn-log": [

@@ -12,7 +12,7 @@ describe("seeded defects", () => {
     kind: "torn",
     offset: 60,
     reason: "expected 0x42 at the end of the record, found 0x00",
-    behind: { records: [record], more: false },
+    salvaged: { records: [record], isIncomplete: false },
   });
   test.each<[string, LogCheck[], ServerDisk[], string]>([
     [

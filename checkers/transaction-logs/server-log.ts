@@ -167,7 +167,7 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
  * before it is another server's tree (SNAP). The server continued from that tree, which need not contain what
  * it had logged.
  */
-export function replacedTo(server: ServerLog): Zxid {
+export function lastReplacedZxidOf(server: ServerLog): Zxid {
   const receivedSnapshots = server.snapshots.filter(({ zxid }) => !server.byZxid.has(zxid));
   // A purge may have deleted a received snapshot, which can have been anywhere before the oldest one.
   const [oldest] = server.snapshots;

@@ -23,7 +23,7 @@ function reportIgnoredFiles({ name: server, disk }: ServerLog): DiskFinding[] {
     const why = invalid === undefined ? "unread" : "invalid";
     findings.push({ ...warning, file, zxid, details: { server, file, why, reason } });
   }
-  for (const { path: file, reason } of disk.strange ?? []) {
+  for (const { path: file, reason } of disk.malformedFiles ?? []) {
     findings.push({ ...warning, file, details: { server, file, why: "strange", reason } });
   }
   return findings;
@@ -48,14 +48,14 @@ function checkLogEnd(server: ServerLog, file: LogFile, next: LogFile | undefined
  * That is a violation if it has one of these transactions nowhere else.
  */
 function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] {
-  const { behind, offset } = file.end;
-  if (behind === undefined) return [];
-  const { records, more } = behind;
+  const { salvaged, offset } = file.end;
+  if (salvaged === undefined) return [];
+  const { records, isIncomplete } = salvaged;
   const firstLost = records.find(({ transaction }) => isLost(server, transaction.header.zxid));
 
   const location = { server: server.name, file: file.path, offset };
   const lost = firstLost && referToRecord({ record: firstLost, file });
-  const details = { ...location, count: records.length, hasMore: more, lost };
+  const details = { ...location, count: records.length, hasMore: isIncomplete, lost };
   const finding = { kind: "records-behind-end", ...location, details } as const;
   if (firstLost === undefined) return [{ ...finding, severity: "warning" }];
 

@@ -33,8 +33,8 @@ export function stateDifferences(actual: NamedTree, expected: NamedTree): readon
     ...sessionDifferences(actual, expected),
   ];
   const visible = differences.filter(isClientVisible);
-  const others = differences.filter((difference) => !isClientVisible(difference));
-  return [...visible, ...others].slice(0, differencesMax);
+  const otherDifferences = differences.filter((difference) => !isClientVisible(difference));
+  return [...visible, ...otherDifferences].slice(0, differencesMax);
 }
 
 /** Compares only the znodes for which the expected tree has an ACL. */

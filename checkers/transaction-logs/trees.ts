@@ -174,13 +174,16 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
  * Reports the first of the other snapshots that contradicts this one. One comparison is not enough, because
  * the first of them may be too large to read, or lack the znode on which the rest disagree.
  */
-function compareSnapshot(own: ServerSnapshot, others: readonly ServerSnapshot[]): DiskFinding[] {
-  const { server } = own;
-  const { path: file, zxid, treeDigest } = own.snapshot;
-  for (const other of others) {
+function compareSnapshot(
+  ownSnapshot: ServerSnapshot,
+  otherSnapshots: readonly ServerSnapshot[],
+): DiskFinding[] {
+  const { server } = ownSnapshot;
+  const { path: file, zxid, treeDigest } = ownSnapshot.snapshot;
+  for (const other of otherSnapshots) {
     // An equal snapshot has been through these comparisons already.
     if (other.snapshot.treeDigest === treeDigest) break;
-    const difference = findDatedDifference(other, own);
+    const difference = findDatedDifference(other, ownSnapshot);
     if (difference === undefined) continue;
 
     const otherServer = other.server;

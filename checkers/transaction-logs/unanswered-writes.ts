@@ -14,14 +14,20 @@ const resolvedMax = 1_000;
 
 /** Never violated. It reports what happened to the unanswered writes. */
 export function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[]): Verdict {
-  const unanswered = joined.filter(
+  const unansweredWrites = joined.filter(
     ({ operation }) => operation.completion === undefined || operation.completion.type === "info",
   );
   const mayBeInSnapshot = servers.some(beginsWithSnapshot);
 
-  const counts = { unanswered: unanswered.length, happened: 0, refused: 0, neverLogged: 0, unresolved: 0 };
+  const counts = {
+    unanswered: unansweredWrites.length,
+    happened: 0,
+    refused: 0,
+    neverLogged: 0,
+    unresolved: 0,
+  };
   const resolutions: Json[] = [];
-  for (const write of unanswered) {
+  for (const write of unansweredWrites) {
     const fate = fateOf(write, mayBeInSnapshot);
     counts[fate] += 1;
     if (resolutions.length < resolvedMax) resolutions.push(resolutionOf(write, fate, servers));
@@ -34,8 +40,8 @@ export function resolveUnanswered(joined: readonly JoinedWrite[], servers: reado
     name: "unanswered-writes",
     verdict: "holds",
     detail,
-    vacuous: unanswered.length === 0 ? true : undefined,
-    coverage: { examined: unanswered.length - counts.unresolved, skipped: counts.unresolved },
+    vacuous: unansweredWrites.length === 0 ? true : undefined,
+    coverage: { examined: unansweredWrites.length - counts.unresolved, skipped: counts.unresolved },
     counts,
     evidence: resolutions.length > 0 ? { resolutions } : undefined,
   });

@@ -114,20 +114,24 @@ function checkTree(
   const multi = new GuaranteeCheck("multi", "The operations of a multi take effect together or not at all.");
   const ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
   const guarantees = { writes, reads, multi, ephemerals };
-  const { contradictions, happened } = replay;
+  const { contradictions, inferredWrites } = replay;
   const isExplained = contradictions.length === 0;
-  const known = new KnownWrites(isExplained ? [] : history.positioned, happened);
-  reportReplay(history, replay, known, guarantees);
+  const knownWrites = new KnownWrites(isExplained ? [] : history.writesWithZxid, inferredWrites);
+  reportReplay(history, replay, knownWrites, guarantees);
 
-  if (happened.length > 0) writes.count("unanswered writes found to have happened", happened.length);
-  visitSteps(history.positioned, [writeOrderVisitor(history, replay.acknowledged, writes)]);
+  if (inferredWrites.length > 0)
+    writes.count("unanswered writes found to have happened", inferredWrites.length);
+  visitSteps(history.writesWithZxid, [writeOrderVisitor(history, replay.acknowledged, writes)]);
   visitSteps(history.steps, [
     (step) => countCases(step, history.floor, guarantees),
     new StatFieldsCheck(reads, writes).visit,
   ]);
 
   return {
-    acknowledged: checkAcknowledgedWrites(history, isExplained ? [] : findLostWrites(history, replay, known)),
+    acknowledged: checkAcknowledgedWrites(
+      history,
+      isExplained ? [] : findLostWrites(history, replay, knownWrites),
+    ),
     writes: writes.verdict(
       "acknowledged writes have one order that fits real time and explains every response",
       "writes",
@@ -141,10 +145,12 @@ function checkTree(
   };
 }
 
-function checkClientOrder({ positioned }: ZookeeperHistory, { happened }: ReplayResult): Verdict {
-  const placed = happened.filter(({ place }) => place.exact && place.guessed !== true);
-  const check = new ClientOrderCheck(placed.map(({ candidate, place }) => ({ candidate, zxid: place.zxid })));
-  visitSteps(positioned, [check.visit]);
+function checkClientOrder({ writesWithZxid }: ZookeeperHistory, { inferredWrites }: ReplayResult): Verdict {
+  const placed = inferredWrites.filter(({ position }) => position.isZxidExact && position.guessed !== true);
+  const check = new ClientOrderCheck(
+    placed.map(({ candidate, position }) => ({ candidate, zxid: position.zxid })),
+  );
+  visitSteps(writesWithZxid, [check.visit]);
   check.checkUnanswered();
   return check.guarantee.verdict(
     "a client's writes apply in the order in which it sent them",
@@ -153,10 +159,14 @@ function checkClientOrder({ positioned }: ZookeeperHistory, { happened }: Replay
 }
 
 /** If the replay had to choose between explanations, the ends of sessions are only guesses. */
-function certainExpiries({ choices, expired }: ReplayResult): readonly Expiry[] {
-  return choices.taken.length > 0
+function certainExpiries({ choices, inferredExpiries }: ReplayResult): readonly Expiry[] {
+  return choices.points.length > 0
     ? []
-    : expired.map(({ session, place }) => ({ session, zxid: place.zxid, seenAt: place.seenAt }));
+    : inferredExpiries.map(({ session, position }) => ({
+        session,
+        zxid: position.zxid,
+        seenAt: position.seenAt,
+      }));
 }
 
 /** The guarantees that need no tree, so that it does not matter what unanswered writes did. */
@@ -167,7 +177,9 @@ export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
 /** Like `checkOrderOfReplies`, for a history that was read before. */
 export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
   const { writes } = createReplayChecks();
-  visitSteps(history.positioned, [writeOrderVisitor(history, new WritesByZxid(history.positioned), writes)]);
+  visitSteps(history.writesWithZxid, [
+    writeOrderVisitor(history, new WritesByZxid(history.writesWithZxid), writes),
+  ]);
   const sessionOrder = new SessionOrderCheck();
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history);

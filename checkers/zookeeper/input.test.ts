@@ -45,12 +45,12 @@ test.each([
   const { events } = new HistoryBuilder()
     .invoke(0, "delete", { path: "/a", version: -1 })
     .fail(0, undefined, { error, zxid: 1 });
-  expect(readEvents(events).positioned).toHaveLength(1);
+  expect(readEvents(events).writesWithZxid).toHaveLength(1);
 });
 
 test("an operation without a completion is open", () => {
   const [step] = readEvents(invoking(0, "closeSession")).open;
-  expect([step?.zxid, step?.completion, step?.path, step?.created]).toEqual([-1, undefined, "", ""]);
+  expect([step?.zxid, step?.completion, step?.path, step?.createdPath]).toEqual([-1, undefined, "", ""]);
 });
 
 test("gaps in a capture are counted", () => {

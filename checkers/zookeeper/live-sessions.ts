@@ -15,7 +15,7 @@ import { nsPerMs } from "../time-units.ts";
 
 const writes: ReadonlySet<string> = new Set(["create", "setData", "delete", "multi"]);
 
-type Answered = Operation & { readonly completion: Event };
+type AnsweredOperation = Operation & { readonly completion: Event };
 
 /**
  * Finds sessions that were expired although they were neither silent nor out of reach. `session-end` counts a
@@ -39,8 +39,8 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     "live-sessions",
     "A session expires only if it was silent, or out of reach, for its timeout.",
   );
-  const answered = pairOperations(events).filter(
-    (operation): operation is Answered =>
+  const answeredOperations = pairOperations(events).filter(
+    (operation): operation is AnsweredOperation =>
       operation.completion !== undefined && isResponse(operation.completion),
   );
   const faults = faultPeriods(events);
@@ -52,9 +52,12 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     if (isNearFault) continue;
 
     guarantee.checked();
-    const from = searchIndex(answered, ({ invocation }) => invocation.time > event.time - timeoutNs);
-    const to = searchIndex(answered, ({ invocation }) => invocation.index >= event.index);
-    const proof = findProofOfActivity(session, answered.slice(from, to), timeoutNs);
+    const from = searchIndex(
+      answeredOperations,
+      ({ invocation }) => invocation.time > event.time - timeoutNs,
+    );
+    const to = searchIndex(answeredOperations, ({ invocation }) => invocation.index >= event.index);
+    const proof = findProofOfActivity(session, answeredOperations.slice(from, to), timeoutNs);
     if (proof === undefined) continue;
     const { invocation, completion } = proof.first;
     guarantee.broken({
@@ -116,32 +119,32 @@ function findClosedSessions(events: readonly Event[]): {
 
 /** The operations that meet the conditions 1, 2 and 3 of `checkLiveSessions`. */
 interface ProofOfActivity {
-  readonly first: Answered;
-  readonly write: Answered;
-  readonly last: Answered;
+  readonly first: AnsweredOperation;
+  readonly write: AnsweredOperation;
+  readonly last: AnsweredOperation;
 }
 
-/** `recent` has the operations of all sessions that began within one timeout before the expiry. */
+/** `recentOperations` has the operations of all sessions that began within one timeout before the expiry. */
 function findProofOfActivity(
   session: string,
-  recent: readonly Answered[],
+  recentOperations: readonly AnsweredOperation[],
   timeoutNs: number,
 ): ProofOfActivity | undefined {
-  const ofSession = recent.filter(({ completion }) => completion.session === session);
+  const ofSession = recentOperations.filter(({ completion }) => completion.session === session);
   const first = ofSession[0];
   const last = ofSession.at(-1);
   if (first === undefined || last === undefined) return undefined;
 
   const { server, zxid, time } = first.completion;
   if (server === undefined || zxid === undefined) return undefined;
-  const hasSameServerAndEpoch = ({ completion }: Answered): boolean => {
+  const hasSameServerAndEpoch = ({ completion }: AnsweredOperation): boolean => {
     if (completion.server !== server || completion.zxid === undefined) return false;
     return epochOf(completion.zxid) === epochOf(zxid);
   };
   if (!ofSession.every(hasSameServerAndEpoch)) return undefined;
 
   // Condition 2.
-  const committedWrites = recent
+  const committedWrites = recentOperations
     .filter(({ completion }) => writes.has(completion.f) && completion.type === "ok")
     .filter(hasSameServerAndEpoch)
     .filter(({ invocation }) => invocation.time >= time + timeoutNs / 4);

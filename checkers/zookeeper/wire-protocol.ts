@@ -12,7 +12,7 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
     "wire-protocol",
     "A server answers the requests of a connection in order, and in ZooKeeper's format.",
   );
-  const unanswered = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
+  const unansweredEvents = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
   for (const event of events) {
     const sessionEvent = parseSessionEvent(event);
     if (sessionEvent?.f === "connect") guarantee.checked();
@@ -20,16 +20,16 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
     const { breach, reason, server, session } = sessionEvent;
     if (breach?.kind === "skipped") {
       const { skippedXid, answeredXid } = breach;
-      const [skipped, answered] = [skippedXid, answeredXid].map((xid) =>
-        unanswered.find(
+      const [skippedEvent, answeredEvent] = [skippedXid, answeredXid].map((xid) =>
+        unansweredEvents.find(
           (request) => request.index > event.index && request.session === session && request.xid === xid,
         ),
       );
       guarantee.broken({
         kind: "skipped-response",
-        details: { server, answered: answered?.f, answeredXid, skipped: skipped?.f, skippedXid },
+        details: { server, answered: answeredEvent?.f, answeredXid, skipped: skippedEvent?.f, skippedXid },
         at: event,
-        with: [skipped, answered],
+        with: [skippedEvent, answeredEvent],
       });
     } else if (breach !== undefined)
       guarantee.broken({ kind: "malformed-response", details: { reason }, at: event });

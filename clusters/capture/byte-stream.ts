@@ -38,7 +38,7 @@ export class ByteStream {
     this.#listener = listener;
   }
 
-  take({ sequence, isSyn, payload }: Segment): void {
+  addSegment({ sequence, isSyn, payload }: Segment): void {
     if (isSyn) {
       this.#nextSequence ??= advance(sequence, flagLength);
       return;
@@ -58,7 +58,7 @@ export class ByteStream {
    * The other end has received everything before this number. If the capture lacks some of those bytes, no
    * retransmission will bring them, so the stream skips them.
    */
-  acknowledged(sequence: number): void {
+  onAcknowledgement(sequence: number): void {
     if (this.#nextSequence === undefined) return;
     const lacksData = signedDistance(this.#nextSequence, sequence) > flagLength;
     if (lacksData) this.#skipTo(sequence);

@@ -1,7 +1,7 @@
 import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
 import { ConnectionDecoder, captureEnded } from "./connection-decoder.ts";
-import { Flow, openingOf } from "./flow.ts";
+import { Flow, synSequenceOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
@@ -55,13 +55,13 @@ export class CaptureReader {
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
   /** A ring of the newest segments. */
-  readonly #recent: Segment[] = [];
+  readonly #recentSegments: Segment[] = [];
   readonly #heldEvents = new HeldEvents();
   /** For each host: how many of its latest segments had a wrong checksum. */
   readonly #wrongChecksums = new RecentMap<string, number>();
   /** The packets of the current file, and those among them that could not be used. */
   #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
-  #segments = 0;
+  #segmentCount = 0;
   #timeUs = 0;
   /** Why the rest of the current file cannot be read. */
   #damage: string | undefined;
@@ -114,7 +114,7 @@ export class CaptureReader {
 
   /** Completes the account, and returns the last events. */
   end(): readonly CapturedEvent[] {
-    for (const flow of this.#flows.values()) flow.settle(captureEnded, this.#options.account);
+    for (const flow of this.#flows.values()) flow.finish(captureEnded, this.#options.account);
     return this.flush();
   }
 
@@ -124,10 +124,10 @@ export class CaptureReader {
     const segment = parseSegment(packet);
     if (segment === undefined) return;
     const flow = this.#findOrOpenFlow(segment);
-    flow.lastPacket = ++this.#segments;
-    this.#recent[this.#segments % recentMax] = segment;
+    flow.lastPacket = ++this.#segmentCount;
+    this.#recentSegments[this.#segmentCount % recentMax] = segment;
 
-    if (flow.ignored !== undefined) return flow.skip(segment, flow.ignored);
+    if (flow.whyIgnored !== undefined) return flow.skip(segment, flow.whyIgnored);
     if (!this.#acceptChecksum(segment)) {
       this.#counts.damaged++;
       return flow.skip(segment, "shortened or damaged");
@@ -136,7 +136,7 @@ export class CaptureReader {
 
     if (segment.payload === undefined) this.#counts.shortened++;
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
-    flow.take(segment);
+    flow.addSegment(segment);
   }
 
   /**
@@ -178,11 +178,11 @@ export class CaptureReader {
     const { from, to } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
     const old = this.#flows.get(key);
-    const opening = openingOf(segment);
+    const opening = synSequenceOf(segment);
     if (old !== undefined) {
-      const isNewConnection = opening !== undefined && opening !== old.opening;
+      const isNewConnection = opening !== undefined && opening !== old.synSequence;
       if (!isNewConnection) return old;
-      old.settle("the connection was closed", this.#options.account);
+      old.finish("the connection was closed", this.#options.account);
     } else if (this.#flows.size >= flowsMax) {
       this.#forgetFlows();
     }
@@ -191,15 +191,15 @@ export class CaptureReader {
       segment,
       (client, server) => new ConnectionDecoder(this.#recording, client, this.#nameOf(server)),
     );
-    if (!this.#isChosen(segment)) flow.ignored = "of other servers";
-    else if (this.#isTranslatedCopy(segment)) flow.ignored = "repeated";
+    if (!this.#isChosen(segment)) flow.whyIgnored = "of other servers";
+    else if (this.#isTranslatedCopy(segment)) flow.whyIgnored = "repeated";
     this.#flows.set(key, flow);
     return flow;
   }
 
   /** On the host of a container, `tcpdump -i any` sees each packet again with translated addresses. */
   #isTranslatedCopy({ from, to, sequence, acknowledged }: Segment): boolean {
-    return this.#recent.some((original) => {
+    return this.#recentSegments.some((original) => {
       const hasSameNumbers = original.sequence === sequence && original.acknowledged === acknowledged;
       return hasSameNumbers && (original.from !== from || original.to !== to) && this.#isChosen(original);
     });
@@ -218,7 +218,7 @@ export class CaptureReader {
       ([, a], [, b]) => Number(b.isClosed) - Number(a.isClosed) || a.lastPacket - b.lastPacket,
     );
     for (const [key, flow] of flows.slice(0, flowsToForget)) {
-      flow.settle(missingPackets, this.#options.account);
+      flow.finish(missingPackets, this.#options.account);
       this.#flows.delete(key);
     }
   }

@@ -32,22 +32,22 @@ const strayBytesMax = 20;
  */
 export class Flow {
   /** The sequence number of its SYN, if the capture has it. */
-  readonly opening: number | undefined;
+  readonly synSequence: number | undefined;
   /** Why all its bytes are left out. */
-  ignored: ByteFate | undefined;
+  whyIgnored: ByteFate | undefined;
   /** The number of its last packet. */
   lastPacket = 0;
   isClosed = false;
   readonly #ends: readonly [End, End];
   readonly #tally = new ByteTally();
-  /** The payload that went to the two streams. `settle` divides it among the fates. */
+  /** The payload that went to the two streams. `finish` divides it among the fates. */
   #streamedBytes = 0;
 
   constructor(first: Segment, decoderOf: (client: string, server: string) => ConnectionDecoder) {
-    this.opening = openingOf(first);
+    this.synSequence = synSequenceOf(first);
     const { from, to } = first;
     // Only a client opens a connection, so the receiver of the opening segment needs no decoder.
-    const reverseDecoder = this.opening === undefined ? decoderOf(to, from) : undefined;
+    const reverseDecoder = this.synSequence === undefined ? decoderOf(to, from) : undefined;
     this.#ends = [this.#createEnd(from, decoderOf(from, to)), this.#createEnd(to, reverseDecoder)];
   }
 
@@ -64,19 +64,19 @@ export class Flow {
     this.#tally.count(fate, length);
   }
 
-  take(segment: Segment): void {
+  addSegment(segment: Segment): void {
     const [source, destination] = this.#endsFrom(segment.from);
-    if (segment.acknowledged !== undefined) destination.stream.acknowledged(segment.acknowledged);
+    if (segment.acknowledged !== undefined) destination.stream.onAcknowledgement(segment.acknowledged);
     if (segment.payload === undefined) this.skip(segment, "shortened or damaged");
     else this.#streamedBytes += segment.length;
-    source.stream.take(segment);
+    source.stream.addSegment(segment);
     // After a client's FIN, the server may still answer.
     const isFromClient = (source.decoder?.decodedBytes ?? 0) > 0;
     if (segment.isEnd && !isFromClient) this.#close("the connection was closed");
   }
 
   /** Ends the connection, and accounts for its bytes. */
-  settle(reason: string, account: TrafficAccount): void {
+  finish(reason: string, account: TrafficAccount): void {
     this.#close(reason);
     const [client, server] = this.#clientAndServer();
     const decoder = client.decoder!;
@@ -91,8 +91,8 @@ export class Flow {
 
     if (this.#hasFailedToDecode(decoder, rest)) {
       this.#tally.count(this.#isTls ? "encrypted" : "not understood", rest);
-      this.#tally.undecoded = 1;
-      this.#tally.names = [`${client.address} to ${server.address}`];
+      this.#tally.undecodedConnections = 1;
+      this.#tally.undecodedExamples = [`${client.address} to ${server.address}`];
     } else {
       this.#tally.count(this.#isFourLetterWord ? "in four-letter words" : "in incomplete exchanges", rest);
     }
@@ -158,6 +158,6 @@ export class Flow {
 }
 
 /** The sequence number of a segment that opens a connection. */
-export function openingOf({ isSyn, acknowledged, sequence }: Segment): number | undefined {
+export function synSequenceOf({ isSyn, acknowledged, sequence }: Segment): number | undefined {
   return isSyn && acknowledged === undefined ? sequence : undefined;
 }

@@ -48,7 +48,7 @@ interface Interface {
 /** Splits a capture into packets, from chunks that may end anywhere. */
 export class PacketReader {
   readonly #onPacket: (packet: Packet) => void;
-  #rest = Buffer.alloc(0);
+  #unreadBytes = Buffer.alloc(0);
   #format: "pcap" | "pcapng" | undefined;
   #isLittleEndian = false;
   #interfaces: Interface[] = [];
@@ -66,17 +66,17 @@ export class PacketReader {
 
   /** True if the bytes so far end in the middle of a record. */
   get isTorn(): boolean {
-    return this.#rest.length > 0;
+    return this.#unreadBytes.length > 0;
   }
 
   /** Throws ProtocolError at a record whose length is impossible. Nothing after it can be found. */
   write(chunk: Uint8Array): void {
-    let bytes = Buffer.concat([this.#rest, chunk]);
+    let bytes = Buffer.concat([this.#unreadBytes, chunk]);
     for (let length = this.#readRecord(bytes); length !== "incomplete"; length = this.#readRecord(bytes)) {
       bytes = bytes.subarray(length);
       this.#offset += length;
     }
-    this.#rest = bytes;
+    this.#unreadBytes = bytes;
   }
 
   #readRecord(bytes: Buffer): ReadResult {

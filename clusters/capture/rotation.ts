@@ -37,8 +37,8 @@ export async function spanOf(file: string, chunks: AsyncIterable<Uint8Array>): P
  */
 export function joinRotated(spans: readonly CaptureSpan[]): readonly (readonly string[])[] {
   const captures: CaptureSpan[] = [];
-  const used = spans.filter(({ ends }) => ends.size > 0);
-  for (const span of used.sort((a, b) => a.fromUs - b.fromUs || a.toUs - b.toUs)) {
+  const usedSpans = spans.filter(({ ends }) => ends.size > 0);
+  for (const span of usedSpans.sort((a, b) => a.fromUs - b.fromUs || a.toUs - b.toUs)) {
     const shared = ({ ends }: CaptureSpan): number => [...span.ends].filter((end) => ends.has(end)).length;
     const [before] = captures
       .filter((each) => each.toUs <= span.fromUs + disorderUs && shared(each) > 0)

@@ -18,8 +18,8 @@ const refusalsMax = 1000;
 export class ByteTally {
   readonly bytes: Map<ByteFate, number> = new Map();
   /** The number of connections that were not decoded, and the names of the first few. */
-  undecoded = 0;
-  names: readonly string[] = [];
+  undecodedConnections = 0;
+  undecodedExamples: readonly string[] = [];
 
   count(fate: ByteFate, bytes: number): void {
     if (bytes > 0) this.bytes.set(fate, (this.bytes.get(fate) ?? 0) + bytes);
@@ -27,8 +27,8 @@ export class ByteTally {
 
   add(other: ByteTally): void {
     for (const [fate, bytes] of other.bytes) this.count(fate, bytes);
-    this.undecoded += other.undecoded;
-    this.names = [...this.names, ...other.names].slice(0, namedMax);
+    this.undecodedConnections += other.undecodedConnections;
+    this.undecodedExamples = [...this.undecodedExamples, ...other.undecodedExamples].slice(0, namedMax);
   }
 }
 

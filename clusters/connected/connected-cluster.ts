@@ -45,7 +45,7 @@ export interface ConnectedOptions {
 }
 
 /** All runs against this ensemble have a folder in here. */
-const home = "/zabcheck-runs";
+const runsRoot = "/zabcheck-runs";
 /** An ephemeral znode in the folder of a run that has not ended. */
 const livenessMarker = "running";
 
@@ -67,7 +67,7 @@ export class ConnectedCluster implements Cluster {
   readonly repairs: readonly never[] = [];
   readonly clock: Clock = realClock();
   /** The znode below which everything is written. */
-  readonly folder: string = `${home}/${randomBytes(6).toString("hex")}`;
+  readonly folder: string = `${runsRoot}/${randomBytes(6).toString("hex")}`;
   readonly #options: ConnectedOptions;
   readonly #faults: FaultCommand | undefined;
   /** Its session keeps the run's liveness marker alive. */
@@ -118,7 +118,11 @@ export class ConnectedCluster implements Cluster {
     this.#keeper = keeper;
     const client = await keeper.client();
     try {
-      await requestOrThrow(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
+      await requestOrThrow(
+        client,
+        { op: "create", path: runsRoot, data: "", mode: "persistent" },
+        "NodeExists",
+      );
     } catch (error) {
       // Without a keeper, `stop` does not try to remove the folder. That would fail too, and hide this error.
       this.#keeper = undefined;
@@ -205,15 +209,15 @@ export class ConnectedCluster implements Cluster {
     try {
       await this.#faults?.heal();
     } finally {
-      if (keeper !== undefined) await this.#leave(keeper);
+      if (keeper !== undefined) await this.#removeFolder(keeper);
     }
   }
 
-  async #leave(keeper: Keeper): Promise<void> {
+  async #removeFolder(keeper: Keeper): Promise<void> {
     const client = await keeper.client();
     await remove(client, this.folder);
     // Refused while other runs exist.
-    await client.request({ op: "delete", path: home, version: -1 });
+    await client.request({ op: "delete", path: runsRoot, version: -1 });
     await keeper.close();
   }
 
@@ -277,8 +281,8 @@ async function sweep(client: ClusterClient, ownFolder: string, killedAfterMs: nu
   const nowMs = await creationTimeMs(client, ownFolder);
   if (nowMs === undefined) return;
 
-  for (const name of (await childrenOf(client, home)) ?? []) {
-    const folder = `${home}/${name}`;
+  for (const name of (await childrenOf(client, runsRoot)) ?? []) {
+    const folder = `${runsRoot}/${name}`;
     const createdMs = await creationTimeMs(client, folder);
     if (createdMs === undefined || nowMs - createdMs <= killedAfterMs) continue;
     const children = await childrenOf(client, folder);
@@ -314,7 +318,7 @@ async function requestOrThrow(
   const outcome = await client.request(request);
   const error = outcome.outcome === "answered" ? outcome.response.error : outcome.reason;
   if (error === null || error === toleratedError) return;
-  const where = "path" in request ? request.path : home;
+  const where = "path" in request ? request.path : runsRoot;
   throw new OperationError(
     "connect",
     `could not ${request.op} ${where}: ${error}`,

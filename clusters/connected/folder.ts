@@ -40,13 +40,16 @@ function toServerRequest(request: ClientRequest, folder: string): ClientRequest 
   const move = (path: string): string => toServerPath(path, folder);
   switch (request.op) {
     case "multi": {
-      const operations = request.operations.map((each): SubRequest => ({ ...each, path: move(each.path) }));
+      const operations = request.operations.map((request): SubRequest => ({
+        ...request,
+        path: move(request.path),
+      }));
       return { ...request, operations };
     }
     case "multiRead":
       return {
         ...request,
-        operations: request.operations.map((each) => ({ ...each, path: move(each.path) })),
+        operations: request.operations.map((read) => ({ ...read, path: move(read.path) })),
       };
     case "getEphemerals":
       return { ...request, prefix: move(request.prefix) };

@@ -31,7 +31,7 @@ const forTests: Settings = {
 };
 
 /** Without these, zabcheck cannot reach, ask or collect the servers. */
-const required: Settings = {
+const requiredSettings: Settings = {
   dataDir: "/data",
   dataLogDir: "/datalog",
   clientPort,
@@ -66,7 +66,7 @@ export function ensembleSettings(
   const requested = { ...zooCfg, ...single };
   validateTimes(requested);
   const forced = {
-    ...required,
+    ...requiredSettings,
     ...("secureClientPort" in requested ? forClientTls : {}),
     ...(String(requested["sslQuorum"]) === "true" ? forQuorumTls : {}),
   };

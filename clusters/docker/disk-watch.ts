@@ -26,13 +26,13 @@ export class DiskWatch {
   readonly #container: string;
   /** When the monotonic clock of the Engine's host began, on its wall clock. */
   readonly #zeroMs: number;
-  readonly #ahead: ClockReading;
+  readonly #clocksAhead: ClockReading;
   #ended: Promise<void> | undefined;
 
   constructor(engine: Engine, plan: MemberPlan, record: string, ahead: ClockReading) {
     const { wallMs, monotonicMs } = readClocks(ahead);
     this.#zeroMs = wallMs - monotonicMs;
-    this.#ahead = ahead;
+    this.#clocksAhead = ahead;
     this.#engine = engine;
     this.#plan = plan;
     this.#record = record;
@@ -45,7 +45,8 @@ export class DiskWatch {
     const reader = new DiskEventReader();
     const calls = new PassThrough();
     const notes = new PassThrough();
-    const note = (what: string): void => this.#write([{ timeMs: readClocks(this.#ahead).wallMs, what }]);
+    const note = (what: string): void =>
+      this.#write([{ timeMs: readClocks(this.#clocksAhead).wallMs, what }]);
     createInterface(calls).on("line", (line) => this.#write(reader.read(line)));
     createInterface(notes).on("line", (line) => {
       if (line.includes("Process 1 attached")) note("watched");

@@ -53,7 +53,7 @@ make_disk() {
  * Mounts a device for a moment only. When the power of a disk is cut, the server's own mount must be the last
  * one.
  */
-function mounted(device: string, command: string): string {
+function whileMounted(device: string, command: string): string {
   return `mount ${device} /mnt/disk && { ${command}; code=$?; umount /mnt/disk; [ $code = 0 ]; }`;
 }
 
@@ -83,7 +83,7 @@ export class Disks {
    */
   readonly #folder: string;
   readonly #engineFolder: string;
-  #replaced = 0;
+  #replacementCount = 0;
 
   private constructor(engine: Engine, name: string, shell: Shell, folder: string, engineFolder: string) {
     this.#engine = engine;
@@ -161,7 +161,7 @@ export class Disks {
    */
   async replace(server: ServerName): Promise<string> {
     const disk = `${this.#folder}/${server}`;
-    const mark = `.zabcheck-disk-${++this.#replaced}`;
+    const mark = `.zabcheck-disk-${++this.#replacementCount}`;
     // A second attempt finds the old device without its holder.
     const replace = `cp ${disk}.img ${disk}.next && { kill $(cat ${disk}.img.holder) 2>/dev/null; true; } &&
       mv ${disk}.next ${disk}.img && attach_disk ${disk}.img && ln -sfn $loop ${disk}.device`;
@@ -185,7 +185,7 @@ export class Disks {
 
   async #runOnDisk(server: ServerName, command: string, what: string): Promise<string> {
     const device = `${this.#folder}/${server}.device`;
-    return await runOrThrow(this.#shell, mounted(device, command), `${what} the disk of ${server}`);
+    return await runOrThrow(this.#shell, whileMounted(device, command), `${what} the disk of ${server}`);
   }
 
   /** The servers' containers and volumes must be removed first. */

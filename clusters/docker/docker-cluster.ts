@@ -31,7 +31,7 @@ import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
 import { askAnother } from "./administrator.ts";
-import { all } from "./all.ts";
+import { inParallel } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
 import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
 import { DiskWatch } from "./disk-watch.ts";
@@ -44,7 +44,7 @@ import { type DockerFailpoints, openFailpoints, sitesOfImage } from "./failpoint
 import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
-  entries,
+  faultEntries,
   diskFaultHits,
   hasHeld,
   hasReached,
@@ -115,7 +115,7 @@ export class DockerCluster implements Cluster {
   readonly #quorumView: QuorumView;
   readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
-  readonly #prepared = new Set<Preparation>();
+  readonly #preparations = new Set<Preparation>();
   /** A probe tests whether this machine can inject a fault, and yields the reason if not. Each runs once. */
   readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined> | undefined>();
   #probeEnvironment: Promise<ProbeEnvironment> | undefined;
@@ -190,12 +190,12 @@ export class DockerCluster implements Cluster {
 
   #settings(): Settings {
     const { configuration, settings } = this.#options;
-    const holdsMessages = this.#prepared.has("messages");
+    const holdsMessages = this.#preparations.has("messages");
     return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
   }
 
   get spares(): readonly ServerName[] {
-    return this.#prepared.has("spare") ? [serverName(this.servers.length + 1)] : [];
+    return this.#preparations.has("spare") ? [serverName(this.servers.length + 1)] : [];
   }
 
   get clocksAhead(): ClockReading | undefined {
@@ -215,14 +215,14 @@ export class DockerCluster implements Cluster {
       return { supported: false, reason: "it is made for ZooKeeper's servers" };
     if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
       return { supported: false, reason: "TLS hides the messages between the servers" };
-    const entry = entries[kind];
-    const place = await (this.#probeEnvironment ??= this.#createProbeEnvironment());
-    const whyUnsupported = entry.whyUnsupported?.(place);
+    const entry = faultEntries[kind];
+    const environment = await (this.#probeEnvironment ??= this.#createProbeEnvironment());
+    const whyUnsupported = entry.whyUnsupported?.(environment);
     if (whyUnsupported !== undefined) return { supported: false, reason: whyUnsupported };
-    if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(place));
+    if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(environment));
     const reason = await this.#probes.get(entry.probe);
     if (reason !== undefined) return { supported: false, reason, isMachineLimit: true };
-    if (this.#state !== "made" && entry.needs !== undefined && !this.#prepared.has(entry.needs)) {
+    if (this.#state !== "made" && entry.needs !== undefined && !this.#preparations.has(entry.needs)) {
       return { supported: false, reason: "the ensemble was not prepared for it before its start" };
     }
     return { supported: true, how: entry.how };
@@ -231,11 +231,11 @@ export class DockerCluster implements Cluster {
   async prepare(kinds: readonly FaultKind[]): Promise<void> {
     if (this.#state !== "made")
       throw new OperationError("state", "the cluster was started", "prepare it before");
-    await all(kinds, async (kind) => {
+    await inParallel(kinds, async (kind) => {
       const support = await this.supports(kind);
-      if (!support.supported) throw refused(kind, support.reason);
-      const { needs } = entries[kind];
-      if (needs !== undefined) this.#prepared.add(needs);
+      if (!support.supported) throw unsupportedFault(kind, support.reason);
+      const { needs } = faultEntries[kind];
+      if (needs !== undefined) this.#preparations.add(needs);
       if (needs === "messages") this.#ensureInterposer();
     });
   }
@@ -311,7 +311,7 @@ export class DockerCluster implements Cluster {
   }
 
   async #startServers(): Promise<void> {
-    await all(this.#members, async (member) => {
+    await inParallel(this.#members, async (member) => {
       await member.openSide();
       const { clocksAhead } = this.#entrance.requireTunnel();
       if (this.#diskRecord !== undefined)
@@ -319,9 +319,11 @@ export class DockerCluster implements Cluster {
     });
     // A connection that is made before the interposer exists would bypass it.
     await this.#interposer?.start(this.#interposedServers());
-    if (this.#prepared.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
-    const waiting = this.servers.map((name) => this.#member(name)).filter(({ started }) => !started);
-    await all(waiting, (member) => member.startServer());
+    if (this.#preparations.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
+    const waitingServers = this.servers
+      .map((name) => this.#member(name))
+      .filter(({ wasStarted }) => !wasStarted);
+    await inParallel(waitingServers, (member) => member.startServer());
   }
 
   /**
@@ -338,10 +340,10 @@ export class DockerCluster implements Cluster {
 
   /** Creates the network and the disks, and then the containers that use them. No server runs yet. */
   async #create(): Promise<void> {
-    const place = await this.#createProbeEnvironment();
-    const labels = place.labels;
-    for (const [i, image] of place.images.entries()) {
-      const release = place.releases[i];
+    const environment = await this.#createProbeEnvironment();
+    const labels = environment.labels;
+    for (const [i, image] of environment.images.entries()) {
+      const release = environment.releases[i];
       if (release !== undefined) this.#releases.set(image, release);
     }
 
@@ -352,11 +354,11 @@ export class DockerCluster implements Cluster {
     // The gateway has the first address. The members follow, and then the entrance.
     const addressOf = (index: number): string => addressIn(network.subnet, index + 2);
     const entrance = addressOf(names.length);
-    const planned = await planMembers({
+    const plannedMembers = await planMembers({
       engine: this.#engine,
       options: this.#options,
       settings: this.#settings(),
-      place,
+      environment,
       run: this.run,
       network: name,
       names,
@@ -365,15 +367,21 @@ export class DockerCluster implements Cluster {
       addressOf,
       ownRules: (server) => this.#failpoints?.rulesOf(server, entrance) ?? "",
       disks: this.#disks,
-      prepared: this.#prepared,
+      preparations: this.#preparations,
       messages: this.#interposer !== undefined,
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
-    this.#members = planned.members;
-    const offered = this.#failpoints === undefined ? [] : [this.#failpoints.port];
-    const plan = { run: this.run, toolsImage: this.#images.tools, network: name, address: entrance, offered };
+    this.#members = plannedMembers.members;
+    const offeredPorts = this.#failpoints === undefined ? [] : [this.#failpoints.port];
+    const plan = {
+      run: this.run,
+      toolsImage: this.#images.tools,
+      network: name,
+      address: entrance,
+      offeredPorts,
+    };
     const enter = (): Promise<void> => this.#entrance.open(this.#engine, plan, this.#members);
-    await all([planned.create, enter], (step) => step());
+    await inParallel([plannedMembers.create, enter], (step) => step());
   }
 
   async #createNetworkAndDisks(
@@ -385,7 +393,7 @@ export class DockerCluster implements Cluster {
     // Waits for both before it throws, so that the cleanup misses nothing.
     const [network, disks] = await Promise.allSettled([
       createNetwork(this.#engine, { name, labels, ...(subnet === undefined ? {} : { subnet }) }),
-      this.#prepared.has("disks") ? this.#makeDisks(labels, servers) : undefined,
+      this.#preparations.has("disks") ? this.#makeDisks(labels, servers) : undefined,
     ]);
     if (network.status === "rejected") throw network.reason;
     if (disks.status === "rejected") throw disks.reason;
@@ -407,7 +415,7 @@ export class DockerCluster implements Cluster {
   }
 
   async #createProbeEnvironment(): Promise<ProbeEnvironment> {
-    const { servers: images, other, tools } = this.#images;
+    const { servers: images, upgrade, tools } = this.#images;
     const releases = await Promise.all(
       images.map(
         async (image) => (await findImage(this.#engine, image))?.labels[releaseLabel] ?? releaseOfTag(image),
@@ -418,7 +426,7 @@ export class DockerCluster implements Cluster {
       labels: temporaryLabels(this.run),
       toolsImage: tools,
       images,
-      otherImage: other,
+      upgradeImage: upgrade,
       voters: this.voters.length,
       releases,
     };
@@ -460,7 +468,7 @@ export class DockerCluster implements Cluster {
 
   async apply(fault: Fault): Promise<AppliedFault> {
     const support = await this.supports(fault.kind);
-    if (!support.supported) throw refused(fault.kind, support.reason);
+    if (!support.supported) throw unsupportedFault(fault.kind, support.reason);
     return await this.#faults.apply(fault);
   }
 
@@ -471,8 +479,8 @@ export class DockerCluster implements Cluster {
 
   async collect(directory: string): Promise<void> {
     const servers = new Set(this.servers);
-    const started = this.#members.filter((member) => servers.has(member.name) || member.started);
-    await all(started, (member) => member.collect(`${directory}/${member.name}`));
+    const started = this.#members.filter((member) => servers.has(member.name) || member.wasStarted);
+    await inParallel(started, (member) => member.collect(`${directory}/${member.name}`));
   }
 
   async restore(plans: readonly PlannedRestore[], directory: string): Promise<void> {
@@ -485,8 +493,8 @@ export class DockerCluster implements Cluster {
         jvmFlags: this.#options.jvmFlags,
         mutantRules: this.#mutantRules,
       };
-      const own = plans.filter((plan) => imageOf(plan) === image);
-      await restoreSnapshots(this.#engine, build, own, directory);
+      const ownRestores = plans.filter((plan) => imageOf(plan) === image);
+      await restoreSnapshots(this.#engine, build, ownRestores, directory);
     }
   }
 
@@ -498,7 +506,7 @@ export class DockerCluster implements Cluster {
     this.#failpoints?.close();
     // This waits for a fault that is being applied. Containers go first: they use the disks and the network.
     await this.#faults.inTurn(async () => {
-      await all([this.#entrance, ...this.#members], (part) => part.remove());
+      await inParallel([this.#entrance, ...this.#members], (part) => part.remove());
       await this.#disks?.remove();
       if (this.#network !== undefined) await removeNetwork(this.#engine, this.#network);
       this.#journal.close();
@@ -521,7 +529,7 @@ export class DockerCluster implements Cluster {
   #createQuorumView(): QuorumView {
     return {
       // A spare counts only while it runs.
-      members: () => this.#members.filter((member, i) => i < this.servers.length || !member.killed),
+      members: () => this.#members.filter((member, i) => i < this.servers.length || !member.isKilled),
       voters: () => this.voters,
       needsLeader: this.kind === "docker" && this.voters.length > 1,
       status: (member) => this.#entrance.statusOf(member.name),
@@ -530,7 +538,7 @@ export class DockerCluster implements Cluster {
         const dead = faults.filter(({ kind }) => kind === "kill" || kind === "pause" || kind === "power-cut");
         return new Set(dead.flatMap((fault) => ("servers" in fault ? fault.servers : [])));
       },
-      faulty: () => this.#faults.touched(),
+      faulty: () => this.#faults.affectedServers(),
     };
   }
 
@@ -542,7 +550,7 @@ export class DockerCluster implements Cluster {
         return disks();
       },
       voters: this.voters,
-      otherImage: this.#images.other,
+      upgradeImage: this.#images.upgrade,
       member: (server) => this.#member(server),
       addressOf: (server) => this.#member(server).plan.address,
       inForce: () => this.#faults.inForce(),
@@ -551,8 +559,8 @@ export class DockerCluster implements Cluster {
       inTurn: (work) => this.#faults.inTurn(work),
       roles: () => this.roles(),
       awaitServing: (server, timeoutMs) => this.#awaitServing(this.#member(server), timeoutMs),
-      ask: (request, except, timeoutMs) => askAnother(this, request, except, timeoutMs),
-      repaired: (repair) => this.#repairs.push(repair),
+      requestAsAdmin: (request, except, timeoutMs) => askAnother(this, request, except, timeoutMs),
+      recordRepair: (repair) => this.#repairs.push(repair),
     };
   }
 
@@ -571,7 +579,7 @@ export class DockerCluster implements Cluster {
   }
 }
 
-function refused(kind: FaultKind, reason: string): OperationError {
+function unsupportedFault(kind: FaultKind, reason: string): OperationError {
   return new OperationError(
     "fault",
     `the fault ${kind} cannot be injected: ${reason}`,

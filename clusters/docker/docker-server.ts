@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
-import { all } from "./all.ts";
+import { inParallel } from "./all.ts";
 import { filesOf } from "./archive.ts";
 import { ContainerFiles, type FilesByPath } from "./container-files.ts";
 import { logOf, saveLog } from "./container-log.ts";
@@ -63,19 +63,19 @@ export class DockerServer {
   #side: Container | undefined;
   #server: Container | undefined;
   /** Earlier containers of the server, with other images. Their logs belong to the server, too. */
-  readonly #former: Container[] = [];
+  readonly #formerContainers: Container[] = [];
   #shell: Shell | undefined;
   /** The variant of iptables-restore that works in the side container, if any. */
   #filterProgram: string | undefined;
   /** The filter's rules that are in force. */
-  #table: string;
+  #filterTable: string;
   readonly #tracers: Tracers;
   /** The files with which it was created. */
   #initialFiles: FilesByPath = {};
   /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
-  killed = true;
+  isKilled = true;
   /** True if it was ever started. */
-  started = false;
+  wasStarted = false;
   /** A thread can have only one tracer, so this pauses while a fault traces the server. */
   diskWatch: DiskWatch | undefined;
 
@@ -85,7 +85,7 @@ export class DockerServer {
     this.files = new ContainerFiles(engine, plan, () => this.#existingServer());
     this.images = [plan.image];
     this.#tracers = new Tracers(engine, plan);
-    this.#table = tableOf(openFilter, plan.slowLinks);
+    this.#filterTable = tableOf(openFilter, plan.slowLinks);
   }
 
   get name(): ServerName {
@@ -123,7 +123,7 @@ export class DockerServer {
     const { plan } = this;
     this.#initialFiles = files;
     try {
-      await all(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
+      await inParallel(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
       this.#side = await this.#engine.createContainer(sideOptions(plan));
       await this.#side.putArchive(tools, { path: "/" });
       await this.#side.start();
@@ -135,9 +135,9 @@ export class DockerServer {
   }
 
   async startServer(): Promise<void> {
-    await this.#act("start", (server) => server.start());
-    this.killed = false;
-    this.started = true;
+    await this.#changeState("start", (server) => server.start());
+    this.isKilled = false;
+    this.wasStarted = true;
     await this.#watchDisk();
   }
 
@@ -154,24 +154,24 @@ export class DockerServer {
     // before the signal comes.
     if (this.#tracers.size > 0) await this.pauseServer();
     await Promise.all([
-      this.#act("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
+      this.#changeState("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
       this.#tracers.endAll(),
     ]);
-    this.killed = true;
+    this.isKilled = true;
   }
 
   /** Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not react. */
   async stopServer(): Promise<void> {
-    await this.#act("stop", (server) => server.stop({ t: 5 }));
-    this.killed = true;
+    await this.#changeState("stop", (server) => server.stop({ t: 5 }));
+    this.isKilled = true;
   }
 
   async pauseServer(): Promise<void> {
-    await this.#act("pause", (server) => server.pause());
+    await this.#changeState("pause", (server) => server.pause());
   }
 
   async unpauseServer(): Promise<void> {
-    await this.#act("unpause", (server) => server.unpause());
+    await this.#changeState("unpause", (server) => server.unpause());
   }
 
   /**
@@ -182,8 +182,8 @@ export class DockerServer {
     const former = this.#existingServer();
     try {
       const files = filesOf(await former.getArchive({ path: "/conf" }), isConfiguration);
-      await former.rename({ name: `${this.serverContainer}-before-${this.#former.length + 1}` });
-      this.#former.push(former);
+      await former.rename({ name: `${this.serverContainer}-before-${this.#formerContainers.length + 1}` });
+      this.#formerContainers.push(former);
       this.images.push(image);
       this.#server = await this.#engine.createContainer(serverOptions(this.plan, image));
       // The volume outlives the container. Key stores and Byteman's agent do not.
@@ -196,11 +196,11 @@ export class DockerServer {
 
   /** Limits the server to a share of one processor; undefined removes the limit. */
   async limitProcessor(share: number | undefined): Promise<void> {
-    await this.#act("limit the processor of", (server) => server.update(processorLimit(share)));
+    await this.#changeState("limit the processor of", (server) => server.update(processorLimit(share)));
   }
 
   /** Succeeds if the server is already in the requested state. */
-  async #act(what: string, action: (server: Container) => Promise<unknown>): Promise<void> {
+  async #changeState(what: string, action: (server: Container) => Promise<unknown>): Promise<void> {
     try {
       await action(this.#existingServer());
     } catch (error) {
@@ -248,7 +248,7 @@ export class DockerServer {
 
   async setFilter(filter: PacketFilter): Promise<void> {
     const table = tableOf(filter, this.plan.slowLinks);
-    if (table === this.#table) return;
+    if (table === this.#filterTable) return;
     if (this.#filterProgram === undefined) {
       throw new OperationError(
         "packet-filter",
@@ -257,7 +257,7 @@ export class DockerServer {
       );
     }
     await setPacketFilter(this.side, this.#filterProgram, table);
-    this.#table = table;
+    this.#filterTable = table;
   }
 
   /** True if the kernel drops, resets or marks any packets to or from the server. */
@@ -333,7 +333,7 @@ export class DockerServer {
   /** Everything that the server wrote to its standard output and error since it was created. */
   async log(tail?: number): Promise<string> {
     try {
-      const containers = [...this.#former, this.#existingServer()];
+      const containers = [...this.#formerContainers, this.#existingServer()];
       const logs = await Promise.all(containers.map((container) => logOf(container, tail)));
       return logs.join("");
     } catch (error) {
@@ -371,7 +371,8 @@ export class DockerServer {
     const log = join(folder, "server.log");
     writeFileSync(log, "");
     try {
-      for (const container of [...this.#former, this.#existingServer()]) await saveLog(container, log);
+      for (const container of [...this.#formerContainers, this.#existingServer()])
+        await saveLog(container, log);
     } catch (error) {
       rmSync(log);
       throw engineFailure(`read the log of ${this.name}`, error);
@@ -386,7 +387,7 @@ export class DockerServer {
     await this.diskWatch?.end();
     await this.#tracers.remove();
     await removeContainer(this.#engine, this.serverContainer);
-    for (const former of this.#former) await removeContainer(this.#engine, former.id);
+    for (const former of this.#formerContainers) await removeContainer(this.#engine, former.id);
     await removeContainer(this.#engine, this.sideContainer);
     await Promise.all(folders.map((folder) => removeVolume(this.#engine, volumeOf(this.plan, folder))));
   }

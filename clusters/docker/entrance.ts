@@ -3,7 +3,7 @@ import type { ClockReading, ClusterClient, ConnectOptions, ConnectResult, Endpoi
 import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import type { Tunnel } from "../tunnel/tunnel.ts";
-import { all } from "./all.ts";
+import { inParallel } from "./all.ts";
 import { clientPort } from "./configuration.ts";
 import type { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
@@ -19,7 +19,7 @@ export interface EntrancePlan {
   readonly network: string;
   readonly address: string;
   /** The ports of this machine that the servers can reach at that address. */
-  readonly offered: readonly number[];
+  readonly offeredPorts: readonly number[];
 }
 
 /** Where the connections of all clients enter the servers' network. No fault affects its address. */
@@ -27,7 +27,7 @@ export class Entrance {
   readonly #options: DockerClusterOptions;
   readonly #clients = new Set<ClusterClient>();
   /** For each member: where programs on this machine reach its client port, and a system's other ports. */
-  readonly #forwarded = new Map<ServerName, readonly Endpoint[]>();
+  readonly #forwardedPorts = new Map<ServerName, readonly Endpoint[]>();
   #container: TunnelContainer | undefined;
 
   constructor(options: DockerClusterOptions) {
@@ -42,7 +42,7 @@ export class Entrance {
   /** Starts its container, and forwards ports of this machine to the members. Throws OperationError. */
   async open(
     engine: Engine,
-    { run, toolsImage, network, address, offered }: EntrancePlan,
+    { run, toolsImage, network, address, offeredPorts }: EntrancePlan,
     members: readonly DockerServer[],
   ): Promise<void> {
     const container = {
@@ -52,12 +52,15 @@ export class Entrance {
       HostConfig: { NetworkMode: network },
       NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
     };
-    this.#container = await startTunnelContainer(engine, container, offered, address);
+    this.#container = await startTunnelContainer(engine, container, offeredPorts, address);
     const { tunnel } = this.#container;
     const { system } = this.#options;
     const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
     for (const { name, plan } of members)
-      this.#forwarded.set(name, await all(ports, (port) => tunnel.forward({ host: plan.address, port })));
+      this.#forwardedPorts.set(
+        name,
+        await inParallel(ports, (port) => tunnel.forward({ host: plan.address, port })),
+      );
   }
 
   /** Throws OperationError if the tunnel has ended. The servers would look dead, and get the blame. */
@@ -103,8 +106,8 @@ export class Entrance {
   endpoints(servers: readonly ServerName[]): ReadonlyMap<ServerName, Endpoint> {
     const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
     return new Map(
-      suffixes.flatMap((suffix, at) =>
-        servers.map((name) => [name + suffix, this.#forwarded.get(name)![at]!] as const),
+      suffixes.flatMap((suffix, index) =>
+        servers.map((name) => [name + suffix, this.#forwardedPorts.get(name)![index]!] as const),
       ),
     );
   }
@@ -113,7 +116,7 @@ export class Entrance {
   async statusOf(server: ServerName): Promise<ServerStatus | undefined> {
     const { system } = this.#options;
     this.requireTunnel();
-    const endpoint = this.#forwarded.get(server)![0]!;
+    const endpoint = this.#forwardedPorts.get(server)![0]!;
     if (system === undefined) return statusOf(endpoint);
     const role = await system.role(endpoint);
     return role === "none" ? undefined : { role, zxid: undefined, release: undefined };

@@ -2,8 +2,8 @@ import { OperationError } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
 import { type Fault, serversOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
-import { all } from "./all.ts";
-import { entries, type DockerEnsemble, mechanismsInOrder } from "./faults/index.ts";
+import { inParallel } from "./all.ts";
+import { faultEntries, type DockerEnsemble, mechanismsInOrder } from "./faults/index.ts";
 import { lifecycle } from "./faults/lifecycle.ts";
 import type { UndoJournal, UndoStep } from "./undo-journal.ts";
 
@@ -48,7 +48,7 @@ export class FaultControl {
   }
 
   /** The servers that need not serve now. */
-  touched(): ReadonlySet<ServerName> {
+  affectedServers(): ReadonlySet<ServerName> {
     return new Set(this.unfinished().flatMap(serversOf));
   }
 
@@ -59,14 +59,14 @@ export class FaultControl {
     return await result;
   }
 
-  async apply(wanted: Fault): Promise<AppliedFault> {
-    const fault = { ...wanted };
+  async apply(wantedFault: Fault): Promise<AppliedFault> {
+    const fault = { ...wantedFault };
     // Throws for an unknown server, before anything is written to the journal.
     for (const server of serversOf(fault)) this.#ensemble.member(server);
     const active = await this.inTurn(() => this.#begin(fault));
     try {
       if (active.failure !== undefined) throw active.failure;
-      active.injecting = entries[fault.kind].inject?.(fault, this.#ensemble) ?? Promise.resolve();
+      active.injecting = faultEntries[fault.kind].inject?.(fault, this.#ensemble) ?? Promise.resolve();
       await active.injecting;
     } catch (error) {
       // A fault that cannot be applied completely is undone. If that fails too, `heal` tries again.
@@ -78,7 +78,7 @@ export class FaultControl {
 
   /** Throws OperationError "fault" if nothing was done, so that nothing has to be undone. */
   async #begin(fault: Fault): Promise<Active> {
-    const reason = await entries[fault.kind].refuse?.(fault, this.#ensemble);
+    const reason = await faultEntries[fault.kind].refuse?.(fault, this.#ensemble);
     if (reason !== undefined) {
       throw new OperationError(
         "fault",
@@ -136,7 +136,7 @@ export class FaultControl {
     // The steps notice that the fault is no longer in force, and stop as soon as possible.
     await active.injecting?.catch(() => undefined);
     if (this.#stopped) return;
-    await entries[active.fault.kind].revert?.(active.fault, this.#ensemble);
+    await faultEntries[active.fault.kind].revert?.(active.fault, this.#ensemble);
     if (this.#stopped) return;
     this.#journal.undone(active.number);
     this.#unfinished.delete(active);
@@ -144,9 +144,9 @@ export class FaultControl {
 
   /** Brings the fault's servers into the state that the faults in force demand. */
   async #reconcile(fault: Fault): Promise<void> {
-    const { mechanisms } = entries[fault.kind];
+    const { mechanisms } = faultEntries[fault.kind];
     const inForce = this.inForce();
-    await all(serversOf(fault), async (server) => {
+    await inParallel(serversOf(fault), async (server) => {
       const member = this.#ensemble.member(server);
       for (const mechanism of mechanismsInOrder) {
         if (mechanisms.includes(mechanism)) await mechanism.reconcile(member, inForce, this.#ensemble);
@@ -156,7 +156,7 @@ export class FaultControl {
 
   /** A fault with several steps may leave a server dead between two of them. */
   #undoOf(fault: Fault): readonly UndoStep[] {
-    const { mechanisms } = entries[fault.kind];
+    const { mechanisms } = faultEntries[fault.kind];
     const undone = mechanisms.length === 0 ? [lifecycle] : mechanisms;
     return serversOf(fault).flatMap((server) =>
       undone.flatMap((mechanism) => mechanism.undo(this.#ensemble.member(server), fault)),

@@ -1,7 +1,7 @@
 import type { ServerName } from "../../model/server-names.ts";
 import { bundleProgram } from "../bundle-program.ts";
 import { relayPath } from "../interposer/interposer.ts";
-import { all } from "./all.ts";
+import { inParallel } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
 import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
@@ -24,12 +24,12 @@ import type { DockerClusterOptions } from "./options.ts";
 const memoryBytesDefault = 768 * 2 ** 20;
 const noMemoryLimit = 0;
 
-export interface MembersWanted {
+export interface MembersRequest {
   readonly engine: Engine;
   readonly options: DockerClusterOptions;
   /** For zoo.cfg. */
   readonly settings: Settings;
-  readonly place: ProbeEnvironment;
+  readonly environment: ProbeEnvironment;
   readonly run: string;
   readonly network: string;
   /** The voters, then the observers, then the spares. A spare is a server that reconfig may add later. */
@@ -40,7 +40,7 @@ export interface MembersWanted {
   /** The Byteman rules that only this server has. */
   ownRules(server: ServerName): string;
   readonly disks: Disks | undefined;
-  readonly prepared: ReadonlySet<Preparation>;
+  readonly preparations: ReadonlySet<Preparation>;
   /** True if the messages between servers are watched. */
   readonly messages: boolean;
 }
@@ -51,56 +51,56 @@ export interface PlannedMembers {
   create(): Promise<void>;
 }
 
-export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers> {
-  const { engine, names, options, place, prepared } = wanted;
+export async function planMembers(request: MembersRequest): Promise<PlannedMembers> {
+  const { engine, names, options, environment, preparations } = request;
   // A rootless Engine may have no memory controller. Podman then refuses a limit.
   const { MemoryLimit } = (await engine.info()) as { readonly MemoryLimit?: boolean };
   const memoryBytes = MemoryLimit === false ? noMemoryLimit : (options.memoryBytes ?? memoryBytesDefault);
 
-  const sideTools = await packSideTools(wanted);
-  const needsServerTools = prepared.has("false-clock") || options.bytemanRules !== undefined;
-  const toolFiles = needsServerTools ? await serverTools(engine, place.toolsImage) : {};
+  const sideTools = await packSideTools(request);
+  const needsServerTools = preparations.has("false-clock") || options.bytemanRules !== undefined;
+  const toolFiles = needsServerTools ? await serverTools(engine, environment.toolsImage) : {};
 
-  const peers = names.map((name, index) => ({ name, address: wanted.addressOf(index) }));
+  const peers = names.map((name, index) => ({ name, address: request.addressOf(index) }));
   const planned = names.map((_, index) => {
     // A system other than ZooKeeper, such as etcd, brings its own command and files.
     const systemServer = options.system?.server(index, peers);
-    const plan = { ...planMember(wanted, index), memoryBytes, command: systemServer?.command };
+    const plan = { ...planMember(request, index), memoryBytes, command: systemServer?.command };
     return { member: new DockerServer(engine, plan), systemServer };
   });
 
   return {
     members: planned.map(({ member }) => member),
     create: async () => {
-      await all(planned, ({ member, systemServer }) => {
+      await inParallel(planned, ({ member, systemServer }) => {
         if (systemServer !== undefined) return member.create(systemServer.files ?? {}, sideTools);
-        return member.create({ ...serverFiles(wanted, member), ...toolFiles }, sideTools);
+        return member.create({ ...serverFiles(request, member), ...toolFiles }, sideTools);
       });
     },
   };
 }
 
-function planMember(wanted: MembersWanted, index: number): Omit<MemberPlan, "memoryBytes" | "command"> {
-  const { options, place, prepared } = wanted;
-  const name = wanted.names[index]!;
-  const hasFalseClock = prepared.has("false-clock");
+function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "memoryBytes" | "command"> {
+  const { options, environment, preparations } = request;
+  const name = request.names[index]!;
+  const hasFalseClock = preparations.has("false-clock");
   return {
     name,
     number: index + 1,
     id: myidOf(index, options),
-    run: wanted.run,
-    labels: place.labels,
-    network: wanted.network,
-    address: wanted.addressOf(index),
+    run: request.run,
+    labels: environment.labels,
+    network: request.network,
+    address: request.addressOf(index),
     // A spare has no image of its own. It gets that of the first server.
-    image: place.images[index] ?? place.images[0]!,
-    toolsImage: place.toolsImage,
+    image: environment.images[index] ?? environment.images[0]!,
+    toolsImage: environment.toolsImage,
     jvmFlags: options.jvmFlags ?? [],
     environment: hasFalseClock ? falseClockEnvironment : [],
     user: hasFalseClock ? falseClockUser : undefined,
-    slowLinks: prepared.has("slow-links"),
-    messages: wanted.messages,
-    disk: wanted.disks?.deviceOf(name),
+    slowLinks: preparations.has("slow-links"),
+    messages: request.messages,
+    disk: request.disks?.deviceOf(name),
   };
 }
 
@@ -109,38 +109,38 @@ function myidOf(index: number, { firstId = 1 }: DockerClusterOptions): number {
 }
 
 /** The archive of programs that run in a side container. */
-async function packSideTools({ prepared, messages }: MembersWanted): Promise<Buffer> {
+async function packSideTools({ preparations, messages }: MembersRequest): Promise<Buffer> {
   const tools: Record<string, string> = {};
-  if (prepared.has("slow-links")) tools["zabcheck/slow-links.pl"] = toolText("slow-links.pl");
+  if (preparations.has("slow-links")) tools["zabcheck/slow-links.pl"] = toolText("slow-links.pl");
   if (messages) tools[relayPath.slice(1)] = await bundleProgram("interposer/relay-main");
   return archiveOf(tools);
 }
 
 /** The files of a ZooKeeper server's container, by path without a leading slash. */
-function serverFiles(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
-  const { prepared, options } = wanted;
+function serverFiles(request: MembersRequest, member: DockerServer): Record<string, string | Buffer> {
+  const { preparations, options } = request;
   const { id, disk } = member.plan;
   // Only /data is on the disk that faults hit, so the logs must go there too.
-  const settings = disk === undefined ? wanted.settings : { ...wanted.settings, dataLogDir: "/data" };
-  const peers = peersKnownTo(id, wanted);
+  const settings = disk === undefined ? request.settings : { ...request.settings, dataLogDir: "/data" };
+  const peers = peersKnownTo(id, request);
   const { type } = peers.find((peer) => peer.id === id)!;
 
-  const files = prepared.has("spare")
+  const files = preparations.has("spare")
     ? dynamicConfigurationOf(peers, settings, type)
     : { "conf/zoo.cfg": configurationOf(peers, settings, type) };
-  if (prepared.has("false-clock")) Object.assign(files, falseClockFiles);
+  if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
   if (options.bytemanRules !== undefined)
-    files[bytemanRulesFile] = `${options.bytemanRules}\n${wanted.ownRules(member.name)}`;
+    files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
 }
 
 /** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */
-function peersKnownTo(id: number, wanted: MembersWanted): readonly Peer[] {
-  const { names, voters, spares, options } = wanted;
+function peersKnownTo(id: number, request: MembersRequest): readonly Peer[] {
+  const { names, voters, spares, options } = request;
   const firstSpare = names.length - spares;
   const peers = names.map((_, i): Peer => ({
     id: myidOf(i, options),
-    address: wanted.addressOf(i),
+    address: request.addressOf(i),
     type: i >= voters && i < firstSpare ? "observer" : "participant",
   }));
   return peers.filter((peer, i) => i < firstSpare || peer.id === id);

@@ -51,16 +51,21 @@ export async function statusOf(where: {
 /**
  * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses.
  * Throws OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no
- * fault killed it. `starting` is true at the ensemble's first start, and only changes what the errors say.
+ * fault killed it. `isFirstStart` is true at the ensemble's first start, and only changes what the errors
+ * say.
  */
-export async function awaitQuorum(view: QuorumView, timeoutMs: number, starting: boolean): Promise<Statuses> {
+export async function awaitQuorum(
+  view: QuorumView,
+  timeoutMs: number,
+  isFirstStart: boolean,
+): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;
   for (let round = 0; ; round++) {
     const statuses = await statusesOf(view);
     if (view.needsLeader) refuseStandalone(view, statuses);
     if (isQuorum(statuses, new Set(view.voters()), view.faulty())) return statuses;
-    if ((round + 1) % pollsPerLivenessCheck === 0) await assertAlive(view, starting);
-    if (performance.now() > deadline) throw await noQuorum(view, timeoutMs, statuses, starting);
+    if ((round + 1) % pollsPerLivenessCheck === 0) await assertAlive(view, isFirstStart);
+    if (performance.now() > deadline) throw await noQuorum(view, timeoutMs, statuses, isFirstStart);
     await sleep(pollMs);
   }
 }
@@ -101,46 +106,48 @@ function refuseStandalone(view: QuorumView, statuses: Statuses): void {
 export async function exitedServers(view: QuorumView): Promise<readonly ServerName[]> {
   const members = view.members();
   const states = await Promise.all(members.map((member) => member.state()));
-  return members.filter((_, at) => !states[at]!.running).map(({ name }) => name);
+  return members.filter((_, index) => !states[index]!.running).map(({ name }) => name);
 }
 
-async function assertAlive(view: QuorumView, starting: boolean): Promise<void> {
+async function assertAlive(view: QuorumView, isFirstStart: boolean): Promise<void> {
   const faulty = view.faulty();
   for (const member of view.members()) {
-    if (member.killed || faulty.has(member.name)) continue;
+    if (member.isKilled || faulty.has(member.name)) continue;
     const { running, exitCode, outOfMemory } = await member.state();
     if (running) continue;
     const why = outOfMemory ? "out of memory" : `exit code ${exitCode}`;
-    const when = starting ? " at its start" : "";
+    const when = isFirstStart ? " at its start" : "";
     throw new OperationError(
       "server-died",
-      `${member.name} (${member.image}) exited unexpectedly${when}, ${why}; ${await quoteLog(member, starting)}`,
-      starting
+      `${member.name} (${member.image}) exited unexpectedly${when}, ${why}; ${await quoteLog(member, isFirstStart)}`,
+      isFirstStart
         ? "is a setting wrong, or does the image not keep the official image's contract (/conf/zoo.cfg, /data/myid)?"
         : "its whole log is in the run's folder",
     );
   }
 }
 
-async function quoteLog(member: DockerServer, starting: boolean): Promise<string> {
-  return starting ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
+async function quoteLog(member: DockerServer, isFirstStart: boolean): Promise<string> {
+  return isFirstStart ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
 }
 
 async function noQuorum(
   view: QuorumView,
   timeoutMs: number,
   statuses: Statuses,
-  starting: boolean,
+  isFirstStart: boolean,
 ): Promise<OperationError> {
   const roles = [...statuses].map(([server, status]) => `${server} ${status?.role ?? "silent"}`).join(", ");
   const allSilent = [...statuses.values()].every((status) => status === undefined);
   const members = view.members();
   const member = members.find(({ name }) => (statuses.get(name)?.role ?? "none") === "none") ?? members[0]!;
-  const reason = await quoteLog(member, starting);
-  const hint = starting ? "is a setting wrong, or is the machine overloaded?" : "is the machine overloaded?";
+  const reason = await quoteLog(member, isFirstStart);
+  const hint = isFirstStart
+    ? "is a setting wrong, or is the machine overloaded?"
+    : "is the machine overloaded?";
   return new OperationError(
     "no-quorum",
     `not every server joined a quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
-    allSilent && starting ? contractHint : hint,
+    allSilent && isFirstStart ? contractHint : hint,
   );
 }

@@ -16,9 +16,9 @@ const subnets: fc.Arbitrary<Subnet> = fc
 
 /** The slow twin, which compares ranges of numbers. */
 function overlapAsRanges(a: Subnet, b: Subnet): boolean {
-  const range = ({ first, bits }: Subnet): [number, number] => {
-    const from = first >>> 0;
-    return [from, from + 2 ** (32 - bits) - 1];
+  const range = ({ firstAddress, prefixBits }: Subnet): [number, number] => {
+    const from = firstAddress >>> 0;
+    return [from, from + 2 ** (32 - prefixBits) - 1];
   };
   const [[aFrom, aTo], [bFrom, bTo]] = [range(a), range(b)];
   return aFrom <= bTo && bFrom <= aTo;
@@ -49,7 +49,7 @@ describe("subnets", () => {
   test("are found if and only if they overlap none in use, wherever the search begins", () => {
     const used = fc.array(
       fc.oneof(
-        subnets.filter(({ bits }) => bits > 0),
+        subnets.filter(({ prefixBits }) => prefixBits > 0),
         fc.constantFrom("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16").map((text) => parseSubnet(text)!),
       ),
       { maxLength: 6 },

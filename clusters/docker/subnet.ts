@@ -6,36 +6,36 @@ import { type Engine, engineFailure, reasonOf } from "./engine.ts";
 
 /** A range of IPv4 addresses: its first address as a number, and the number of fixed leading bits. */
 export interface Subnet {
-  readonly first: number;
-  readonly bits: number;
+  readonly firstAddress: number;
+  readonly prefixBits: number;
 }
 
 /** Reads "10.1.2.0/24"; undefined if it is not valid. Clears the bits after the prefix. */
 export function parseSubnet(text: string): Subnet | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text);
   if (match === null) return undefined;
-  const [a, b, c, d, bits] = match.slice(1).map(Number) as [number, number, number, number, number];
-  if (Math.max(a, b, c, d) > 255 || bits > 32) return undefined;
-  return { first: ((a << 24) | (b << 16) | (c << 8) | d) & maskOf(bits), bits };
+  const [a, b, c, d, prefixBits] = match.slice(1).map(Number) as [number, number, number, number, number];
+  if (Math.max(a, b, c, d) > 255 || prefixBits > 32) return undefined;
+  return { firstAddress: ((a << 24) | (b << 16) | (c << 8) | d) & maskOf(prefixBits), prefixBits };
 }
 
 /** The address at a position in a subnet. The gateway has position 1, the first server 2. */
 export function addressIn(subnet: Subnet, position: number): string {
-  const address = (subnet.first + position) >>> 0;
+  const address = (subnet.firstAddress + position) >>> 0;
   return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
 }
 
 export function showSubnet(subnet: Subnet): string {
-  return `${addressIn(subnet, 0)}/${subnet.bits}`;
+  return `${addressIn(subnet, 0)}/${subnet.prefixBits}`;
 }
 
 export function overlap(a: Subnet, b: Subnet): boolean {
-  const mask = maskOf(Math.min(a.bits, b.bits));
-  return ((a.first ^ b.first) & mask) === 0;
+  const mask = maskOf(Math.min(a.prefixBits, b.prefixBits));
+  return ((a.firstAddress ^ b.firstAddress) & mask) === 0;
 }
 
-function maskOf(bits: number): number {
-  return bits === 0 ? 0 : -1 << (32 - bits);
+function maskOf(prefixBits: number): number {
+  return prefixBits === 0 ? 0 : -1 << (32 - prefixBits);
 }
 
 /** Private ranges for the networks of runs, in this order. The last one is for benchmarks (RFC 2544). */
@@ -50,13 +50,16 @@ const networkBits = 26;
  * The subnets that are not in use. The list starts at an arbitrary position in the first pool that has a free
  * subnet, so that concurrent runs rarely choose the same one.
  */
-export function* freeSubnets(used: readonly Subnet[], start: number): Generator<Subnet> {
+export function* freeSubnets(usedSubnets: readonly Subnet[], start: number): Generator<Subnet> {
   const size = 2 ** (32 - networkBits);
   for (const pool of pools) {
-    const count = 2 ** (networkBits - pool.bits);
+    const count = 2 ** (networkBits - pool.prefixBits);
     for (let i = 0; i < count; i++) {
-      const subnet = { first: (pool.first + ((start + i) % count) * size) | 0, bits: networkBits };
-      if (!used.some((other) => overlap(subnet, other))) yield subnet;
+      const subnet = {
+        firstAddress: (pool.firstAddress + ((start + i) % count) * size) | 0,
+        prefixBits: networkBits,
+      };
+      if (!usedSubnets.some((other) => overlap(subnet, other))) yield subnet;
     }
   }
 }
@@ -77,7 +80,7 @@ function routedSubnets(): readonly Subnet[] {
     // On systems other than Linux, only the interfaces are known.
   }
   const subnets = [...interfaces, ...parseRoutes(table)].filter((subnet) => subnet !== undefined);
-  return subnets.filter(({ bits }) => bits > 0);
+  return subnets.filter(({ prefixBits }) => prefixBits > 0);
 }
 
 /**
@@ -92,7 +95,10 @@ export function parseRoutes(table: string): readonly Subnet[] {
     .filter((fields) => fields.length > column.mask)
     .map((fields) => {
       const mask = parseAddress(fields[column.mask]!);
-      return { first: parseAddress(fields[column.destination]!) & mask, bits: Math.clz32(~mask) };
+      return {
+        firstAddress: parseAddress(fields[column.destination]!) & mask,
+        prefixBits: Math.clz32(~mask),
+      };
     });
 }
 
@@ -113,11 +119,11 @@ export async function createNetwork(
   engine: Engine,
   options: NetworkOptions,
 ): Promise<{ id: string; subnet: Subnet }> {
-  const used = [...routedSubnets(), ...(await engineSubnets(engine))];
+  const usedSubnets = [...routedSubnets(), ...(await engineSubnets(engine))];
   const candidates =
     options.subnet === undefined
-      ? freeSubnets(used, randomInt(2 ** 16))
-      : [requireFreeSubnet(options.subnet, used)];
+      ? freeSubnets(usedSubnets, randomInt(2 ** 16))
+      : [requireFreeSubnet(options.subnet, usedSubnets)];
   let attempts = 0;
   for (const subnet of candidates) {
     try {
@@ -139,15 +145,15 @@ export async function createNetwork(
   );
 }
 
-function requireFreeSubnet(text: string, used: readonly Subnet[]): Subnet {
+function requireFreeSubnet(text: string, usedSubnets: readonly Subnet[]): Subnet {
   const subnet = parseSubnet(text);
-  if (subnet === undefined || subnet.bits < 8 || subnet.bits > 28) {
+  if (subnet === undefined || subnet.prefixBits < 8 || subnet.prefixBits > 28) {
     throw new InputError(
       `'${text}' is not a subnet for a run`,
       "expected an IPv4 range of /8 to /28, such as 10.77.0.0/24",
     );
   }
-  const clash = used.find((other) => overlap(subnet, other));
+  const clash = usedSubnets.find((other) => overlap(subnet, other));
   if (clash === undefined) return subnet;
   throw new OperationError(
     "subnet",

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { all } from "./all.ts";
+import { inParallel } from "./all.ts";
 import { logOf } from "./container-log.ts";
 import { type MemberPlan, traceOptions } from "./containers.ts";
 import { toolText } from "./data-files.ts";
@@ -83,7 +83,7 @@ export class Tracers {
   }
 
   async endAll(): Promise<void> {
-    await all([...this.#active], (name) => this.end(name));
+    await inParallel([...this.#active], (name) => this.end(name));
   }
 
   /** Removes the containers at once, when the server is removed too. */

@@ -18,7 +18,7 @@ export interface Trial {
    * Something to try on the running container. If that works, the trial has succeeded without waiting for the
    * script.
    */
-  readonly meanwhile?: (container: Container) => Promise<unknown>;
+  readonly whileRunning?: (container: Container) => Promise<unknown>;
   /** Reads from the container after its end, whatever its exit code. */
   readonly afterwards?: (container: Container) => Promise<void>;
   readonly timeoutMs?: number;
@@ -43,7 +43,7 @@ export async function tryOut(
   labels: Record<string, string>,
   trial: Trial,
 ): Promise<TrialResult> {
-  const { files, copy, meanwhile, timeoutMs = trialMsMax } = trial;
+  const { files, copy, whileRunning, timeoutMs = trialMsMax } = trial;
   const options: ContainerCreateOptions = {
     Image: trial.image,
     ...(trial.script === undefined ? {} : { Entrypoint: ["sh", "-c"], Cmd: [trial.script] }),
@@ -59,7 +59,8 @@ export async function tryOut(
     id = container.id;
     if (files !== undefined) await container.putArchive(await archiveOf(files), { path: "/" });
     await container.start();
-    if (meanwhile !== undefined) return await meanwhile(container).then(() => ({ code: 0, output: "" }));
+    if (whileRunning !== undefined)
+      return await whileRunning(container).then(() => ({ code: 0, output: "" }));
     const ended = (await Promise.race([container.wait(), afterMs(timeoutMs)])) as
       | { StatusCode: number }
       | undefined;

@@ -11,7 +11,7 @@ import type { LearnerLink } from "./learner-link.ts";
 import type { LeaderRequest, ZabMessage } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { SessionTracker } from "./session-tracker.ts";
-import { acknowledge, type Logged, type ServerId } from "./zab-state.ts";
+import { acknowledge, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 type TransactionRequest = Exclude<LeaderRequest, { kind: "sync" }>;
 
@@ -21,7 +21,7 @@ export interface Learners {
   readonly hasJoiningLearner: boolean;
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void;
-  committed(transactions: readonly Logged[]): void;
+  onCommitted(transactions: readonly HistoryEntry[]): void;
   linkWith(learner: ServerId): LearnerLink | undefined;
 }
 
@@ -52,13 +52,13 @@ export class Broadcast {
   readonly #epochBase: number;
   #lastZxid: number;
   /** Transactions that wait for the disk. */
-  #waiting: Logged[] = [];
+  #waiting: HistoryEntry[] = [];
   /** The transactions that are being written to disk. Empty if no write is in progress. */
-  #logging: readonly Logged[] = [];
+  #logging: readonly HistoryEntry[] = [];
   /** Syncs in order. Each waits until `position` transactions are committed. */
   #syncs: { readonly position: number; readonly request: LeaderRequest }[] = [];
   /** Only with `commit-without-quorum`: transactions that are committed, but not proposed yet. */
-  #unproposed: readonly Logged[] = [];
+  #unproposed: readonly HistoryEntry[] = [];
   #isOver = false;
   #nodesCheckedNs: number;
 
@@ -99,10 +99,10 @@ export class Broadcast {
     });
   }
 
-  countAck(link: LearnerLink, transactions: readonly Logged[]): void {
+  countAck(link: LearnerLink, transactions: readonly HistoryEntry[]): void {
     const { zab, id } = this.#server;
     const learner = link.learner.id;
-    const committed: Logged[] = [];
+    const committed: HistoryEntry[] = [];
     for (const transaction of transactions) {
       const position = this.#epochBase + counterOf(transaction.zxid);
       acknowledge(zab, learner, position);
@@ -112,7 +112,7 @@ export class Broadcast {
       }
       this.#server.traceStep("CountAck", id, learner);
     }
-    if (committed.length > 0) this.#leader.committed(committed);
+    if (committed.length > 0) this.#leader.onCommitted(committed);
   }
 
   /** Ends the term. `written` returns how many of the transactions in the current write reached the disk. */
@@ -122,8 +122,8 @@ export class Broadcast {
   }
 
   /** Called when a committed transaction was applied here. */
-  applied({ header, body }: Logged): void {
-    this.#preparation.applied(header.zxid);
+  onApplied({ header, body }: HistoryEntry): void {
+    this.#preparation.onApplied(header.zxid);
     if (body.type !== "closeSession") return;
     this.#preparation.forgetSession(header.session);
     this.#sessions.remove(header.session);
@@ -141,7 +141,7 @@ export class Broadcast {
       if (origin === undefined) continue;
       const code = this.#preparation.checkSession(session, this.#server.nameOf(server));
       const error = code === "SessionExpired" || code === "SessionMoved" ? code : undefined;
-      if (server === id) service.synced(origin, error);
+      if (server === id) service.onSynced(origin, error);
       else this.#leader.linkWith(server)?.toLearner.send({ type: "SYNC", request: origin, error });
     }
   }
@@ -182,7 +182,7 @@ export class Broadcast {
     }
   }
 
-  #prepare(request: TransactionRequest): Logged {
+  #prepare(request: TransactionRequest): HistoryEntry {
     const { zab } = this.#server;
     const { session, xid, origin, server } = request;
     const newEpoch = epochOf(this.#lastZxid) !== zab.currentEpoch;
@@ -223,19 +223,19 @@ export class Broadcast {
     this.writeWaiting();
   }
 
-  #propose(transactions: readonly Logged[]): void {
+  #propose(transactions: readonly HistoryEntry[]): void {
     this.#leader.send(this.#server.zab.ackeRecv, { type: "PROPOSE", transactions });
   }
 
   #commitAll(): void {
     const { zab } = this.#server;
-    const open = zab.history.slice(zab.lastCommitted);
+    const openEntries = zab.history.slice(zab.lastCommitted);
     zab.lastCommitted = zab.history.length;
-    this.#leader.committed(open);
+    this.#leader.onCommitted(openEntries);
   }
 
   /** Only with `commit-without-quorum`: the leader answers what it has logged, and proposes it later. */
-  #commitUnproposed(batch: readonly Logged[]): void {
+  #commitUnproposed(batch: readonly HistoryEntry[]): void {
     const { zab, timing } = this.#server;
     zab.lastCommitted = zab.history.length;
     this.#server.applyCommitted();
@@ -250,15 +250,15 @@ export class Broadcast {
     const transactions = this.#unproposed;
     this.#unproposed = [];
     this.#propose(transactions);
-    this.#leader.committed(transactions);
+    this.#leader.onCommitted(transactions);
   }
 
   /** Ends the current write. Its first `count` transactions reached the disk. */
   #endWrite(count: number): void {
     const { zab, id } = this.#server;
-    const written = this.#logging;
+    const writtenEntries = this.#logging;
     this.#logging = [];
-    for (const transaction of written.slice(0, count)) {
+    for (const transaction of writtenEntries.slice(0, count)) {
       zab.history.push(transaction);
       this.#server.traceStep("Propose", id);
     }

@@ -41,7 +41,7 @@ export class ClientConnection {
   timeoutMs = 0;
   open = true;
   /** True if the client sent anything since its session was last reported to the leader. */
-  heard = true;
+  wasActive = true;
   /** Servers know every client by its address. */
   identities: readonly AuthId[] = [{ scheme: "ip", id: "127.0.0.1" }];
   readonly pending: PendingRequest[] = [];

@@ -26,7 +26,7 @@ export interface ServingProcess {
   passwordOf(session: string): string;
   /** Sends a request to the leader, which has to answer it. */
   submit(request: LeaderRequest): void;
-  /** Asks the leader whether a session is alive. The response arrives in `revalidated`. */
+  /** Asks the leader whether a session is alive. The response arrives in `onRevalidated`. */
   revalidate(session: string, token: object): void;
 }
 
@@ -45,7 +45,7 @@ export class ClientService implements Clients {
     { connection: ClientConnection; credentials: SessionCredentials }
   >();
   #serving = false;
-  #sessions = 0;
+  #sessionCounter = 0;
 
   constructor(server: ServingProcess) {
     this.#server = server;
@@ -84,7 +84,7 @@ export class ClientService implements Clients {
 
   receive(connection: ClientConnection, message: ToServer): void {
     if (!connection.open) return;
-    connection.heard = true;
+    connection.wasActive = true;
     switch (message.type) {
       case "connect":
         return this.#connect(connection, message);
@@ -102,28 +102,32 @@ export class ClientService implements Clients {
    * overtake the leader's response to an earlier sync of its connection. The commit shows that this server
    * has caught up, so the sync is answered now. That keeps the responses in order.
    */
-  applying(write: PendingRequest): void {
+  beforeApply(write: PendingRequest): void {
     const { pending } = write.connection;
-    while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0]);
+    while (pending[0]?.request.op === "sync" && pending.includes(write)) this.onSynced(pending[0]);
   }
 
   /** A transaction of a client of this server was applied. */
-  applied(pending: PendingRequest, response: ZnodeResponse): void {
-    const { connection, request } = pending;
+  onApplied(pendingRequest: PendingRequest, response: ZnodeResponse): void {
+    const { connection, request } = pendingRequest;
     if (!connection.open) return;
-    if (request.op === "createSession") return this.#established(connection);
-    this.#complete(pending, response);
+    if (request.op === "createSession") return this.#completeHandshake(connection);
+    this.#complete(pendingRequest, response);
   }
 
   /** The leader has returned a sync and everything before it is applied, or it has refused the sync. */
-  synced(pending: PendingRequest, error?: "SessionExpired" | "SessionMoved"): void {
-    if (!pending.connection.pending.includes(pending) || pending.request.op !== "sync") return;
+  onSynced(pendingRequest: PendingRequest, error?: "SessionExpired" | "SessionMoved"): void {
+    if (!pendingRequest.connection.pending.includes(pendingRequest) || pendingRequest.request.op !== "sync")
+      return;
     const zxid = this.#server.tree.tree.lastProcessedZxid;
-    const { path } = pending.request;
-    this.#complete(pending, error === undefined ? { error: null, zxid, result: { path } } : { error, zxid });
+    const { path } = pendingRequest.request;
+    this.#complete(
+      pendingRequest,
+      error === undefined ? { error: null, zxid, result: { path } } : { error, zxid },
+    );
   }
 
-  revalidated(token: object, valid: boolean): void {
+  onRevalidated(token: object, valid: boolean): void {
     const waiting = this.#revalidations.get(token);
     this.#revalidations.delete(token);
     if (waiting === undefined || !waiting.connection.open) return;
@@ -133,7 +137,7 @@ export class ClientService implements Clients {
   }
 
   /** The transaction that closes the session was applied. */
-  sessionClosed(session: string): void {
+  onSessionClosed(session: string): void {
     const connection = this.#bySession.get(session);
     if (connection !== undefined) this.#end(connection, "the session was closed");
   }
@@ -142,8 +146,8 @@ export class ClientService implements Clients {
   takeActiveSessions(): string[] {
     const heard: string[] = [];
     for (const connection of this.#connections) {
-      if (!connection.heard || connection.session === "") continue;
-      connection.heard = false;
+      if (!connection.wasActive || connection.session === "") continue;
+      connection.wasActive = false;
       heard.push(connection.session);
     }
     return heard;
@@ -161,7 +165,7 @@ export class ClientService implements Clients {
   /** A new session is a transaction. The client hears of it when that is applied here. */
   #createSession(connection: ClientConnection, timeoutMs: number): void {
     connection.session = this.#newSession();
-    connection.timeoutMs = this.#granted(timeoutMs);
+    connection.timeoutMs = this.#negotiateTimeout(timeoutMs);
     this.#server.submit({
       kind: "createSession",
       session: connection.session,
@@ -194,14 +198,15 @@ export class ClientService implements Clients {
 
   #adoptSession(connection: ClientConnection, { session, timeoutMs }: SessionCredentials): void {
     connection.session = session;
-    connection.timeoutMs = this.#granted(timeoutMs);
-    this.#established(connection);
+    connection.timeoutMs = this.#negotiateTimeout(timeoutMs);
+    this.#completeHandshake(connection);
   }
 
-  #established(connection: ClientConnection): void {
+  #completeHandshake(connection: ClientConnection): void {
     const { session, timeoutMs } = connection;
-    const earlier = this.#bySession.get(session);
-    if (earlier !== undefined && earlier !== connection) this.#end(earlier, "the session has moved");
+    const earlierConnection = this.#bySession.get(session);
+    if (earlierConnection !== undefined && earlierConnection !== connection)
+      this.#end(earlierConnection, "the session has moved");
     this.#bySession.set(session, connection);
     const password = this.#server.passwordOf(session);
     connection.toClient.send({ type: "connected", session, password, timeoutMs });
@@ -212,19 +217,19 @@ export class ClientService implements Clients {
     this.#end(connection, reason);
   }
 
-  #request(pending: PendingRequest): void {
-    const { connection, xid } = pending;
-    const request = pending.request;
+  #request(pendingRequest: PendingRequest): void {
+    const { connection, xid } = pendingRequest;
+    const request = pendingRequest.request;
     if (request.op === "createSession") return;
     if (request.op === "addAuth") return this.#authenticate(connection, xid, request);
     if (isWrite(request) || request.op === "sync") {
-      connection.pending.push(pending);
-      const source = { session: connection.session, xid, server: this.#server.id, origin: pending };
+      connection.pending.push(pendingRequest);
+      const source = { session: connection.session, xid, server: this.#server.id, origin: pendingRequest };
       if (request.op === "sync") return this.#server.submit({ kind: "sync", ...source });
       return this.#server.submit({ kind: "write", write: request, ...source });
     }
     // A read waits for the earlier writes of its connection.
-    if (connection.pending.length > 0) connection.pending.push(pending);
+    if (connection.pending.length > 0) connection.pending.push(pendingRequest);
     else this.#respond(connection, xid, request);
   }
 
@@ -270,7 +275,7 @@ export class ClientService implements Clients {
   }
 
   /** ZooKeeper grants a session timeout of at least two ticks, and at most its configured maximum. */
-  #granted(timeoutMs: number): number {
+  #negotiateTimeout(timeoutMs: number): number {
     const { tickMs, maxSessionTimeoutMs } = this.#server.timing;
     return Math.min(maxSessionTimeoutMs, Math.max(2 * tickMs, Math.round(timeoutMs)));
   }
@@ -279,6 +284,6 @@ export class ClientService implements Clients {
   #newSession(): string {
     const high = BigInt(this.#server.id + 1) << 56n;
     const time = (BigInt(this.#server.wallMs()) & 0xff_ffff_ffffn) << 16n;
-    return `0x${(high | time | BigInt(this.#sessions++ & 0xffff)).toString(16)}`;
+    return `0x${(high | time | BigInt(this.#sessionCounter++ & 0xffff)).toString(16)}`;
   }
 }

@@ -31,7 +31,7 @@ export function connectEmbedded(
   latency: () => number,
   options: ConnectOptions,
 ): Promise<ConnectResult> {
-  return clock.waiting((settle) => {
+  return clock.waitFor((settle) => {
     new EmbeddedClient(clock, server, latency, options, settle);
   });
 }
@@ -51,7 +51,7 @@ class EmbeddedClient implements ClusterClient {
   readonly #openAuth: OpenRequest[] = [];
   readonly #open: OpenRequest[] = [];
   /** Set until the handshake has ended. */
-  #connecting: ((result: ConnectResult) => void) | undefined;
+  #resolveHandshake: ((result: ConnectResult) => void) | undefined;
   #connection: ClientConnection | undefined;
   #session = "0x0";
   #password = "";
@@ -75,7 +75,7 @@ class EmbeddedClient implements ClusterClient {
     this.server = server.name;
     this.#clock = clock;
     this.#options = options;
-    this.#connecting = settle;
+    this.#resolveHandshake = settle;
     this.#lastZxidSeen = options.resume?.lastZxidSeen ?? 0;
     this.#xid = options.resume?.lastXid ?? 0;
     this.#requestTimeoutNs = (options.requestTimeoutMs ?? requestTimeoutDefaultMs) * 1e6;
@@ -101,7 +101,7 @@ class EmbeddedClient implements ClusterClient {
   }
 
   get connected(): boolean {
-    return this.#connecting === undefined && this.#closeReason === undefined;
+    return this.#resolveHandshake === undefined && this.#closeReason === undefined;
   }
 
   get credentials(): SessionCredentials {
@@ -118,24 +118,24 @@ class EmbeddedClient implements ClusterClient {
     if (this.#closeReason !== undefined) return unsent(`not connected: ${this.#closeReason}`);
     if (this.#closing) return unsent("the session is being closed");
     if (request.op === "closeSession") this.#closing = true;
-    return this.#clock.waiting((settle) => {
+    return this.#clock.waitFor((settle) => {
       const now = this.#clock.now();
       const deadline = now + this.#requestTimeoutNs;
       const xid = this.#xidFor(request);
       (xid === authXid ? this.#openAuth : this.#open).push({ xid, request, deadline, settle });
       this.#lastSentNs = now;
       this.#toServer.send({ type: "request", xid, request });
-      if (deadline < this.#wakeAt) this.#wakeLater(deadline);
+      if (deadline < this.#wakeAt) this.#setTimer(deadline);
     });
   }
 
   async close(): Promise<void> {
     if (this.connected && !this.#closing) await this.request({ op: "closeSession" });
-    this.#leave("closed by the client");
+    this.#closeConnection("closed by the client");
   }
 
   disconnect(): void {
-    this.#leave("disconnected by the client");
+    this.#closeConnection("disconnected by the client");
   }
 
   #xidFor(request: ClientRequest): number {
@@ -158,13 +158,13 @@ class EmbeddedClient implements ClusterClient {
     this.#lastReceivedNs = this.#clock.now();
     switch (message.type) {
       case "connected":
-        return this.#established(message);
+        return this.#completeHandshake(message);
       case "refused":
         return this.#failHandshake(message.failure, message.reason);
       case "reply":
         return this.#reply(message);
       case "event":
-        this.#clock.callsUser();
+        this.#clock.yieldToUserCode();
         return this.#options.onEvent?.(message.event);
       case "pong":
         return;
@@ -173,28 +173,29 @@ class EmbeddedClient implements ClusterClient {
     }
   }
 
-  #established({ session, password, timeoutMs }: Extract<ToClient, { type: "connected" }>): void {
-    const settle = this.#connecting;
+  #completeHandshake({ session, password, timeoutMs }: Extract<ToClient, { type: "connected" }>): void {
+    const settle = this.#resolveHandshake;
     if (settle === undefined) return;
-    this.#connecting = undefined;
+    this.#resolveHandshake = undefined;
     this.#session = session;
     this.#password = password;
     this.#timeoutMs = timeoutMs;
     this.#lastSentNs = this.#clock.now();
-    this.#wakeLater(this.#lastSentNs + (timeoutMs / 3) * 1e6);
+    this.#setTimer(this.#lastSentNs + (timeoutMs / 3) * 1e6);
     settle({ connected: true, client: this });
   }
 
   #reply({ xid, response }: Extract<ToClient, { type: "reply" }>): void {
-    const open = (xid === authXid ? this.#openAuth : this.#open).shift();
-    if (open === undefined || open.xid !== xid) throw new Error(`${this.server} answered out of order`);
+    const openRequest = (xid === authXid ? this.#openAuth : this.#open).shift();
+    if (openRequest === undefined || openRequest.xid !== xid)
+      throw new Error(`${this.server} answered out of order`);
     if (response.zxid > this.#lastZxidSeen) this.#lastZxidSeen = response.zxid;
-    open.settle({ outcome: "answered", response, xid });
-    if (open.request.op === "closeSession") this.#leave("the session was closed");
+    openRequest.settle({ outcome: "answered", response, xid });
+    if (openRequest.request.op === "closeSession") this.#closeConnection("the session was closed");
   }
 
   /** Sets the timer. It replaces the previous one. */
-  #wakeLater(time: number): void {
+  #setTimer(time: number): void {
     this.#wakeAt = time;
     this.#clock.scheduleAt(time, { fire: () => this.#wake(time) });
   }
@@ -205,18 +206,20 @@ class EmbeddedClient implements ClusterClient {
     if (this.#closeReason !== undefined || isReplaced) return;
     const now = this.#clock.now();
 
-    const oldestRequests = [this.#open[0], this.#openAuth[0]].filter((open) => open !== undefined);
-    const late = oldestRequests.find(({ deadline }) => deadline <= now);
-    if (late !== undefined) {
-      const reason = `no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutNs / 1e6} ms`;
-      return this.#leave(reason);
+    const oldestRequests = [this.#open[0], this.#openAuth[0]].filter(
+      (openRequest) => openRequest !== undefined,
+    );
+    const lateRequest = oldestRequests.find(({ deadline }) => deadline <= now);
+    if (lateRequest !== undefined) {
+      const reason = `no reply to ${lateRequest.request.op} (xid ${lateRequest.xid}) within ${this.#requestTimeoutNs / 1e6} ms`;
+      return this.#closeConnection(reason);
     }
 
     const pingIntervalNs = Math.round((this.#timeoutMs / 3) * 1e6);
     const silenceMaxNs = 2 * pingIntervalNs;
     const silenceNs = now - this.#lastReceivedNs;
     if (silenceNs > silenceMaxNs) {
-      return this.#leave(`nothing came from the server for ${Math.round(silenceNs / 1e6)} ms`);
+      return this.#closeConnection(`nothing came from the server for ${Math.round(silenceNs / 1e6)} ms`);
     }
     if (now - this.#lastSentNs >= pingIntervalNs) {
       this.#lastSentNs = now;
@@ -226,20 +229,20 @@ class EmbeddedClient implements ClusterClient {
     const nextPing = this.#lastSentNs + pingIntervalNs;
     const silenceExceeded = this.#lastReceivedNs + silenceMaxNs + 1;
     const nextDue = Math.min(nextPing, silenceExceeded, ...oldestRequests.map(({ deadline }) => deadline));
-    this.#wakeLater(Math.max(now + 1, nextDue));
+    this.#setTimer(Math.max(now + 1, nextDue));
   }
 
   #failHandshake(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
-    const settle = this.#connecting;
+    const settle = this.#resolveHandshake;
     if (settle === undefined) return;
-    this.#connecting = undefined;
+    this.#resolveHandshake = undefined;
     this.#closeReason = reason;
     if (this.#connection !== undefined) this.#toServer.send({ type: "bye" });
     settle({ connected: false, failure, reason });
   }
 
   /** The client closes the connection. */
-  #leave(reason: string): void {
+  #closeConnection(reason: string): void {
     if (this.#closeReason !== undefined) return;
     this.#toServer.send({ type: "bye" });
     this.#end(reason);
@@ -247,13 +250,13 @@ class EmbeddedClient implements ClusterClient {
 
   /** The connection has ended. Unanswered requests may have been executed. */
   #end(reason: string): void {
-    if (this.#connecting !== undefined) return this.#failHandshake("closed", reason);
+    if (this.#resolveHandshake !== undefined) return this.#failHandshake("closed", reason);
     if (this.#closeReason !== undefined) return;
     this.#closeReason = reason;
     for (const { settle, xid } of [...this.#open.splice(0), ...this.#openAuth.splice(0)]) {
       settle({ outcome: "unknown", reason, xid });
     }
-    this.#clock.callsUser();
+    this.#clock.yieldToUserCode();
     this.#options.onClose?.(reason);
   }
 }

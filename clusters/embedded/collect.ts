@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { hexZxid } from "../../model/zxid.ts";
 import { logHeader, logRecord } from "../protocol/disk/index.ts";
 import type { EmbeddedServer } from "./server.ts";
-import type { Logged } from "./zab-state.ts";
+import type { HistoryEntry } from "./zab-state.ts";
 
 /** The number of transactions that are written at a time. */
 const chunk = 10_000;
@@ -38,12 +38,12 @@ export async function collectServer(server: EmbeddedServer, folder: string): Pro
   if (history.length > 0) await writeFile(binary, logHeader());
   for (let from = 0; from < history.length; from += chunk) {
     const part = history.slice(from, from + chunk);
-    const lines = part.map((logged, i) => line(logged, from + i < lastCommitted));
+    const lines = part.map((loggedEntry, i) => line(loggedEntry, from + i < lastCommitted));
     await writeFile(text, lines.join(""), { flag: "a" });
-    await writeFile(binary, Buffer.concat(part.map((logged) => logRecord(logged))), { flag: "a" });
+    await writeFile(binary, Buffer.concat(part.map((loggedEntry) => logRecord(loggedEntry))), { flag: "a" });
   }
 }
 
-function line({ header, body, zxid }: Logged, committed: boolean): string {
+function line({ header, body, zxid }: HistoryEntry, committed: boolean): string {
   return `${JSON.stringify({ ...header, zxid: hexZxid(zxid), committed, body })}\n`;
 }

@@ -150,10 +150,10 @@ export class FastLeaderElection {
   #decideSoon(): void {
     const { leader, epoch, zxid } = this.#vote;
     this.#record(this.#server.id, this.#vote);
-    const same = [...this.#received.values()].filter(
+    const sameVotes = [...this.#received.values()].filter(
       (vote) => vote.leader === leader && vote.epoch === epoch && vote.zxid === zxid,
     );
-    if (this.#finalizing || !this.#server.isQuorum(same.length)) return;
+    if (this.#finalizing || !this.#server.isQuorum(sameVotes.length)) return;
     this.#finalizing = true;
     const attempt = this.#attempt;
     const vote = this.#vote;

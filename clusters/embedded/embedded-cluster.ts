@@ -25,7 +25,7 @@ import { EmbeddedEnsemble } from "./ensemble.ts";
 import { EmbeddedFaults, refusal } from "./fault-control.ts";
 import { wireTypesOf } from "./messages.ts";
 import { settingsOf, type EmbeddedOptions } from "./options.ts";
-import type { Counted } from "./replica.ts";
+import type { CounterName } from "./replica.ts";
 import type { EmbeddedServer } from "./server.ts";
 
 const startTimeoutMs = 60_000;
@@ -74,12 +74,12 @@ export class EmbeddedCluster implements Cluster {
   async prepare(kinds: readonly FaultKind[]): Promise<void> {
     for (const kind of kinds) {
       const support = await this.supports(kind);
-      if (!support.supported) throw refused(kind, support.reason);
+      if (!support.supported) throw unsupportedFault(kind, support.reason);
     }
   }
 
   watchMessages(see: (event: MessageEvent) => void): void {
-    this.ensemble.see = (from, to, message, action) => {
+    this.ensemble.onMessage = (from, to, message, action) => {
       const type = wireTypesOf(message).at(-1);
       if (type === undefined) return;
       const timeMs = this.clock.now() / 1e6;
@@ -136,7 +136,7 @@ export class EmbeddedCluster implements Cluster {
     // Throws for an unknown server.
     for (const name of serversOf(fault)) this.#server(name);
     const support = await this.supports(fault.kind);
-    if (!support.supported) throw refused(fault.kind, support.reason);
+    if (!support.supported) throw unsupportedFault(fault.kind, support.reason);
     return await this.#faults.apply(fault);
   }
 
@@ -179,10 +179,10 @@ export class EmbeddedCluster implements Cluster {
    * How often something happened in this run, across all servers: elections won, DIFF synchronizations, and
    * so on.
    */
-  counts(): Readonly<Record<Counted, number>> {
-    const total: Record<Counted, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
+  counts(): Readonly<Record<CounterName, number>> {
+    const total: Record<CounterName, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
     for (const { counts } of this.ensemble.servers) {
-      for (const key of Object.keys(total) as Counted[]) total[key] += counts[key];
+      for (const key of Object.keys(total) as CounterName[]) total[key] += counts[key];
     }
     return total;
   }
@@ -197,14 +197,14 @@ export class EmbeddedCluster implements Cluster {
 
   /** True if one leader serves and so does every server without a fault. */
   #isHealthy(): boolean {
-    const touched = this.#faults.touched();
+    const touched = this.#faults.affectedServers();
     const roles = this.ensemble.servers.map(({ name, role }) => ({ name, role }));
     const leaders = roles.filter(({ role }) => role === "leader" || role === "standalone");
     return leaders.length === 1 && roles.every(({ name, role }) => role !== "none" || touched.has(name));
   }
 }
 
-function refused(kind: FaultKind, reason: string): OperationError {
+function unsupportedFault(kind: FaultKind, reason: string): OperationError {
   return new OperationError(
     "fault",
     `the fault ${kind} cannot be injected: ${reason}`,

@@ -35,7 +35,7 @@ export class EmbeddedEnsemble implements ServerContext {
   }
 
   /** Set before the start. */
-  see: SeeMessage | undefined;
+  onMessage: SeeMessage | undefined;
 
   /** The links between leaders and learners that are open on at least one end. */
   readonly links: Set<LearnerLink> = new Set();
@@ -55,11 +55,11 @@ export class EmbeddedEnsemble implements ServerContext {
         from,
         { toLeader, toLearner },
         this.#latency,
-        this.see,
+        this.onMessage,
       );
       if (!leader.accepts(link)) return;
       this.#keep(link);
-      caller.connected(link);
+      caller.onConnected(link);
     };
     const extraNs = toLeader.extraNs() + toLearner.extraNs();
     this.clock.schedule(this.#latency() + extraNs, { fire: connect }, leader.host);

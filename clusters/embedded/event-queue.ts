@@ -10,7 +10,7 @@ export interface Host {
   incarnation: number;
   paused: boolean;
   /** Events that came due during a pause, or that a throttled process has not handled yet, in order. */
-  held: Task[];
+  backlog: Task[];
   /** How long a throttled process takes for each event; 0 if it is not throttled. */
   eventNs: number;
   /** The time at which a throttled process can handle its next event. */
@@ -18,7 +18,7 @@ export interface Host {
 }
 
 /** An event of virtual time. Objects are reused once they have fired. */
-export interface Scheduled {
+export interface ScheduledEvent {
   /** In virtual ns. */
   time: number;
   order: number;
@@ -32,8 +32,8 @@ const freeMax = 4096;
 
 /** A binary heap of events, ordered by time and then by when they were scheduled. */
 export class EventQueue {
-  readonly #heap: Scheduled[] = [];
-  readonly #free: Scheduled[] = [];
+  readonly #heap: ScheduledEvent[] = [];
+  readonly #reusableEvents: ScheduledEvent[] = [];
   #order = 0;
 
   get size(): number {
@@ -48,7 +48,7 @@ export class EventQueue {
   push(time: number, host: Host | undefined, task: Task): void {
     const order = this.#order++;
     const incarnation = host === undefined ? 0 : host.incarnation;
-    let event = this.#free.pop();
+    let event = this.#reusableEvents.pop();
     if (event === undefined) event = { time, order, task, host, incarnation };
     else {
       event.time = time;
@@ -61,7 +61,7 @@ export class EventQueue {
   }
 
   /** The earliest event, or undefined. Pass it to `release` afterwards. */
-  pop(): Scheduled | undefined {
+  pop(): ScheduledEvent | undefined {
     const heap = this.#heap;
     const first = heap[0];
     const last = heap.pop();
@@ -70,25 +70,25 @@ export class EventQueue {
     return first;
   }
 
-  release(event: Scheduled): void {
-    if (this.#free.length < freeMax) this.#free.push(event);
+  release(event: ScheduledEvent): void {
+    if (this.#reusableEvents.length < freeMax) this.#reusableEvents.push(event);
   }
 
-  #siftUp(event: Scheduled): void {
+  #siftUp(event: ScheduledEvent): void {
     const heap = this.#heap;
     let at = heap.length;
     heap.push(event);
     while (at > 0) {
       const parentAt = (at - 1) >> 1;
       const parent = heap[parentAt]!;
-      if (earlier(parent, event)) break;
+      if (isEarlier(parent, event)) break;
       heap[at] = parent;
       at = parentAt;
     }
     heap[at] = event;
   }
 
-  #siftDown(event: Scheduled): void {
+  #siftDown(event: ScheduledEvent): void {
     const heap = this.#heap;
     const size = heap.length;
     let at = 0;
@@ -98,12 +98,12 @@ export class EventQueue {
       let child = heap[childAt]!;
       if (childAt + 1 < size) {
         const right = heap[childAt + 1]!;
-        if (earlier(right, child)) {
+        if (isEarlier(right, child)) {
           child = right;
           childAt++;
         }
       }
-      if (earlier(event, child)) break;
+      if (isEarlier(event, child)) break;
       heap[at] = child;
       at = childAt;
     }
@@ -111,6 +111,6 @@ export class EventQueue {
   }
 }
 
-function earlier(one: Scheduled, other: Scheduled): boolean {
+function isEarlier(one: ScheduledEvent, other: ScheduledEvent): boolean {
   return one.time < other.time || (one.time === other.time && one.order < other.order);
 }

@@ -53,13 +53,13 @@ export class EmbeddedFaults {
   }
 
   /** The servers that need not serve now. */
-  touched(): ReadonlySet<ServerName> {
+  affectedServers(): ReadonlySet<ServerName> {
     return new Set([...this.#inForce].flatMap(serversOf));
   }
 
-  async apply(wanted: Fault): Promise<AppliedFault> {
+  async apply(wantedFault: Fault): Promise<AppliedFault> {
     // A copy, so that two equal faults are undone separately.
-    const fault: Fault = { ...wanted };
+    const fault: Fault = { ...wantedFault };
     if (fault.kind === "corrupt-log") this.#refuseDamage(fault);
     this.#inForce.add(fault);
     if (fault.kind === "corrupt-log") this.#damage(fault);
@@ -174,17 +174,17 @@ function faultsOn<K extends FaultKind>(
 
 /** Two losses on one link are independent, delays add up, and a cut overrides a reset. */
 function linkConditions(from: ServerName, to: ServerName, inForce: readonly Fault[]): LinkConditions {
-  let way: LinkConditions["way"] = "open";
+  let status: LinkConditions["status"] = "open";
   let passingShare = 1;
   let delayMinMs = 0;
   let delayMaxMs = 0;
-  const held: MessageType[] = [];
+  const heldTypes: MessageType[] = [];
   for (const fault of inForce) {
     const hitsLink = linksOf(fault).some(([sender, receiver]) => sender === from && receiver === to);
     if (!hitsLink) continue;
-    if (fault.kind === "partition") way = "cut";
-    else if (fault.kind === "reset" && way === "open") way = "resets";
-    else if (fault.kind === "hold") held.push(...fault.types);
+    if (fault.kind === "partition") status = "cut";
+    else if (fault.kind === "reset" && status === "open") status = "resets";
+    else if (fault.kind === "hold") heldTypes.push(...fault.types);
     else if (fault.kind === "loss") passingShare *= 1 - fault.share;
     else if (fault.kind === "delay") {
       const [minMs, maxMs] = fault.delayMs;
@@ -192,7 +192,7 @@ function linkConditions(from: ServerName, to: ServerName, inForce: readonly Faul
       delayMaxMs += maxMs;
     }
   }
-  return { way, loss: 1 - passingShare, delayMs: [delayMinMs, delayMaxMs], held };
+  return { status, loss: 1 - passingShare, delayMs: [delayMinMs, delayMaxMs], heldTypes };
 }
 
 function serverConditions(server: ServerName, inForce: readonly Fault[]): ServerConditions {

@@ -1,8 +1,8 @@
 import { Learner, type LearnerProcess } from "./learner.ts";
 import type { LearnerLink } from "./learner-link.ts";
-import { positionUpTo, synchronized } from "./learner-sync.ts";
+import { positionUpTo, applySynchronization } from "./learner-sync.ts";
 import type { LinkMessage, ZabMessage } from "./messages.ts";
-import { lastZxid, type Logged, type ServerId } from "./zab-state.ts";
+import { lastZxid, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 const dialMs = 100;
 
@@ -28,7 +28,7 @@ type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
  */
 export class Follower extends Learner {
   /** Transactions that are being written to disk. */
-  #logging: readonly Logged[] = [];
+  #logging: readonly HistoryEntry[] = [];
   /** Identifies the write in progress, so that the fsync of one that was cut short is ignored. */
   #currentWrite: object | undefined;
 
@@ -100,7 +100,12 @@ export class Follower extends Learner {
     const isPromise = epoch > zab.acceptedEpoch || this.server.variant === "reused-epoch";
     zab.acceptedEpoch = epoch;
     zab.zabState = "SYNCHRONIZATION";
-    this.link?.toLeader.send({ type: "ACKEPOCH", epoch: zab.currentEpoch, history: zab.captured, isPromise });
+    this.link?.toLeader.send({
+      type: "ACKEPOCH",
+      epoch: zab.currentEpoch,
+      history: zab.currentHistory,
+      isPromise,
+    });
     this.server.traceStep("AcceptEpoch", this.server.id);
   }
 
@@ -109,7 +114,7 @@ export class Follower extends Learner {
     if (message.epoch !== zab.acceptedEpoch) return this.shutdown(`epoch ${message.epoch} was not accepted`);
     this.#write(message, () => {
       this.#acceptHistory(message);
-      this.link?.toLeader.send({ type: "ACKLD", zxid: lastZxid(zab.captured) });
+      this.link?.toLeader.send({ type: "ACKLD", zxid: lastZxid(zab.currentHistory) });
     });
   }
 
@@ -118,7 +123,7 @@ export class Follower extends Learner {
     const { zab, variant } = this.server;
     zab.currentEpoch = zab.acceptedEpoch;
     if (variant !== "unadopted-history") {
-      this.server.adopt(synchronized(zab.history, sync));
+      this.server.adopt(applySynchronization(zab.history, sync));
       if (sync.kind === "SNAP") this.server.restore(sync);
     }
     this.server.count(sync.kind);
@@ -130,7 +135,7 @@ export class Follower extends Learner {
 
   #startServing(zxid: number): void {
     const { zab } = this.server;
-    zab.lastCommitted = positionUpTo(zab.captured, zxid);
+    zab.lastCommitted = positionUpTo(zab.currentHistory, zxid);
     zab.zabState = "BROADCAST";
     this.server.traceStep("StartServing", this.server.id);
     this.server.applyCommitted();
@@ -139,7 +144,7 @@ export class Follower extends Learner {
   }
 
   /** Logs the proposal and those after it in one write. */
-  #beginPROPOSE(transactions: readonly Logged[]): void {
+  #beginPROPOSE(transactions: readonly HistoryEntry[]): void {
     const link = this.link as LearnerLink;
     let batch = transactions;
     for (let next = link.inbox[0]; next?.type === "PROPOSE"; next = link.inbox[0]) {
@@ -152,13 +157,13 @@ export class Follower extends Learner {
     else this.#write({ type: "PROPOSE", transactions: batch }, acceptAll);
   }
 
-  #acceptProposal(transaction: Logged): void {
+  #acceptProposal(transaction: HistoryEntry): void {
     const { zab, id } = this.server;
     zab.history.push(transaction);
     this.server.traceStep("AcceptProposal", id);
   }
 
-  #deliver(transactions: readonly Logged[]): void {
+  #deliver(transactions: readonly HistoryEntry[]): void {
     const { zab, id } = this.server;
     for (const { zxid } of transactions) {
       if (zab.history[zab.lastCommitted]?.zxid !== zxid) {

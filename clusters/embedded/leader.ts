@@ -3,7 +3,7 @@ import type { LearnerLink } from "./learner-link.ts";
 import { type Synchronization, planSynchronization, positionUpTo } from "./learner-sync.ts";
 import type { LeaderRequest, LinkMessage, ZabMessage } from "./messages.ts";
 import type { Replica } from "./replica.ts";
-import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from "./zab-state.ts";
+import { acknowledge, lastZxid, type HistoryPrefix, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 const allWritesSurvive = (pendingWrites: number): number => pendingWrites;
 
@@ -27,7 +27,7 @@ const allWritesSurvive = (pendingWrites: number): number => pendingWrites;
 export class Leader {
   readonly #server: Replica;
   /** The connections with followers. */
-  readonly #links: Map<ServerId, LearnerLink> = new Map();
+  readonly #followers: Map<ServerId, LearnerLink> = new Map();
   readonly #observers: Map<ServerId, LearnerLink> = new Map();
   /**
    * The servers that have raised their accepted epoch for this leader. Only they count for the quorum of
@@ -48,7 +48,7 @@ export class Leader {
     zab.cepochRecv.clear();
     zab.cepochRecv.set(id, { connected: true, epoch: zab.acceptedEpoch });
     zab.ackeRecv.clear();
-    const peerHistory = zab.captured;
+    const peerHistory = zab.currentHistory;
     zab.ackeRecv.set(id, { connected: true, peerLastEpoch: zab.currentEpoch, peerHistory });
     this.#promised.add(id);
     zab.ackldRecv.clear();
@@ -81,9 +81,9 @@ export class Leader {
   /** A follower has connected. An earlier connection with it is closed first. */
   accept(link: LearnerLink): void {
     const { learner } = link;
-    const old = this.#links.get(learner.id);
+    const old = this.#followers.get(learner.id);
     if (old !== undefined) this.#removeLearner(old, "it has connected again");
-    this.#links.set(learner.id, link);
+    this.#followers.set(learner.id, link);
     this.#server.traceStep("Follow", learner.id, this.#server.id);
   }
 
@@ -119,7 +119,7 @@ export class Leader {
 
   /** The link to a server of the ensemble that is a learner. */
   linkWith(learner: ServerId): LearnerLink | undefined {
-    return this.#links.get(learner) ?? this.#observers.get(learner);
+    return this.#followers.get(learner) ?? this.#observers.get(learner);
   }
 
   /**
@@ -128,7 +128,7 @@ export class Leader {
    */
   tick(): void {
     const { service } = this.#server;
-    for (const link of [...this.#links.values(), ...this.#observers.values()]) {
+    for (const link of [...this.#followers.values(), ...this.#observers.values()]) {
       if (link.leaderOpen) link.toLearner.send({ type: "PING" });
     }
     this.#broadcast?.touch(service.takeActiveSessions());
@@ -141,7 +141,7 @@ export class Leader {
   #dropSilentLearners(): void {
     const { timing } = this.#server;
     const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
-    for (const link of this.#links.values()) {
+    for (const link of this.#followers.values()) {
       if (++link.silentTicks > limit) this.#removeLearner(link, "no word from it");
     }
     for (const link of this.#observers.values()) {
@@ -161,8 +161,8 @@ export class Leader {
   }
 
   /** Called when a committed transaction was applied here. */
-  applied(transaction: Logged): void {
-    this.#broadcast?.applied(transaction);
+  onApplied(transaction: HistoryEntry): void {
+    this.#broadcast?.onApplied(transaction);
   }
 
   /** Returns to the election. The current write is completed. */
@@ -183,8 +183,8 @@ export class Leader {
   }
 
   #closeLinks(): void {
-    for (const link of [...this.#links.values(), ...this.#observers.values()]) link.closeByLeader();
-    this.#links.clear();
+    for (const link of [...this.#followers.values(), ...this.#observers.values()]) link.closeByLeader();
+    this.#followers.clear();
     this.#observers.clear();
   }
 
@@ -266,13 +266,13 @@ export class Leader {
     this.#adopt(this.#initialHistory());
     zab.zabState = "SYNCHRONIZATION";
     for (const [learner, { connected }] of zab.ackeRecv) {
-      const link = this.#links.get(learner);
+      const link = this.#followers.get(learner);
       if (connected && link !== undefined) this.#sendNEWLEADER(link);
     }
   }
 
   /** The latest epoch, then the longest log. */
-  #initialHistory(): Captured {
+  #initialHistory(): HistoryPrefix {
     const candidates = [...this.#promised].map((id) => this.#server.zab.ackeRecv.get(id)!);
     const best = candidates.reduce((one, other) => {
       if (one.peerLastEpoch !== other.peerLastEpoch)
@@ -282,7 +282,7 @@ export class Leader {
     return best.peerHistory;
   }
 
-  #adopt({ log, length }: Captured): void {
+  #adopt({ log, length }: HistoryPrefix): void {
     const { zab } = this.#server;
     zab.ackIndex.clear();
     const isOwnHistory = log === zab.history && length === zab.history.length;
@@ -291,7 +291,7 @@ export class Leader {
 
   #sendNEWLEADER(link: LearnerLink): void {
     const { zab } = this.#server;
-    const history = zab.captured;
+    const history = zab.currentHistory;
     const peerHistory = zab.ackeRecv.get(link.learner.id)?.peerHistory ?? { log: [], length: 0 };
     const sync = this.#planSynchronization(history, peerHistory);
     this.#server.note(`sends ${sync.kind} to ${link.learner.name}`);
@@ -299,7 +299,7 @@ export class Leader {
   }
 
   /** Chooses between DIFF, TRUNC and SNAP to give a learner this history. */
-  #planSynchronization(history: Captured, learnerHistory: Captured): Synchronization {
+  #planSynchronization(history: HistoryPrefix, learnerHistory: HistoryPrefix): Synchronization {
     const { settings, tree, appliedCount } = this.#server;
     const snapshot = () => ({ tree: tree.tree, applied: appliedCount });
     return planSynchronization(history, lastZxid(learnerHistory), settings.snapshotBeyond, snapshot);
@@ -310,7 +310,7 @@ export class Leader {
     const { zab, id } = this.#server;
     const hadQuorum = this.#server.isQuorum(zab.ackldRecv.size);
     zab.ackldRecv.set(link.learner.id, { connected: true });
-    acknowledge(zab, link.learner.id, positionUpTo(zab.captured, zxid));
+    acknowledge(zab, link.learner.id, positionUpTo(zab.currentHistory, zxid));
     if (hadQuorum) {
       link.toLearner.send({ type: "COMMITLD", zxid: this.#committedZxid() });
     } else if (this.#server.isQuorum(zab.ackldRecv.size)) {
@@ -326,21 +326,21 @@ export class Leader {
     zab.zabState = "BROADCAST";
     this.#server.applyCommitted();
     this.#broadcast = new Broadcast(this.#server, this);
-    for (const link of this.#links.values()) link.silentTicks = 0;
+    for (const link of this.#followers.values()) link.silentTicks = 0;
     this.#server.note(`leads in epoch ${zab.currentEpoch}, ${zab.history.length} transactions`);
     this.#server.count("election");
     this.#server.service.start();
   }
 
   #committedZxid(): number {
-    const { log } = this.#server.zab.captured;
+    const { log } = this.#server.zab.currentHistory;
     return lastZxid({ log, length: this.#server.zab.lastCommitted });
   }
 
   // ---- broadcast
 
   /** Sends committed transactions to the learners. Learners that waited for this moment get the history. */
-  committed(transactions: readonly Logged[]): void {
+  onCommitted(transactions: readonly HistoryEntry[]): void {
     const { zab } = this.#server;
     this.send(zab.ackldRecv, { type: "COMMIT", transactions });
     for (const link of this.#observers.values()) link.toLearner.send({ type: "INFORM", transactions });
@@ -361,7 +361,7 @@ export class Leader {
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void {
     for (const [learner, { connected }] of recipients) {
-      if (connected) this.#links.get(learner)?.toLearner.send(message);
+      if (connected) this.#followers.get(learner)?.toLearner.send(message);
     }
   }
 
@@ -371,9 +371,9 @@ export class Leader {
   #removeLearner(link: LearnerLink, reason: string): void {
     const { zab, id } = this.#server;
     const learner = link.learner.id;
-    if (this.#links.get(learner) !== link) return;
+    if (this.#followers.get(learner) !== link) return;
     link.closeByLeader();
-    this.#links.delete(learner);
+    this.#followers.delete(learner);
     this.#joining.delete(link);
     for (const table of [zab.cepochRecv, zab.ackeRecv, zab.ackldRecv]) {
       const entry = table.get(learner);
@@ -389,9 +389,9 @@ export class Leader {
     this.#observers.delete(link.learner.id);
   }
 
-  #observe(link: LearnerLink, history: Captured): void {
+  #observe(link: LearnerLink, history: HistoryPrefix): void {
     const { zab } = this.#server;
-    const committed: Captured = { log: zab.history, length: zab.lastCommitted };
+    const committed: HistoryPrefix = { log: zab.history, length: zab.lastCommitted };
     const sync = this.#planSynchronization(committed, history);
     link.toLearner.send({ type: "OBSERVED", epoch: zab.currentEpoch, history: committed, sync });
   }

@@ -60,11 +60,13 @@ export class LearnerLink {
     learner: LinkEnd,
     routes: { readonly toLeader: Route; readonly toLearner: Route },
     latency: () => number,
-    see: SeeMessage | undefined,
+    onMessage: SeeMessage | undefined,
   ) {
-    const seen = (from: LinkEnd, to: LinkEnd): Pick<PipeOptions<LinkMessage>, "typesOf" | "see"> => ({
+    const seen = (from: LinkEnd, to: LinkEnd): Pick<PipeOptions<LinkMessage>, "typesOf" | "onMessage"> => ({
       typesOf: wireTypesOf,
-      ...(see === undefined ? {} : { see: (message, action) => see(from.id, to.id, message, action) }),
+      ...(onMessage === undefined
+        ? {}
+        : { onMessage: (message, action) => onMessage(from.id, to.id, message, action) }),
     });
     this.leader = leader;
     this.learner = learner;
@@ -93,7 +95,7 @@ export class LearnerLink {
     if (this.learnerOpen) this.learner.linkBreaks(this);
     this.leaderOpen = false;
     this.#destroy();
-    this.toLeader.plug();
+    this.toLeader.block();
     if (this.learnerOpen) this.toLearner.send({ type: "CLOSE" });
   }
 
@@ -101,7 +103,7 @@ export class LearnerLink {
     if (!this.learnerOpen) return;
     this.learnerOpen = false;
     this.#destroy();
-    this.toLearner.plug();
+    this.toLearner.block();
     if (this.leaderOpen) this.toLeader.send({ type: "CLOSE" });
   }
 

@@ -1,5 +1,5 @@
 import { type ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
-import { lastZxid, type Captured, type Logged } from "./zab-state.ts";
+import { lastZxid, type HistoryPrefix, type HistoryEntry } from "./zab-state.ts";
 
 /**
  * What a learner receives to make its history equal to the leader's (ZooKeeper's
@@ -7,9 +7,14 @@ import { lastZxid, type Captured, type Logged } from "./zab-state.ts";
  * the whole tree.
  */
 export type Synchronization =
-  | { readonly kind: "DIFF"; readonly transactions: readonly Logged[] }
-  | { readonly kind: "TRUNC"; readonly zxid: Zxid; readonly transactions: readonly Logged[] }
-  | { readonly kind: "SNAP"; readonly tree: ZnodeTree; readonly applied: number; readonly history: Captured };
+  | { readonly kind: "DIFF"; readonly transactions: readonly HistoryEntry[] }
+  | { readonly kind: "TRUNC"; readonly zxid: Zxid; readonly transactions: readonly HistoryEntry[] }
+  | {
+      readonly kind: "SNAP";
+      readonly tree: ZnodeTree;
+      readonly applied: number;
+      readonly history: HistoryPrefix;
+    };
 
 /** The tree after the first `applied` transactions of the leader's history, for a SNAP. */
 export interface LeaderSnapshot {
@@ -19,7 +24,7 @@ export interface LeaderSnapshot {
 
 /** Decides how to synchronize a learner whose log ends at `peerLastZxid` with `history`. */
 export function planSynchronization(
-  history: Captured,
+  history: HistoryPrefix,
   peerLastZxid: Zxid,
   snapshotBeyond: number,
   snapshot: () => LeaderSnapshot,
@@ -43,7 +48,7 @@ export function planSynchronization(
  * The learner's history after the synchronization. The log is replaced instead of cut, because others may
  * have captured it.
  */
-export function synchronized(history: Logged[], sync: Synchronization): Logged[] {
+export function applySynchronization(history: HistoryEntry[], sync: Synchronization): HistoryEntry[] {
   switch (sync.kind) {
     case "DIFF":
       history.push(...sync.transactions);
@@ -58,7 +63,7 @@ export function synchronized(history: Logged[], sync: Synchronization): Logged[]
 }
 
 /** The number of transactions in the history with zxids up to this one. */
-export function positionUpTo({ log, length }: Captured, zxid: Zxid): number {
+export function positionUpTo({ log, length }: HistoryPrefix, zxid: Zxid): number {
   let low = 0;
   let high = length;
   while (low < high) {

@@ -5,7 +5,7 @@ import type { ServerId } from "./zab-state.ts";
 
 /** The parts of a server that a learner uses. */
 export interface LearnerProcess extends Replica {
-  /** Connects to a leader. If the leader accepts, it calls `connected`. */
+  /** Connects to a leader. If the leader accepts, it calls `onConnected`. */
   dial(leader: ServerId, caller: Learner): void;
 }
 
@@ -42,7 +42,7 @@ export abstract class Learner {
   }
 
   /** The leader has accepted the connection. */
-  connected(link: LearnerLink): void {
+  onConnected(link: LearnerLink): void {
     this.#link = link;
     this.#silentTicks = 0;
     this.introduce(link);
@@ -105,9 +105,9 @@ export abstract class Learner {
         this.#link?.toLeader.send({ type: "PONG", sessions: service.takeActiveSessions() });
         return;
       case "SYNC":
-        return service.synced(message.request, message.error);
+        return service.onSynced(message.request, message.error);
       case "REVALIDATED":
-        return service.revalidated(message.token, message.valid);
+        return service.onRevalidated(message.token, message.valid);
       case "CLOSE":
         return this.shutdown("the leader closed the connection");
       default:

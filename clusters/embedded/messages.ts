@@ -1,6 +1,6 @@
 import type { MessageType, WriteRequest, Zxid } from "../../model/index.ts";
 import type { PendingRequest } from "./client-connection.ts";
-import type { Captured, Logged, ServerId } from "./zab-state.ts";
+import type { HistoryPrefix, HistoryEntry, ServerId } from "./zab-state.ts";
 import type { Synchronization } from "./learner-sync.ts";
 
 /**
@@ -14,20 +14,20 @@ export type ZabMessage =
   | {
       readonly type: "ACKEPOCH";
       readonly epoch: number;
-      readonly history: Captured;
+      readonly history: HistoryPrefix;
       readonly isPromise: boolean;
     }
   | {
       readonly type: "NEWLEADER";
       readonly epoch: number;
-      readonly history: Captured;
+      readonly history: HistoryPrefix;
       readonly sync: Synchronization;
     }
   | { readonly type: "ACKLD"; readonly zxid: Zxid }
   | { readonly type: "COMMITLD"; readonly zxid: Zxid }
-  | { readonly type: "PROPOSE"; readonly transactions: readonly Logged[] }
-  | { readonly type: "ACK"; readonly transactions: readonly Logged[] }
-  | { readonly type: "COMMIT"; readonly transactions: readonly Logged[] };
+  | { readonly type: "PROPOSE"; readonly transactions: readonly HistoryEntry[] }
+  | { readonly type: "ACK"; readonly transactions: readonly HistoryEntry[] }
+  | { readonly type: "COMMIT"; readonly transactions: readonly HistoryEntry[] };
 
 /** All other messages between a leader and its learners. The model does not have them. */
 export type ServiceMessage =
@@ -43,12 +43,12 @@ export type ServiceMessage =
   | { readonly type: "REVALIDATE"; readonly session: string; readonly token: object }
   | { readonly type: "REVALIDATED"; readonly token: object; readonly valid: boolean }
   /** For observers, instead of PROPOSE and COMMIT. */
-  | { readonly type: "INFORM"; readonly transactions: readonly Logged[] }
-  | { readonly type: "OBSERVE"; readonly history: Captured }
+  | { readonly type: "INFORM"; readonly transactions: readonly HistoryEntry[] }
+  | { readonly type: "OBSERVE"; readonly history: HistoryPrefix }
   | {
       readonly type: "OBSERVED";
       readonly epoch: number;
-      readonly history: Captured;
+      readonly history: HistoryPrefix;
       readonly sync: Synchronization;
     }
   /** The other end has closed the connection. */

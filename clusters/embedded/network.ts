@@ -6,15 +6,15 @@ import type { VirtualClock } from "./virtual-clock.ts";
 /** The condition of the network from one server to another. */
 export interface LinkConditions {
   /** `resets`: packets are answered with a reset of their connection. */
-  readonly way: "open" | "cut" | "resets";
+  readonly status: "open" | "cut" | "resets";
   /** The share of packets that is lost. */
   readonly loss: number;
   readonly delayMs: readonly [min: number, max: number];
   /** Messages of these types are held, along with everything after them on their connection. */
-  readonly held: readonly MessageType[];
+  readonly heldTypes: readonly MessageType[];
 }
 
-export const healthyLink: LinkConditions = { way: "open", loss: 0, delayMs: [0, 0], held: [] };
+export const healthyLink: LinkConditions = { status: "open", loss: 0, delayMs: [0, 0], heldTypes: [] };
 
 /** TCP's first retransmission timeout (RFC 6298's minimum on Linux). It doubles with each attempt. */
 const retransmissionMs = 200;
@@ -40,18 +40,18 @@ export class Route {
 
   /** True if no connection can be made and no datagram passes. */
   get isClosed(): boolean {
-    return this.#conditions.way !== "open";
+    return this.#conditions.status !== "open";
   }
 
   get resets(): boolean {
-    return this.#conditions.way === "resets";
+    return this.#conditions.status === "resets";
   }
 
   setConditions(conditions: LinkConditions): void {
-    const { way, held } = this.#conditions;
+    const { status, heldTypes } = this.#conditions;
     this.#conditions = conditions;
-    const isSame = conditions.way === way && conditions.held.join() === held.join();
-    if (isSame || conditions.way === "cut") return;
+    const isSame = conditions.status === status && conditions.heldTypes.join() === heldTypes.join();
+    if (isSame || conditions.status === "cut") return;
 
     // TCP retransmits the stalled packets. They then pass, get a reset, or stall again.
     const [min, max] = this.#retransmitMs;
@@ -61,7 +61,7 @@ export class Route {
   }
 
   holds(types: readonly MessageType[]): boolean {
-    return this.#conditions.held.some((type) => types.includes(type));
+    return this.#conditions.heldTypes.some((type) => types.includes(type));
   }
 
   /** Runs the task some time after the network works again. */
@@ -120,7 +120,7 @@ export interface PipeOptions<M> {
   /** The types by which a fault can hold a message. */
   readonly typesOf?: (message: M) => readonly MessageType[];
   /** Called when a message arrives, or is held. */
-  readonly see?: (message: M, action: "pass" | "hold") => void;
+  readonly onMessage?: (message: M, action: "pass" | "hold") => void;
 }
 
 /** One direction of a connection. Messages arrive at most once, in order, after some time. */
@@ -131,8 +131,8 @@ export class Pipe<M> implements Task {
   /** When the newest message is due. No later one may arrive before that. */
   #lastDueNs = 0;
   /** True if the clock or the route will call `fire`. */
-  #scheduled = false;
-  #plugged = false;
+  #isScheduled = false;
+  #isBlocked = false;
 
   constructor(options: PipeOptions<M>) {
     this.#options = options;
@@ -148,7 +148,7 @@ export class Pipe<M> implements Task {
     const dueNs = Math.max(this.#lastDueNs, clock.now() + latency() + (route?.extraNs() ?? 0));
     this.#lastDueNs = dueNs;
     this.#inTransit.push({ message, dueNs });
-    if (!this.#scheduled && !this.#plugged) this.#scheduleAt(dueNs);
+    if (!this.#isScheduled && !this.#isBlocked) this.#scheduleAt(dueNs);
   }
 
   /** Drops the messages in transit. */
@@ -157,16 +157,16 @@ export class Pipe<M> implements Task {
   }
 
   /** From now on, nothing arrives. Messages stay in transit. */
-  plug(): void {
-    this.#plugged = true;
+  block(): void {
+    this.#isBlocked = true;
   }
 
   /** Delivers the oldest message if it is due and the route lets it pass. */
   fire(): void {
     const { route, clock, receive } = this.#options;
-    this.#scheduled = false;
+    this.#isScheduled = false;
     const [oldest] = this.#inTransit;
-    if (oldest === undefined || this.#plugged) return;
+    if (oldest === undefined || this.#isBlocked) return;
     const { message, dueNs } = oldest;
 
     if (route?.isClosed === true) {
@@ -177,7 +177,7 @@ export class Pipe<M> implements Task {
     if (dueNs > clock.now()) return this.#scheduleAt(dueNs);
     if (route?.holds(this.#options.typesOf?.(message) ?? []) === true) {
       this.#waitFor(route);
-      this.#options.see?.(message, "hold");
+      this.#options.onMessage?.(message, "hold");
       return;
     }
 
@@ -185,18 +185,18 @@ export class Pipe<M> implements Task {
     this.#inTransit.shift();
     const [next] = this.#inTransit;
     if (next !== undefined) this.#scheduleAt(Math.max(next.dueNs, clock.now()));
-    this.#options.see?.(message, "pass");
+    this.#options.onMessage?.(message, "pass");
     receive(message);
   }
 
   /** The route calls `fire` again when its conditions change. */
   #waitFor(route: Route): void {
-    this.#scheduled = true;
+    this.#isScheduled = true;
     route.stall(this);
   }
 
   #scheduleAt(time: number): void {
-    this.#scheduled = true;
+    this.#isScheduled = true;
     this.#options.clock.scheduleAt(time, this, this.#options.host);
   }
 }

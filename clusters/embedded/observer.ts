@@ -1,8 +1,8 @@
 import { Learner, type LearnerProcess } from "./learner.ts";
 import type { LearnerLink } from "./learner-link.ts";
-import { synchronized } from "./learner-sync.ts";
+import { applySynchronization } from "./learner-sync.ts";
 import type { LinkMessage } from "./messages.ts";
-import type { Logged, ServerId } from "./zab-state.ts";
+import type { HistoryEntry, ServerId } from "./zab-state.ts";
 
 const dialMs = 200;
 
@@ -22,7 +22,7 @@ export class Observer extends Learner {
   }
 
   protected override introduce(link: LearnerLink): void {
-    link.toLeader.send({ type: "OBSERVE", history: this.server.zab.captured });
+    link.toLeader.send({ type: "OBSERVE", history: this.server.zab.currentHistory });
   }
 
   protected override process(message: LinkMessage): void {
@@ -42,7 +42,7 @@ export class Observer extends Learner {
     if (epoch < zab.acceptedEpoch) return this.shutdown(`epoch ${epoch} is over`);
     zab.acceptedEpoch = zab.currentEpoch = epoch;
     this.#hasHistory = true;
-    this.server.adopt(synchronized(zab.history, sync));
+    this.server.adopt(applySynchronization(zab.history, sync));
     if (sync.kind === "SNAP") this.server.restore(sync);
     this.server.count(sync.kind);
     zab.zabState = "BROADCAST";
@@ -51,7 +51,7 @@ export class Observer extends Learner {
     service.start();
   }
 
-  #inform(transactions: readonly Logged[]): void {
+  #inform(transactions: readonly HistoryEntry[]): void {
     // Transactions that were committed before the leader synchronized this observer come with the history.
     if (!this.#hasHistory) return;
     this.server.zab.history.push(...transactions);

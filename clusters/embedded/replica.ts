@@ -4,10 +4,10 @@ import type { ClientConnection, PendingRequest } from "./client-connection.ts";
 import type { Synchronization } from "./learner-sync.ts";
 import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";
 import type { TracedName } from "./trace.ts";
-import type { Logged, ServerId, ZabState } from "./zab-state.ts";
+import type { HistoryEntry, ServerId, ZabState } from "./zab-state.ts";
 
 /** The names of a server's counters. */
-export type Counted = "DIFF" | "TRUNC" | "SNAP" | "election";
+export type CounterName = "DIFF" | "TRUNC" | "SNAP" | "election";
 
 /**
  * The parts of a process that a leader, follower or observer uses: the log, tree, disk, clock and clients.
@@ -32,14 +32,14 @@ export interface Replica {
   fsync(done: () => void): void;
   readonly skipsSync: boolean;
 
-  adopt(history: Logged[]): void;
+  adopt(history: HistoryEntry[]): void;
   restore(snapshot: Extract<Synchronization, { kind: "SNAP" }>): void;
   applyCommitted(): void;
   lookForLeader(reason: string): void;
 
   traceStep(name: TracedName, first: ServerId, second?: ServerId): void;
   note(text: string): void;
-  count(what: Counted): void;
+  count(what: CounterName): void;
 }
 
 /** The part of a server that serves its clients, as its leader or learner uses it. */
@@ -47,6 +47,6 @@ export interface Clients {
   readonly serving: boolean;
   start(): void;
   takeActiveSessions(): string[];
-  synced(pending: PendingRequest, error: "SessionExpired" | "SessionMoved" | undefined): void;
-  revalidated(token: object, valid: boolean): void;
+  onSynced(pending: PendingRequest, error: "SessionExpired" | "SessionMoved" | undefined): void;
+  onRevalidated(token: object, valid: boolean): void;
 }

@@ -15,11 +15,11 @@ import type { LeaderRequest, LinkMessage, Notification } from "./messages.ts";
 import { durations, type Pipe } from "./network.ts";
 import { Observer } from "./observer.ts";
 import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";
-import type { Counted } from "./replica.ts";
+import type { CounterName } from "./replica.ts";
 import type { Random } from "../../model/random.ts";
 import type { TracedAction, TracedName } from "./trace.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
-import { ZabState, type Logged, type ServerId } from "./zab-state.ts";
+import { ZabState, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 /** The tree is saved after this many transactions, so that a restart need not replay everything. */
 const snapshotEvery = 20_000;
@@ -66,7 +66,7 @@ export type Crash = "killed" | "power" | "disk";
  *
  * The election, the roles and the service for clients are classes of their own. This one routes messages to
  * them, and owns what they share: the clocks, the disk and the tree. `zab.history` is the transaction log.
- * Its first `zab.lastCommitted` entries are committed, and its first `#applied` entries are in the tree.
+ * Its first `zab.lastCommitted` entries are committed, and its first `#appliedCount` entries are in the tree.
  *
  * A *variant* is a bug that is seeded on purpose, to show that the checkers find it.
  */
@@ -80,7 +80,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   readonly voters: readonly ServerId[];
   /** A log of what happened, in virtual time, for `collect`. */
   readonly notes: string[] = [];
-  readonly counts: Record<Counted, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
+  readonly counts: Record<CounterName, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
   readonly #ensemble: ServerContext;
   readonly #random: Random;
   readonly #election: FastLeaderElection;
@@ -93,23 +93,23 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #learner: Learner | undefined;
   #tree: ZnodeServer<ClientConnection>;
   /** The number of transactions from the history that are in the tree. */
-  #applied = 0;
+  #appliedCount = 0;
   #snapshot: { readonly server: ZnodeServer<ClientConnection>; readonly applied: number } | undefined;
   #halfTicks = 0;
   /** With `ack-before-log` and `unsynced-log`: the number of transactions that are really on disk. */
-  #onDisk = 0;
+  #durableCount = 0;
   /** How many syncs a fault has failed or delayed. */
   diskFaultHits = 0;
   #conditions: ServerConditions = goodConditions;
   /** The server's monotonic clock showed `ns` at `sinceNs`, and has run at its rate since then. */
-  #local = { ns: 0, sinceNs: 0 };
+  #monotonicClock = { ns: 0, sinceNs: 0 };
   /** The reason why the process can no longer start. */
-  #broken: "disk" | "log" | undefined;
+  #bootFailure: "disk" | "log" | undefined;
 
   constructor(ensemble: ServerContext, id: ServerId, random: Random) {
     this.id = id;
     this.name = serverName(id + 1);
-    this.host = { name: this.name, incarnation: 0, paused: false, held: [], eventNs: 0, freeNs: 0 };
+    this.host = { name: this.name, incarnation: 0, paused: false, backlog: [], eventNs: 0, freeNs: 0 };
     this.settings = ensemble.settings;
     this.voters = Array.from({ length: this.settings.voters }, (_, voter) => voter);
     this.#ensemble = ensemble;
@@ -133,7 +133,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   get appliedCount(): number {
-    return this.#applied;
+    return this.#appliedCount;
   }
 
   /** True if the process exists. It listens a little later. */
@@ -172,7 +172,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   /** The server's monotonic clock in ns, which decides when sessions expire. */
   localNs(): number {
-    return this.#local.ns + (this.now() - this.#local.sinceNs) * this.#conditions.clockRate;
+    return this.#monotonicClock.ns + (this.now() - this.#monotonicClock.sinceNs) * this.#conditions.clockRate;
   }
 
   get conditions(): ServerConditions {
@@ -180,9 +180,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   setConditions(conditions: ServerConditions): void {
-    this.#local = { ns: this.localNs(), sinceNs: this.now() };
+    this.#monotonicClock = { ns: this.localNs(), sinceNs: this.now() };
     this.#conditions = conditions;
-    if (conditions.disk === "well" && this.#broken === "disk") this.#broken = undefined;
+    if (conditions.disk === "well" && this.#bootFailure === "disk") this.#bootFailure = undefined;
   }
 
   /** True if it was ever started. */
@@ -192,7 +192,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   /** True if the process would start. */
   get canBoot(): boolean {
-    return this.#broken === undefined;
+    return this.#bootFailure === undefined;
   }
 
   isVoter(id: ServerId): boolean {
@@ -248,7 +248,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     if (this.notes.length < notesMax) this.notes.push(`${(this.now() / 1e9).toFixed(6)} ${text}`);
   }
 
-  count(what: Counted): void {
+  count(what: CounterName): void {
     this.counts[what]++;
   }
 
@@ -275,7 +275,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.note(
       { killed: "is killed", power: "loses its power", disk: "ends: its log cannot be written" }[how],
     );
-    if (how === "disk") this.#broken = "disk";
+    if (how === "disk") this.#bootFailure = "disk";
 
     const countSurvivingWrites = (pending: number): number =>
       how === "killed" ? this.#random.between(0, pending) : 0;
@@ -286,7 +286,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
     // The timers of the old process must not fire in the next one.
     this.host.incarnation++;
-    this.host.held = [];
+    this.host.backlog = [];
     this.#election.forget();
     this.service.stop("the server was killed");
     if (this.variant === "ack-before-log" || how === "power") this.#dropUnwritten();
@@ -294,7 +294,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     // The disk does not say what was committed, so the next process has to learn that again.
     this.#becomeLooking();
     this.zab.lastCommitted = 0;
-    this.#applied = 0;
+    this.#appliedCount = 0;
     this.#tree = this.service.makeTree();
     this.traceStep("leaves", this.id);
   }
@@ -305,15 +305,15 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
    */
   damageLog(damage: LogDamage): void {
     if (this.#up) throw new Error(`${this.name} is up`);
-    if (damage === "flipped") this.#broken = "log";
+    if (damage === "flipped") this.#bootFailure = "log";
     // A copy, because others may have captured the log.
     else this.zab.history = this.zab.history.slice(0, -1);
-    this.#onDisk = Math.min(this.#onDisk, this.zab.history.length);
+    this.#durableCount = Math.min(this.#durableCount, this.zab.history.length);
     this.note(`finds its log ${damage}`);
   }
 
   repairLog(): void {
-    if (this.#broken === "log") this.#broken = undefined;
+    if (this.#bootFailure === "log") this.#bootFailure = undefined;
   }
 
   // ---- roles
@@ -389,35 +389,35 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   // ---- the tree
 
   /** Adopts another history. The transactions that were applied must be a prefix of it. */
-  adopt(history: Logged[]): void {
+  adopt(history: HistoryEntry[]): void {
     if (history === this.zab.history) return;
-    const last = this.#applied === 0 ? undefined : this.zab.history[this.#applied - 1];
-    if (last !== undefined && history[this.#applied - 1] !== last) this.#discardTree();
+    const last = this.#appliedCount === 0 ? undefined : this.zab.history[this.#appliedCount - 1];
+    if (last !== undefined && history[this.#appliedCount - 1] !== last) this.#discardTree();
     this.zab.history = history;
     this.zab.lastCommitted = Math.min(this.zab.lastCommitted, history.length);
-    this.#onDisk = history.length;
+    this.#durableCount = history.length;
   }
 
   /** Takes the tree of a SNAP if it is newer than this server's. */
   restore({ tree, applied }: Extract<Synchronization, { kind: "SNAP" }>): void {
-    if (applied <= this.#applied) return;
+    if (applied <= this.#appliedCount) return;
     this.#tree.restore(tree);
-    this.#applied = applied;
+    this.#appliedCount = applied;
   }
 
   /** Applies all committed transactions, and answers the clients of this server. */
   applyCommitted(): void {
     const { history, lastCommitted } = this.zab;
-    while (this.#applied < lastCommitted) {
-      const transaction = history[this.#applied++]!;
+    while (this.#appliedCount < lastCommitted) {
+      const transaction = history[this.#appliedCount++]!;
       const { header, body, origin } = transaction;
-      if (origin?.server === this.id) this.service.applying(origin.request);
+      if (origin?.server === this.id) this.service.beforeApply(origin.request);
       const response = this.#tree.apply(header, body);
-      this.#leader?.applied(transaction);
-      if (origin !== undefined && origin.server === this.id) this.service.applied(origin.request, response);
-      if (body.type === "closeSession") this.service.sessionClosed(header.session);
+      this.#leader?.onApplied(transaction);
+      if (origin !== undefined && origin.server === this.id) this.service.onApplied(origin.request, response);
+      if (body.type === "closeSession") this.service.onSessionClosed(header.session);
     }
-    if (this.#applied - (this.#snapshot?.applied ?? 0) >= snapshotEvery) this.#takeSnapshot();
+    if (this.#appliedCount - (this.#snapshot?.applied ?? 0) >= snapshotEvery) this.#takeSnapshot();
   }
 
   // ---- clients
@@ -440,7 +440,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   revalidate(session: string, token: object): void {
     if (this.#leader !== undefined) {
-      this.service.revalidated(token, this.#leader.revalidate(session, this.id));
+      this.service.onRevalidated(token, this.#leader.revalidate(session, this.id));
     } else this.link?.toLeader.send({ type: "REVALIDATE", session, token });
   }
 
@@ -459,13 +459,13 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #takeSnapshot(): void {
     const server = this.service.makeTree();
     server.restore(this.#tree.tree);
-    this.#snapshot = { server, applied: this.#applied };
+    this.#snapshot = { server, applied: this.#appliedCount };
   }
 
   #restoreSnapshot(): void {
     if (this.#snapshot === undefined || this.#snapshot.applied > this.zab.history.length) return;
     this.#tree.restore(this.#snapshot.server.tree);
-    this.#applied = this.#snapshot.applied;
+    this.#appliedCount = this.#snapshot.applied;
   }
 
   /** Reached only with a variant: the applied transactions are no longer a prefix of the history. */
@@ -473,22 +473,22 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     if (this.variant === undefined) throw new Error(`${this.name}: a committed transaction is gone`);
     this.#snapshot = undefined;
     this.#tree = this.service.makeTree();
-    this.#applied = 0;
+    this.#appliedCount = 0;
     this.zab.lastCommitted = 0;
   }
 
   /** Only with a variant: transactions that are not on disk yet are lost. */
   #dropUnwritten(): void {
     const { zab } = this;
-    if (!this.skipsSync || this.#onDisk >= zab.history.length) return;
-    zab.history = zab.history.slice(0, this.#onDisk);
-    if (this.#applied > this.#onDisk) this.#discardTree();
-    zab.lastCommitted = Math.min(zab.lastCommitted, this.#onDisk);
+    if (!this.skipsSync || this.#durableCount >= zab.history.length) return;
+    zab.history = zab.history.slice(0, this.#durableCount);
+    if (this.#appliedCount > this.#durableCount) this.#discardTree();
+    zab.lastCommitted = Math.min(zab.lastCommitted, this.#durableCount);
   }
 
   /** Only with a variant: the operating system writes the unsynced log to the disk from time to time. */
   #writeBack(): void {
-    this.#onDisk = this.zab.history.length;
+    this.#durableCount = this.zab.history.length;
     this.after(this.timing.writeBackMs, () => this.#writeBack());
   }
 }

@@ -1,4 +1,4 @@
-interface Tracked {
+interface TrackedSession {
   readonly timeoutMs: number;
   /** In virtual ns. */
   expiresAt: number;
@@ -8,7 +8,7 @@ interface Tracked {
  * The leader's list of live sessions (SessionTrackerImpl). A new leader gives every session its full timeout.
  */
 export class SessionTracker {
-  readonly #sessions: Map<string, Tracked> = new Map();
+  readonly #sessions: Map<string, TrackedSession> = new Map();
 
   constructor(sessions: ReadonlyMap<string, number>, now: number) {
     for (const [session, timeoutMs] of sessions) this.open(session, timeoutMs, now);

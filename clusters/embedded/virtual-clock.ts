@@ -7,7 +7,7 @@ const turnMs = 20;
 const eventsPerTimeCheck = 512;
 
 /** In real time, events may happen this much early, because timers are not more precise. */
-const aheadNs = 1e6;
+const earlinessNsMax = 1e6;
 /** In real time, the longest sleep until the clock checks again. */
 const sleepMsMax = 100;
 /** A longer gap than this means that the whole process was stalled. */
@@ -18,7 +18,7 @@ interface RealTime {
   /** When the clock showed 0. A stall of the process moves it forward. */
   zeroMs: number;
   /** When the clock last read the real time. */
-  lookedMs: number;
+  lastReadMs: number;
   timer: NodeJS.Timeout | undefined;
 }
 
@@ -26,7 +26,7 @@ interface RealTime {
  * Virtual time: a deterministic simulation of discrete events, whose users are ordinary async functions.
  *
  * Time stands still while user code runs. User code waits by awaiting a promise of this clock: `sleep`, or
- * any made by `waiting`. While any code waits, the clock runs events one by one. After an event that settled
+ * any made by `waitFor`. While any code waits, the clock runs events one by one. After an event that settled
  * a promise, all microtasks run before the next event. So everything that user code does in response happens
  * at that same virtual time, in a fixed order.
  *
@@ -38,23 +38,23 @@ export class VirtualClock implements Clock {
   readonly #events = new EventQueue();
   #now = 0;
   /** The number of promises that are not settled. */
-  #waiting = 0;
+  #pendingPromises = 0;
   /** True if a promise was settled since user code last ran. */
-  #settled = false;
+  #hasWokenUserCode = false;
   /** True while `#pump` runs, or is scheduled to. */
-  #pumping = false;
+  #isPumping = false;
   #lastTurn = 0;
   #real: RealTime | undefined;
   /** Called after each event, for tests that compare states. */
   afterEvent: (() => void) | undefined;
 
   now(): number {
-    if (this.#real !== undefined && !this.#pumping) this.#catchUp();
+    if (this.#real !== undefined && !this.#isPumping) this.#catchUp();
     return this.#now;
   }
 
   sleep(ms: number): Promise<void> {
-    return this.waiting((settle) => {
+    return this.waitFor((settle) => {
       this.schedule(Math.max(0, Math.round(ms * 1e6)), { fire: settle });
     });
   }
@@ -78,8 +78,8 @@ export class VirtualClock implements Clock {
    * stalls too. Otherwise the sessions of healthy clients would expire.
    */
   followRealTime(): void {
-    const lookedMs = performance.now();
-    this.#real = { zeroMs: lookedMs - this.#now / 1e6, lookedMs, timer: undefined };
+    const lastReadMs = performance.now();
+    this.#real = { zeroMs: lastReadMs - this.#now / 1e6, lastReadMs, timer: undefined };
     this.#wake();
   }
 
@@ -90,15 +90,15 @@ export class VirtualClock implements Clock {
   }
 
   /** A promise that user code waits for. The clock runs until it is settled. */
-  waiting<T>(start: (settle: (value: T) => void) => void): Promise<T> {
-    this.#waiting++;
+  waitFor<T>(start: (settle: (value: T) => void) => void): Promise<T> {
+    this.#pendingPromises++;
     const promise = new Promise<T>((resolve) => {
       let settled = false;
       start((value) => {
         if (settled) return;
         settled = true;
-        this.#waiting--;
-        this.#settled = true;
+        this.#pendingPromises--;
+        this.#hasWokenUserCode = true;
         resolve(value);
       });
     });
@@ -107,8 +107,8 @@ export class VirtualClock implements Clock {
   }
 
   /** Call this before user code runs: everything that it triggers happens before the next event. */
-  callsUser(): void {
-    this.#settled = true;
+  yieldToUserCode(): void {
+    this.#hasWokenUserCode = true;
   }
 
   /**
@@ -128,29 +128,29 @@ export class VirtualClock implements Clock {
 
   #release(host: Host): void {
     if (isThrottled(host)) return this.#drainThrottled(host);
-    for (const task of host.held.splice(0)) this.schedule(0, task, host);
+    for (const task of host.backlog.splice(0)) this.schedule(0, task, host);
   }
 
   /** A throttled host handles the waiting events one after the other. */
   #drainThrottled(host: Host): void {
-    if (host.held.length === 0) return;
+    if (host.backlog.length === 0) return;
     const { incarnation } = host;
     const next = (): void => {
       // A crash, a pause or the end of the throttling has already handled the rest.
       if (host.incarnation !== incarnation || host.paused || !isThrottled(host)) return;
       if (this.#now < host.freeNs) return this.scheduleAt(host.freeNs, { fire: next });
-      const task = host.held.shift();
+      const task = host.backlog.shift();
       if (task === undefined) return;
       host.freeNs = this.#now + host.eventNs;
-      if (host.held.length > 0) this.scheduleAt(host.freeNs, { fire: next });
+      if (host.backlog.length > 0) this.scheduleAt(host.freeNs, { fire: next });
       task.fire();
     };
     this.scheduleAt(Math.max(this.#now, host.freeNs), { fire: next });
   }
 
   #wake(): void {
-    if (this.#pumping) return;
-    this.#pumping = true;
+    if (this.#isPumping) return;
+    this.#isPumping = true;
     this.#lastTurn = performance.now();
     queueMicrotask(this.#afterMicrotasks);
   }
@@ -166,19 +166,19 @@ export class VirtualClock implements Clock {
   /** Runs events until user code or the event loop needs a turn, and then schedules itself again. */
   readonly #pump = (): void => {
     for (let events = 1; this.#hasWork(); events++) {
-      this.#settled = false;
+      this.#hasWokenUserCode = false;
       this.#step();
-      const checksTime = this.#settled || events % eventsPerTimeCheck === 0;
+      const checksTime = this.#hasWokenUserCode || events % eventsPerTimeCheck === 0;
       if (checksTime && performance.now() - this.#lastTurn >= turnMs) return this.#yieldToEventLoop();
-      if (this.#settled) return queueMicrotask(this.#afterMicrotasks);
+      if (this.#hasWokenUserCode) return queueMicrotask(this.#afterMicrotasks);
     }
-    this.#pumping = false;
+    this.#isPumping = false;
     this.#sleepUntilNext();
   };
 
   #hasWork(): boolean {
-    if (this.#real === undefined) return this.#waiting > 0;
-    return this.#events.nextTime <= this.#realNs() + aheadNs;
+    if (this.#real === undefined) return this.#pendingPromises > 0;
+    return this.#events.nextTime <= this.#realNs() + earlinessNsMax;
   }
 
   /** External input has reached the simulation, so its clock advances to the present. */
@@ -191,9 +191,9 @@ export class VirtualClock implements Clock {
     const real = this.#real;
     if (real === undefined) return 0;
     const nowMs = performance.now();
-    const stallMs = Math.max(0, nowMs - real.lookedMs - stallMsMax);
+    const stallMs = Math.max(0, nowMs - real.lastReadMs - stallMsMax);
     real.zeroMs += stallMs;
-    real.lookedMs = nowMs;
+    real.lastReadMs = nowMs;
     return Math.floor((nowMs - real.zeroMs) * 1e6);
   }
 
@@ -229,8 +229,8 @@ export class VirtualClock implements Clock {
 
   #hold(host: Host, task: Task): void {
     // If a throttled host has older events, it is working through them already.
-    const wasIdle = host.held.length === 0;
-    host.held.push(task);
+    const wasIdle = host.backlog.length === 0;
+    host.backlog.push(task);
     if (wasIdle && !host.paused) this.#drainThrottled(host);
   }
 }

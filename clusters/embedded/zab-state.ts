@@ -5,7 +5,7 @@ import type { PendingRequest } from "./client-connection.ts";
 export type ServerId = number;
 
 /** A transaction in a server's log. */
-export interface Logged extends Transaction {
+export interface HistoryEntry extends Transaction {
   readonly zxid: Zxid;
   /** The server that answers the request, and the request. They are not part of the log on disk. */
   readonly origin: Origin | undefined;
@@ -20,13 +20,13 @@ export interface Origin {
  * A history as it was at one moment. Logs are only appended to or replaced, so the log and its length are
  * sufficient.
  */
-export interface Captured {
-  readonly log: readonly Logged[];
+export interface HistoryPrefix {
+  readonly log: readonly HistoryEntry[];
   readonly length: number;
 }
 
-export function lastZxid({ log, length }: Captured): Zxid {
-  return length === 0 ? 0 : (log[length - 1] as Logged).zxid;
+export function lastZxid({ log, length }: HistoryPrefix): Zxid {
+  return length === 0 ? 0 : (log[length - 1] as HistoryEntry).zxid;
 }
 
 /**
@@ -42,21 +42,23 @@ export class ZabState {
   zabState: "ELECTION" | "DISCOVERY" | "SYNCHRONIZATION" | "BROADCAST" = "ELECTION";
   acceptedEpoch = 0;
   currentEpoch = 0;
-  history: Logged[] = [];
+  history: HistoryEntry[] = [];
   /** The number of transactions known to be committed. */
   lastCommitted = 0;
   /** The leader's tables of who has sent CEPOCH, ACKEPOCH and ACKLD, named as in the TLA+ specification. */
   readonly cepochRecv: Map<ServerId, { connected: boolean; epoch: number }> = new Map();
-  readonly ackeRecv: Map<ServerId, { connected: boolean; peerLastEpoch: number; peerHistory: Captured }> =
-    new Map();
+  readonly ackeRecv: Map<
+    ServerId,
+    { connected: boolean; peerLastEpoch: number; peerHistory: HistoryPrefix }
+  > = new Map();
   readonly ackldRecv: Map<ServerId, { connected: boolean }> = new Map();
   readonly ackIndex: Map<ServerId, number> = new Map();
 
   get lastZxid(): Zxid {
-    return lastZxid(this.captured);
+    return lastZxid(this.currentHistory);
   }
 
-  get captured(): Captured {
+  get currentHistory(): HistoryPrefix {
     return { log: this.history, length: this.history.length };
   }
 }

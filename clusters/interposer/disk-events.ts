@@ -21,7 +21,7 @@ const callLine =
 /**
  * If another thread ends during a call, strace ends the call's line with this, and continues on the next one.
  */
-const unfinished = " <unfinished ...>";
+const unfinishedMarker = " <unfinished ...>";
 
 const fileHeaderBytes = 16;
 /**
@@ -40,12 +40,12 @@ export class DiskEventReader {
    */
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
   /** The first part of a line that strace has left unfinished. */
-  #interrupted = "";
+  #unfinishedLine = "";
 
   read(piece: string): readonly DiskEvent[] {
-    const line = this.#interrupted + piece;
-    this.#interrupted = line.endsWith(unfinished) ? line.slice(0, -unfinished.length) : "";
-    if (this.#interrupted !== "") return [];
+    const line = this.#unfinishedLine + piece;
+    this.#unfinishedLine = line.endsWith(unfinishedMarker) ? line.slice(0, -unfinishedMarker.length) : "";
+    if (this.#unfinishedLine !== "") return [];
     const [, seconds, call, file = "", data = "", count, took = "0"] = callLine.exec(line) ?? [];
     if (call === undefined) return [];
     return this.#events(call, file, data, Number(count)).map((what) => ({

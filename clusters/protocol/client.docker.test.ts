@@ -302,7 +302,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
             "closeSession",
           ]),
         );
-        expect(disk.logs.every((file) => file.end.kind === "clean" && file.end.behind === undefined)).toBe(
+        expect(disk.logs.every((file) => file.end.kind === "clean" && file.end.salvaged === undefined)).toBe(
           true,
         );
         expect(disk.snapshots.every((snapshot) => snapshot.invalid === undefined)).toBe(true);

@@ -18,7 +18,7 @@ import { JuteWriter } from "./jute-writer.ts";
 import { type ConnectResponse, type ReplyHeader, readReplyHeader, readWatchEvent } from "./records.ts";
 import { readResponse } from "./replies.ts";
 import { RequestQueue } from "./request-queue.ts";
-import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
+import { fixedXid, requestType, whyUnsupported, writeRequest } from "./requests.ts";
 
 export interface ConnectionOptions extends ConnectOptions {
   readonly host: string;
@@ -56,7 +56,7 @@ interface OpenRequest {
   readonly deadline: number;
   readonly resolve: (outcome: RequestOutcome) => void;
   /** True once its first byte was passed to the socket. */
-  written: boolean;
+  isSent: boolean;
 }
 
 /**
@@ -152,9 +152,9 @@ export class ServerConnection implements ClusterClient {
     return new Promise((resolve) => {
       const type = requestType(request, this.#dialect);
       const deadline = performance.now() + this.#requestTimeoutMs;
-      const open: OpenRequest = { request, type, xid, deadline, resolve, written: false };
-      (xid === specialXid.auth ? this.#openAuth : this.#open).push(open);
-      this.#bufferedRequests.push(open);
+      const openRequest: OpenRequest = { request, type, xid, deadline, resolve, isSent: false };
+      (xid === specialXid.auth ? this.#openAuth : this.#open).push(openRequest);
+      this.#bufferedRequests.push(openRequest);
       this.#scheduleFlush();
       this.#arm(deadline);
     });
@@ -175,7 +175,7 @@ export class ServerConnection implements ClusterClient {
     if (this.#open.length >= openMax) return `${openMax} requests are open already`;
     if (this.#sendBuffer.length >= unsentBytesMax)
       return `${this.#sendBuffer.length} bytes wait to be sent already`;
-    return unsupported(request, this.#dialect);
+    return whyUnsupported(request, this.#dialect);
   }
 
   #nextXid(): number {
@@ -198,7 +198,7 @@ export class ServerConnection implements ClusterClient {
   #flush(): void {
     if (this.#sendBuffer.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
       return;
-    for (const open of this.#bufferedRequests) open.written = true;
+    for (const openRequest of this.#bufferedRequests) openRequest.isSent = true;
     this.#bufferedRequests = [];
     this.#lastSent = performance.now();
     this.#socket.write(this.#sendBuffer.take());
@@ -219,7 +219,7 @@ export class ServerConnection implements ClusterClient {
     this.#lastReceived = performance.now();
     this.#endOnProtocolError(() => {
       this.#frames.push(chunk);
-      this.#takeFrames();
+      this.#handleFrames();
     });
   }
 
@@ -227,7 +227,7 @@ export class ServerConnection implements ClusterClient {
     this.#deferred = false;
     this.#repliesPending = false;
     this.#socket.resume();
-    this.#endOnProtocolError(() => this.#takeFrames());
+    this.#endOnProtocolError(() => this.#handleFrames());
     if (!this.#deferred && this.#closeAfterFrames !== undefined) this.#end(this.#closeAfterFrames);
   }
 
@@ -240,15 +240,15 @@ export class ServerConnection implements ClusterClient {
     }
   }
 
-  #takeFrames(): void {
+  #handleFrames(): void {
     while (!this.#deferred && this.#closeReason === undefined) {
       const frame = this.#frames.next();
       if (frame === undefined) return;
-      this.#take(frame);
+      this.#handleFrame(frame);
     }
   }
 
-  #take(frame: Buffer): void {
+  #handleFrame(frame: Buffer): void {
     const reader = new JuteReader(frame);
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
@@ -259,19 +259,19 @@ export class ServerConnection implements ClusterClient {
     }
     if (header.xid === specialXid.ping) return;
     const queue = header.xid === specialXid.auth ? this.#openAuth : this.#open;
-    const open = matching(queue, header);
+    const openRequest = requestAnsweredBy(queue, header);
     // The request stays in the queue until its response has been read. If that fails, it still needs an
     // outcome.
-    const response = readResponse(reader, open.request, open.type, header);
+    const response = readResponse(reader, openRequest.request, openRequest.type, header);
     queue.shift();
     if (header.zxid > this.#lastZxidSeen) this.#lastZxidSeen = header.zxid;
-    this.#settle(open, response);
+    this.#resolveRequest(openRequest, response);
   }
 
-  #settle(open: OpenRequest, response: ZnodeResponse): void {
+  #resolveRequest(openRequest: OpenRequest, response: ZnodeResponse): void {
     this.#repliesPending = true;
-    open.resolve({ outcome: "answered", response, xid: open.xid });
-    if (open.request.op === "closeSession") this.#end("the session was closed");
+    openRequest.resolve({ outcome: "answered", response, xid: openRequest.xid });
+    if (openRequest.request.op === "closeSession") this.#end("the session was closed");
   }
 
   /**
@@ -311,9 +311,11 @@ export class ServerConnection implements ClusterClient {
   #wake(): void {
     if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
     const now = performance.now();
-    const late = this.#overdueRequest(now);
-    if (late !== undefined) {
-      this.#end(`no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutMs} ms`);
+    const lateRequest = this.#overdueRequest(now);
+    if (lateRequest !== undefined) {
+      this.#end(
+        `no reply to ${lateRequest.request.op} (xid ${lateRequest.xid}) within ${this.#requestTimeoutMs} ms`,
+      );
       return;
     }
     if (now > this.#silenceDeadline) {
@@ -326,7 +328,7 @@ export class ServerConnection implements ClusterClient {
 
   #overdueRequest(now: number): OpenRequest | undefined {
     return [this.#open.first(), this.#openAuth.first()].find(
-      (open) => open !== undefined && open.deadline <= now,
+      (openRequest) => openRequest !== undefined && openRequest.deadline <= now,
     );
   }
 
@@ -356,19 +358,21 @@ export class ServerConnection implements ClusterClient {
     this.#socket.removeAllListeners();
     this.#socket.on("error", () => {});
     this.#socket.destroy();
-    const unanswered = [...this.#open.drain()];
-    for (const open of [...unanswered, ...this.#openAuth.drain()]) {
-      open.resolve(
-        open.written ? { outcome: "unknown", reason, xid: open.xid } : { outcome: "unsent", reason },
+    const unansweredRequests = [...this.#open.drain()];
+    for (const openRequest of [...unansweredRequests, ...this.#openAuth.drain()]) {
+      openRequest.resolve(
+        openRequest.isSent
+          ? { outcome: "unknown", reason, xid: openRequest.xid }
+          : { outcome: "unsent", reason },
       );
     }
     this.#bufferedRequests = [];
-    this.#options.onClose?.(reason, error && breachOf(error, unanswered));
+    this.#options.onClose?.(reason, error && breachOf(error, unansweredRequests));
   }
 }
 
 /** Replies come in the order of their requests. */
-function matching(queue: RequestQueue<OpenRequest>, { xid, zxid }: ReplyHeader): OpenRequest {
+function requestAnsweredBy(queue: RequestQueue<OpenRequest>, { xid, zxid }: ReplyHeader): OpenRequest {
   const first = queue.first();
   if (first === undefined) {
     throw new ProtocolError(`xid: expected an event or a ping, as no request is open, found ${xid}`);
@@ -377,8 +381,8 @@ function matching(queue: RequestQueue<OpenRequest>, { xid, zxid }: ReplyHeader):
   return first;
 }
 
-function breachOf(error: ProtocolError, unanswered: readonly OpenRequest[]): ProtocolBreach {
-  return error instanceof UnexpectedXid && unanswered.some(({ xid }) => xid === error.found)
+function breachOf(error: ProtocolError, unansweredRequests: readonly OpenRequest[]): ProtocolBreach {
+  return error instanceof UnexpectedXid && unansweredRequests.some(({ xid }) => xid === error.found)
     ? { kind: "skipped", skippedXid: error.expected, answeredXid: error.found, zxid: error.zxid }
     : { kind: "malformed" };
 }

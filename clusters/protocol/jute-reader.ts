@@ -28,13 +28,13 @@ export class JuteReader {
   }
 
   i32(field: string): number {
-    const at = this.#take(4, field);
+    const at = this.#consume(4, field);
     return this.bytes.readInt32BE(at);
   }
 
   /** An i64 as a safe integer. */
   i64(field: string): number {
-    const at = this.#take(8, field);
+    const at = this.#consume(8, field);
     const high = this.bytes.readInt32BE(at);
     const value = high * 0x1_0000_0000 + this.bytes.readUInt32BE(at + 4);
     if (!Number.isSafeInteger(value)) {
@@ -45,12 +45,12 @@ export class JuteReader {
 
   /** Any i64. */
   bigint(field: string): bigint {
-    return this.bytes.readBigInt64BE(this.#take(8, field));
+    return this.bytes.readBigInt64BE(this.#consume(8, field));
   }
 
   /** -1 (unknown) or a transaction id with an epoch below 2^21. */
   zxid(field: string): Zxid {
-    const at = this.#take(8, field);
+    const at = this.#consume(8, field);
     const high = this.bytes.readInt32BE(at);
     const low = this.bytes.readUInt32BE(at + 4);
     if (high >= 0 && high <= zxidHighMax) return high * 0x1_0000_0000 + low;
@@ -62,7 +62,7 @@ export class JuteReader {
 
   /** A 64-bit identity, such as a session or an owner, as ZooKeeper prints it: "0x1000012ab340000". */
   hex64(field: string): string {
-    const at = this.#take(8, field);
+    const at = this.#consume(8, field);
     const high = this.bytes.readUInt32BE(at);
     const low = this.bytes.readUInt32BE(at + 4);
     if (high === 0) return `0x${low.toString(16)}`;
@@ -70,7 +70,7 @@ export class JuteReader {
   }
 
   bool(field: string): boolean {
-    const at = this.#take(1, field);
+    const at = this.#consume(1, field);
     const value = this.bytes[at];
     if (value === 0) return false;
     if (value === 1) return true;
@@ -161,7 +161,7 @@ export class JuteReader {
     }
   }
 
-  #take(bytes: number, field: string): number {
+  #consume(bytes: number, field: string): number {
     const at = this.offset;
     if (bytes > this.end - at) {
       throw this.#error(field, `${bytes} bytes`, `${this.end - at} left`, at);

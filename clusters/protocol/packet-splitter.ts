@@ -46,12 +46,12 @@ export class PacketSplitter {
   readonly #rest: { client: Buffer; server: Buffer } = { client: Buffer.alloc(0), server: Buffer.alloc(0) };
   readonly #frames = { client: 0, server: 0 };
   /** The operations without a reply, by xid. */
-  readonly #asked = new Map<number, string>();
+  readonly #openOperations = new Map<number, string>();
   /** True after an impossible length, as with TLS. From then on, all bytes pass as they come. */
   #isOpaque = false;
 
   get awaitsReply(): boolean {
-    return this.#asked.size > 0;
+    return this.#openOperations.size > 0;
   }
 
   split(from: "client" | "server", chunk: Buffer): readonly Piece[] {
@@ -81,15 +81,15 @@ export class PacketSplitter {
   #request(bytes: Buffer): ClientPacket | undefined {
     const op = names.get(bytes.readInt32BE(typeOffset));
     if (op === undefined) return undefined;
-    this.#asked.set(bytes.readInt32BE(xidOffset), op);
+    this.#openOperations.set(bytes.readInt32BE(xidOffset), op);
     return { kind: "request", op, setsWatch: watchingReads.includes(op) && bytes.at(-1) === 1 };
   }
 
   #reply(bytes: Buffer): ClientPacket | undefined {
     const xid = bytes.readInt32BE(xidOffset);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
-    const op = this.#asked.get(xid);
-    this.#asked.delete(xid);
+    const op = this.#openOperations.get(xid);
+    this.#openOperations.delete(xid);
     return op === undefined ? undefined : { kind: "reply", op };
   }
 }

@@ -8,7 +8,7 @@ import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { readReplyHeader } from "./records.ts";
 import { readResponse, writeResponse } from "./replies.ts";
-import { readRequest, requestType, unsupported, writeRequest } from "./requests.ts";
+import { readRequest, requestType, whyUnsupported, writeRequest } from "./requests.ts";
 
 function bytesOf(write: (writer: JuteWriter) => void): Buffer {
   const writer = new JuteWriter();
@@ -24,7 +24,7 @@ describe("jute records", () => {
   test("reads back every request as written, in every dialect that supports it", () => {
     fc.assert(
       fc.property(requests, fc.constantFrom("3.4", "3.5", "3.6"), fc.nat(), (request, dialect, xid) => {
-        fc.pre(unsupported(request, dialect) === undefined);
+        fc.pre(whyUnsupported(request, dialect) === undefined);
         const bytes = bytesOf((writer) => writeRequest(writer, request, xid, dialect));
         const received = readRequest(new JuteReader(bytes));
         const expected = request.op === "check" ? { op: "multi", operations: [request] } : request;

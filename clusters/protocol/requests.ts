@@ -26,7 +26,7 @@ import {
 export const openAcl: readonly Acl[] = [{ permissions: 31, scheme: "world", id: "anyone" }];
 
 /** The reason why a dialect does not support a request; undefined if it does. */
-export function unsupported(request: ClientRequest, dialect: Dialect): string | undefined {
+export function whyUnsupported(request: ClientRequest, dialect: Dialect): string | undefined {
   if (dialect === "3.6") return undefined;
   const lacks = (what: string): string => `ZooKeeper ${dialect} has no ${what}`;
   switch (request.op) {
@@ -35,7 +35,7 @@ export function unsupported(request: ClientRequest, dialect: Dialect): string | 
       return /container|ttl/.test(request.mode) ? lacks(`${request.mode} nodes`) : undefined;
     case "multi":
       return request.operations
-        .map((sub) => unsupported(sub, dialect))
+        .map((sub) => whyUnsupported(sub, dialect))
         .find((reason) => reason !== undefined);
     case "addWatch":
     case "multiRead":

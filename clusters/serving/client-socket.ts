@@ -47,7 +47,7 @@ export class ClientSocket {
   /** Unanswered requests, by their xid. A fixed or repeated xid is replaced by a negative number. */
   readonly #open = new Map<number, ReceivedRequest>();
   /** Requests that wait until the session is established. */
-  #early: Buffer[] = [];
+  #earlyRequests: Buffer[] = [];
   readonly #decoder: ConnectionDecoder | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #lastSubstituteXid = 0;
@@ -120,7 +120,7 @@ export class ClientSocket {
   end(): void {
     if (this.#state === "ended") return;
     this.#state = "ended";
-    this.#early = [];
+    this.#earlyRequests = [];
     this.#open.clear();
     this.#decoder?.end("the connection was closed");
     this.#toServer.send({ type: "bye" });
@@ -131,13 +131,13 @@ export class ClientSocket {
   #handleFrame(frame: Buffer): void {
     this.received++;
     if (this.#state === "new") return this.#connect(frame);
-    if (this.#early.length === 0 && this.#state === "connected") this.#request(frame);
-    else if (this.#state !== "ended") this.#early.push(frame);
+    if (this.#earlyRequests.length === 0 && this.#state === "connected") this.#request(frame);
+    else if (this.#state !== "ended") this.#earlyRequests.push(frame);
     if (this.#outstanding >= openMax) this.#socket.pause();
   }
 
   get #outstanding(): number {
-    return this.#open.size + this.#early.length;
+    return this.#open.size + this.#earlyRequests.length;
   }
 
   #connect(frame: Buffer): void {
@@ -217,7 +217,8 @@ export class ClientSocket {
 
   #submitEarlyRequests(): void {
     try {
-      while (this.#early.length > 0 && this.#state === "connected") this.#request(this.#early.shift()!);
+      while (this.#earlyRequests.length > 0 && this.#state === "connected")
+        this.#request(this.#earlyRequests.shift()!);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end();

@@ -9,7 +9,7 @@ const idOf = (peer: SystemPeer): string => Buffer.from(peer.address.padEnd(20)).
 function sentinelConfiguration(position: number, peers: readonly SystemPeer[]): readonly string[] {
   const self = peers[position]!;
   const initialMaster = peers[0]!;
-  const others = peers.filter((peer) => peer !== self);
+  const otherPeers = peers.filter((peer) => peer !== self);
   return [
     `port ${sentinelPort}`,
     "protected-mode no",
@@ -20,7 +20,7 @@ function sentinelConfiguration(position: number, peers: readonly SystemPeer[]): 
     "sentinel failover-timeout main 5000",
     // They would find each other within a few seconds.
     ...peers.slice(1).map(({ address }) => `sentinel known-replica main ${address} ${redis.port}`),
-    ...others.map((peer) => `sentinel known-sentinel main ${peer.address} ${sentinelPort} ${idOf(peer)}`),
+    ...otherPeers.map((peer) => `sentinel known-sentinel main ${peer.address} ${sentinelPort} ${idOf(peer)}`),
   ];
 }
 

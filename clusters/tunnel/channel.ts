@@ -23,9 +23,9 @@ export class Channel extends Duplex {
   #state: "opening" | "open" | "closed";
   #credit = 2 * creditBytes;
   /** Bytes that have arrived, and for which the other end has no new credit yet. */
-  #received = 0;
+  #uncreditedBytes = 0;
   /** Ends the write that has used up the credit. */
-  #written: (() => void) | undefined;
+  #finishWrite: (() => void) | undefined;
 
   /** It is "opening" at the end that dials. */
   constructor(state: "opening" | "open", send: (type: FrameType, bytes?: Buffer) => void) {
@@ -47,7 +47,7 @@ export class Channel extends Duplex {
         this.emit("connect");
         return;
       case "data":
-        this.#received += bytes.length;
+        this.#uncreditedBytes += bytes.length;
         this.push(bytes);
         return;
       case "credit":
@@ -72,13 +72,13 @@ export class Channel extends Duplex {
 
   #continueWriting(): void {
     if (this.#credit <= 0 && this.#state !== "closed") return;
-    const written = this.#written;
-    this.#written = undefined;
+    const written = this.#finishWrite;
+    this.#finishWrite = undefined;
     written?.();
   }
 
   override _read(): void {
-    for (; this.#received >= creditBytes; this.#received -= creditBytes) this.#send("credit");
+    for (; this.#uncreditedBytes >= creditBytes; this.#uncreditedBytes -= creditBytes) this.#send("credit");
   }
 
   override _write(bytes: Buffer, _encoding: string, written: () => void): void {
@@ -86,7 +86,7 @@ export class Channel extends Duplex {
     for (let at = 0; at < bytes.length; at += frameBytesMax)
       this.#send("data", bytes.subarray(at, at + frameBytesMax));
     this.#credit -= bytes.length;
-    this.#written = written;
+    this.#finishWrite = written;
     this.#continueWriting();
   }
 

@@ -48,8 +48,8 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
 
 /** The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. */
 export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
-  const failed = verdicts.filter(({ verdict }) => verdict !== "holds");
-  return failed.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failed;
+  const failedVerdicts = verdicts.filter(({ verdict }) => verdict !== "holds");
+  return failedVerdicts.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failedVerdicts;
 }
 
 /** What `checkResponses` needs, if the disks agree on one log. */

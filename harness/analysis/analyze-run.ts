@@ -232,7 +232,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     workedMs: stoppedNs / nsPerMs,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
-    own: primaryVerdicts(evidence, byCheck),
+    workloadVerdicts: primaryVerdicts(evidence, byCheck),
   });
 }
 
@@ -242,16 +242,19 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
  */
 function keptVerdicts(
   { verdicts }: RunManifest,
-  fresh: readonly Verdict[],
+  freshVerdicts: readonly Verdict[],
   problem: string,
 ): readonly Verdict[] {
-  const missing: Verdict = {
+  const missingVerdict: Verdict = {
     name: "workload",
     verdict: "unknown",
     detail: `Its own checks did not run: ${problem}`,
   };
-  const checked = new Set([missing, ...fresh].map(({ name }) => name));
-  return [missing, ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name))];
+  const checked = new Set([missingVerdict, ...freshVerdicts].map(({ name }) => name));
+  return [
+    missingVerdict,
+    ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name)),
+  ];
 }
 
 /** The requests of programs are not visible, so their operations count instead. */

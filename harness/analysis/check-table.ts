@@ -98,7 +98,7 @@ export function checksFor(evidence: AvailableEvidence): readonly Check[] {
   return [
     ...asCheck(recovery, evidence),
     ...workloadChecks.filter(({ isCrossCheck }) => isCrossCheck !== true),
-    ...table.flatMap((each) => asCheck(each, evidence)),
+    ...table.flatMap((row) => asCheck(row, evidence)),
     ...workloadChecks.filter(({ isCrossCheck }) => isCrossCheck === true),
   ];
 }

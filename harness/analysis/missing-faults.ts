@@ -121,11 +121,11 @@ function explainEmptySchedule(
 /** A schedule may hold only because no thread came to one of its failpoints. */
 function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
   const failpoints = timed.filter(({ family }) => family === failpointFamily.name);
-  const missed = failpoints.filter((entry) => !isApplied(entry));
+  const missedEntries = failpoints.filter((entry) => !isApplied(entry));
   // If all were missed, that is a matter for `missingFamilies`.
-  if (missed.length === 0 || missed.length === failpoints.length) return [];
+  if (missedEntries.length === 0 || missedEntries.length === failpoints.length) return [];
   return [
-    `${missed.length} of ${plural(failpoints.length, "failpoint")} never took effect: ${explainNoEffect(missed)}`,
+    `${missedEntries.length} of ${plural(failpoints.length, "failpoint")} never took effect: ${explainNoEffect(missedEntries)}`,
   ];
 }
 

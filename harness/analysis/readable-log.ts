@@ -22,13 +22,13 @@ export function readableLogs(disks: readonly ServerDisk[]): readonly (readonly [
 
 /** A server's transactions up to the first gap, such as the one that a SNAP leaves. */
 function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
-  const all = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
-  const gap = all.findIndex(({ header: { zxid } }, at) => {
-    const before = all[at - 1]?.header.zxid ?? 0;
+  const allTransactions = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+  const gap = allTransactions.findIndex(({ header: { zxid } }, index) => {
+    const before = allTransactions[index - 1]?.header.zxid ?? 0;
     if (zxid === before + 1) return false;
     const beginsEpoch = zxid > before && counterOf(zxid) === 1;
     // A new epoch makes zxids jump. That is a gap only if a snapshot shows transactions in between.
     return !beginsEpoch || snapshots.some(({ newestZxid }) => newestZxid > before && newestZxid < zxid - 1);
   });
-  return gap === -1 ? all : all.slice(0, gap);
+  return gap === -1 ? allTransactions : allTransactions.slice(0, gap);
 }

@@ -32,7 +32,7 @@ function run(
       ...(error && { error }),
     });
   const events: readonly Event[] = history.events;
-  const own = [{ name: "lock", verdict: "holds", detail: "" }] as const;
+  const workloadVerdicts = [{ name: "lock", verdict: "holds", detail: "" }] as const;
   return {
     ...{
       events,
@@ -41,7 +41,7 @@ function run(
       requestedFaults: [],
       durationMs: 9000,
       interrupted: false,
-      own,
+      workloadVerdicts,
     },
   };
 }
@@ -108,7 +108,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
 
 test("is unknown if the workload's own check had nothing to check", () => {
   const idle = [{ name: "mutual-exclusion", verdict: "holds", vacuous: true, detail: "" }] as const;
-  expect(detailOf({ ...run(3, "ok"), own: idle })).toBe(
+  expect(detailOf({ ...run(3, "ok"), workloadVerdicts: idle })).toBe(
     "unknown: No check of the workload was exercised (mutual-exclusion): increase --time or --rate.",
   );
 });

@@ -27,7 +27,7 @@ export interface RunCoverageInput extends FaultRequest {
   /** The longest outage, if the run has tried to write all the time. */
   readonly longestOutage?: WriteOutage | undefined;
   /** The verdicts of the workload's own check. */
-  readonly own: readonly Verdict[];
+  readonly workloadVerdicts: readonly Verdict[];
 }
 
 const lessStressHint = "Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.";
@@ -146,10 +146,10 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
     : [];
 }
 
-function missingOwnProperties({ own }: RunCoverageInput): readonly string[] {
+function missingOwnProperties({ workloadVerdicts }: RunCoverageInput): readonly string[] {
   const isUnexercised = ({ verdict, vacuous }: Verdict): boolean => verdict === "holds" && vacuous === true;
-  if (own.length === 0 || !own.every(isUnexercised)) return [];
+  if (workloadVerdicts.length === 0 || !workloadVerdicts.every(isUnexercised)) return [];
   return [
-    `No check of the workload was exercised (${own.map(({ name }) => name).join(", ")}): increase --time or --rate.`,
+    `No check of the workload was exercised (${workloadVerdicts.map(({ name }) => name).join(", ")}): increase --time or --rate.`,
   ];
 }

@@ -13,7 +13,7 @@ export class ClientWatches {
   };
 
   /** Adds or removes the watch of a request that got its response. */
-  answered(request: ClientRequest, { error }: ZnodeResponse): void {
+  onResponse(request: ClientRequest, { error }: ZnodeResponse): void {
     const { data, exists, children, persistent, persistentRecursive } = this.#paths;
     if (request.op === "addWatch" && error === null) {
       (request.mode === "persistent" ? persistent : persistentRecursive).add(request.path);
@@ -27,7 +27,7 @@ export class ClientWatches {
   }
 
   /** Removes the one-shot watches that an event has triggered. */
-  fired({ type, path }: WatchEvent): void {
+  onWatchEvent({ type, path }: WatchEvent): void {
     const { data, exists, children } = this.#paths;
     if (type !== "NodeChildrenChanged") for (const paths of [data, exists]) paths.delete(path);
     if (type === "NodeChildrenChanged" || type === "NodeDeleted") children.delete(path);

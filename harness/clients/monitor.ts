@@ -10,7 +10,7 @@ import type { RunContext } from "./run-context.ts";
  * What monitoring tools and operators ask. Most of these walk through sessions, watches or connections while
  * they change.
  */
-const words = [
+const fourLetterWords = [
   "mntr",
   "cons",
   "dump",
@@ -38,7 +38,7 @@ export async function monitor(context: RunContext): Promise<void> {
   const random = context.random("monitor");
   const endpoints = [...(context.cluster.endpoints?.().values() ?? [])];
   while (!context.stopping) {
-    await askServer(random.pick(words), { ...random.pick(endpoints), timeoutMs: 500 });
+    await askServer(random.pick(fourLetterWords), { ...random.pick(endpoints), timeoutMs: 500 });
     await context.sleep(restMs);
   }
 }

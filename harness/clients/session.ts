@@ -270,7 +270,7 @@ export class Session {
     }
 
     const { response } = outcome;
-    this.#watches.answered(request, response);
+    this.#watches.onResponse(request, response);
     if (response.error === null) {
       // A server makes a local session global before it creates an ephemeral znode.
       if (createsEphemeral(request)) this.#isLocal = false;
@@ -435,7 +435,7 @@ export class Session {
     const { server, credentials } = connection.client;
     const { session } = credentials;
     this.#context.record(watchEventDraft(event, { session, server, process: this.process }));
-    this.#watches.fired(event);
+    this.#watches.onWatchEvent(event);
     this.#options.onWatch?.(event);
   }
 

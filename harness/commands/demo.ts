@@ -21,7 +21,7 @@ import type { RunOptions } from "../run/spec.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 import { exitWith, print, printJson, parseSeed, resultsOption } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
-import { counted, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
+import { decidingOutcomes, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
 import { marked, namesLine } from "../terminal/marked-lines.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
 import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/summary.ts";
@@ -107,7 +107,7 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
   else printResult(result, flags);
 
   const checkOutcomes = parts.flatMap(({ checks }) => checks).map(({ verdict }) => verdict);
-  exitWith(worst(counted([...outcomes, ...checkOutcomes], flags.knownDefects)));
+  exitWith(worst(decidingOutcomes([...outcomes, ...checkOutcomes], flags.knownDefects)));
 }
 
 interface DemoResult {
@@ -194,14 +194,17 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
   const { manifest, directory } = await runTrace(trace, options, environment(demo));
   const { verdicts } = manifest;
   const found = verdicts.find(
-    (each) => each.name === trace.counterexample.property && each.verdict === "violated",
+    (verdict) => verdict.name === trace.counterexample.property && verdict.verdict === "violated",
   );
-  const checks = verdicts.filter((each) => each !== found);
-  const verdict = worst([found === undefined ? "unknown" : "holds", ...checks.map((each) => each.verdict)]);
-  const same = checks.find((each) => each.name === sameHistory);
+  const checks = verdicts.filter((verdict) => verdict !== found);
+  const verdict = worst([
+    found === undefined ? "unknown" : "holds",
+    ...checks.map((verdict) => verdict.verdict),
+  ]);
+  const sameVerdict = checks.find((verdict) => verdict.name === sameHistory);
   const lines =
     verdict === "holds"
-      ? [...marked("holds", same!.detail), ...marked("found", `${found!.name}: ${found!.detail}`)]
+      ? [...marked("holds", sameVerdict!.detail), ...marked("found", `${found!.name}: ${found!.detail}`)]
       : briefVerdictLines(verdicts);
   return { name, verdict, checks, lines, details: verdicts, directory };
 }
@@ -209,7 +212,7 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
 async function exploreZab(progress: Progress): Promise<Part> {
   progress.stage("exploring the model of ZAB");
   const result = await explore(zabModel, { parameters: bounds, symmetry: true });
-  const verdict = worst(result.verdicts.map((each) => each.verdict));
+  const verdict = worst(result.verdicts.map((verdict) => verdict.verdict));
   return {
     name: "the model of ZAB (DSN 2011), explored in full",
     verdict,
@@ -263,15 +266,19 @@ async function runWithSeededBug(demo: Demo): Promise<Part> {
     rate: 100,
   };
   const { manifest, directory } = await perform("register", options, demo);
-  const violated = manifest.verdicts.find(({ verdict }) => verdict === "violated");
+  const violatedVerdict = manifest.verdicts.find(({ verdict }) => verdict === "violated");
   const part = {
     name: `an embedded ensemble with a seeded bug: ${variant}`,
     checks: [],
     details: manifest.verdicts,
     directory,
   };
-  if (violated !== undefined)
-    return { ...part, verdict: "holds", lines: marked("found", `as it should be: ${violated.detail}`) };
+  if (violatedVerdict !== undefined)
+    return {
+      ...part,
+      verdict: "holds",
+      lines: marked("found", `as it should be: ${violatedVerdict.detail}`),
+    };
 
   const lines = marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`);
   return { ...part, verdict: interruption.aborted ? "unknown" : "violated", lines };
@@ -289,8 +296,11 @@ function linesOf(verdicts: readonly Verdict[], where: string): readonly string[]
 
 async function perform(workload: string, options: RunOptions, demo: Demo): Promise<RunResult> {
   demo.progress.stage(`running ${workload}`);
-  const shared = environment(demo);
-  return performRun(await prepareRun(parseRunSpec(workload, options), shared.progress), shared);
+  const sharedEnvironment = environment(demo);
+  return performRun(
+    await prepareRun(parseRunSpec(workload, options), sharedEnvironment.progress),
+    sharedEnvironment,
+  );
 }
 
 /** The stages of a run share one line of progress, so that the whole demonstration fits on a screen. */

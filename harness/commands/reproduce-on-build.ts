@@ -30,14 +30,14 @@ const bisectCodes = {
 
 /** `zabcheck reproduce ID|all --distribution|--image`. */
 export async function buildCommand(name: string, build: OwnBuild, flags: BuildFlags): Promise<void> {
-  const chosen = name === "all" ? reproductionsForBuilds : [findServerReproduction(name)];
+  const chosenReproductions = name === "all" ? reproductionsForBuilds : [findServerReproduction(name)];
   if (flags.bisect === undefined) {
-    await measure(chosen, build, flags);
+    await measure(chosenReproductions, build, flags);
     return;
   }
   if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
   // Git would take the exit code of a build that is missing, or does not start, for a result.
-  const [result] = await measure(chosen, build, flags).catch((error: unknown) => {
+  const [result] = await measure(chosenReproductions, build, flags).catch((error: unknown) => {
     printNote(`this build cannot be tested: ${messageOf(error)}`);
     return [];
   });
@@ -45,24 +45,24 @@ export async function buildCommand(name: string, build: OwnBuild, flags: BuildFl
 }
 
 async function measure(
-  chosen: readonly ServerReproduction[],
+  chosenReproductions: readonly ServerReproduction[],
   build: OwnBuild,
   { runs, results, json = false }: BuildFlags,
 ): Promise<readonly BuildResult[]> {
   const progress = await makeProgress();
   const found: BuildResult[] = [];
   await withInterruption(async (signal) => {
-    for (const each of chosen) {
+    for (const reproduction of chosenReproductions) {
       if (signal.aborted) return;
-      const result = await reproduceOnBuild(each, build, { runs, results, progress, signal });
+      const result = await reproduceOnBuild(reproduction, build, { runs, results, progress, signal });
       found.push(result);
       if (!json) for (const line of resultLines(result)) print(line);
     }
   }, progress.note);
   const checks = found.flatMap(({ verdicts }) => verdicts);
   const verdict = worst([
-    ...checks.map((each) => each.verdict),
-    found.length < chosen.length ? "unknown" : "holds",
+    ...checks.map((verdict) => verdict.verdict),
+    found.length < chosenReproductions.length ? "unknown" : "holds",
   ]);
   if (json) printJson({ verdict, checks, build, defects: found });
   else for (const line of summaryLines(found, build)) print(line);

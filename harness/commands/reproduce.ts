@@ -90,7 +90,7 @@ async function reproduceCommand(
   return compareReleases(findReproduction(name), flags);
 }
 
-async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags): Promise<void> {
+async function compareReleases(chosenReproduction: NamedReproduction, flags: ReproduceFlags): Promise<void> {
   const isJson = flags.json === true;
   const { record } = flags;
   const trackRecord =
@@ -98,7 +98,7 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
   const progress = await makeProgress();
   const { directory, manifest, results } = await withInterruption(
     (signal) =>
-      reproduce(chosen, {
+      reproduce(chosenReproduction, {
         results: flags.results,
         progress,
         signal,
@@ -121,7 +121,7 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
     printJson({
       verdict: manifest.outcome,
       checks: manifest.verdicts,
-      ...reproductionAsJson(chosen),
+      ...reproductionAsJson(chosenReproduction),
       headline: manifest.report?.headline,
       results,
       directory,
@@ -134,8 +134,8 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
   exitWith(manifest.outcome ?? "unknown");
 }
 
-function reproductionAsJson(chosen: NamedReproduction): object {
-  const { name, defect, reproduction } = chosen;
+function reproductionAsJson(chosenReproduction: NamedReproduction): object {
+  const { name, defect, reproduction } = chosenReproduction;
   const { affected, unaffected } = reproduction;
   return {
     name,
@@ -144,7 +144,7 @@ function reproductionAsJson(chosen: NamedReproduction): object {
     affected,
     unaffected,
     ...variantOf(reproduction),
-    trackRecord: talliesOf(chosen),
+    trackRecord: talliesOf(chosenReproduction),
   };
 }
 
@@ -153,7 +153,9 @@ function listLines(): readonly string[] {
   const productOf = ({ defect }: NamedReproduction): string =>
     isServerDefect(defect) ? "ZooKeeper" : defect.product;
   const lines = [...new Set(reproductions.map(productOf))].flatMap((product) => {
-    const names = reproductions.filter((each) => productOf(each) === product).map(({ name }) => name);
+    const names = reproductions
+      .filter((reproduction) => productOf(reproduction) === product)
+      .map(({ name }) => name);
     return wrapList(`${product}: `, names.join(", "));
   });
   return [

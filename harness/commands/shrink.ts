@@ -8,7 +8,7 @@ import type { RunOptions } from "../run/spec.ts";
 import { specOfRun, secretOptions } from "../run/stored-spec.ts";
 import { shrinkByDeltaDebugging } from "../shrink/by-delta-debugging.ts";
 import { type Candidate, effective, heldMs, sizeOf } from "../shrink/candidate.ts";
-import { type Found, Trials, failures } from "../shrink/trials.ts";
+import { type SmallestFailure, Trials, failures } from "../shrink/trials.ts";
 import {
   exitWith,
   integerBetween,
@@ -96,13 +96,21 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
       const { results } = flags;
       const log = (line: string): void => progress.note(line);
-      const trials = new Trials({ of: spec, original: directory, property, repeats, results, over, log });
+      const trials = new Trials({
+        originalSpec: spec,
+        original: directory,
+        property,
+        repeats,
+        results,
+        over,
+        log,
+      });
       try {
         progress.stage(`shrinking ${sizeOf(original)}`);
         const failsAgain = await trials.fails(original);
         if (failsAgain) await search(trials, original, manifest, over);
         const ending = endingOf(failsAgain, interruption, deadline.signal);
-        return { found: trials.found, runs: trials.runs, ending };
+        return { found: trials.smallestFailure, runs: trials.runs, ending };
       } finally {
         trials.close();
       }
@@ -165,7 +173,7 @@ function cutAtViolation(original: Candidate, { verdicts }: RunManifest): Candida
 
 interface ShrinkResult {
   /** The smallest run that failed; undefined if not even the original failed again. */
-  readonly found: Found | undefined;
+  readonly found: SmallestFailure | undefined;
   readonly runs: number;
   readonly ending: Ending;
 }

@@ -110,8 +110,9 @@ export function timelineOf(
   const quorumMessages = messages
     .filter(({ port }) => port === quorumPort)
     .filter(({ type }) => type !== undefined && type !== "PING");
-  const shown = quorumMessages.length <= messagesMax ? quorumMessages : withoutOrdinaryWrites(quorumMessages);
-  const entries = shown.map((message): ExcerptEntry => ({
+  const shownEvents =
+    quorumMessages.length <= messagesMax ? quorumMessages : withoutOrdinaryWrites(quorumMessages);
+  const entries = shownEvents.map((message): ExcerptEntry => ({
     seconds: message.timeMs / 1000,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
     text: describeMessage(message),
@@ -120,12 +121,14 @@ export function timelineOf(
   const merged = mergeByLink([...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds));
 
   const notes: string[] = [];
-  if (shown.length < quorumMessages.length)
-    notes.push(`${quorumMessages.length - shown.length} messages of the broadcast`);
+  if (shownEvents.length < quorumMessages.length)
+    notes.push(`${quorumMessages.length - shownEvents.length} messages of the broadcast`);
   if (merged.length > entriesMax) notes.push(`${merged.length - entriesMax} later entries`);
-  const kept = merged.slice(0, entriesMax);
-  const seconds = kept.at(-1)?.seconds ?? 0;
-  return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+  const keptEntries = merged.slice(0, entriesMax);
+  const seconds = keptEntries.at(-1)?.seconds ?? 0;
+  return notes.length === 0
+    ? keptEntries
+    : [...keptEntries, { seconds, text: `(left out: ${notes.join(", and ")})` }];
 }
 
 /** A message that the schedule has interfered with is not ordinary. All events of such a message stay. */

@@ -11,7 +11,7 @@ import {
   cachedFolder,
 } from "../../clusters/index.ts";
 import { OperationError } from "../../model/index.ts";
-import { quoted } from "../terminal/command-line.ts";
+import { shellQuote } from "../terminal/command-line.ts";
 
 /*
  * Command lines for the programs in examples/programs, each with one version of its library. They throw
@@ -63,21 +63,21 @@ async function curatorElection(version: string, onProgress: ProgressListener): P
     copyJars(wanted, into, onProgress),
   );
   const java = "java -Xmx128m -XX:TieredStopAtLevel=1";
-  return `${java} -cp ${quoted(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;
+  return `${java} -cp ${shellQuote(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;
 }
 
 async function kazooLock(version: string, onProgress: ProgressListener): Promise<string> {
   const folder = await cachedFolder(`kazoo-${version}`, onProgress, (into) =>
     install("python3", ["-m", "pip", "install", "--target", into, `kazoo==${version}`]),
   );
-  return `PYTHONPATH=${quoted(folder)} python3 ${program("kazoo_lock.py")}`;
+  return `PYTHONPATH=${shellQuote(folder)} python3 ${program("kazoo_lock.py")}`;
 }
 
 async function etcd3Election(version: string, onProgress: ProgressListener): Promise<string> {
   const folder = await cachedFolder(`etcd3-${version}`, onProgress, (into) =>
     install("npm", ["install", "--ignore-scripts", "--prefix", into, `etcd3@${version}`]),
   );
-  return `NODE_PATH=${quoted(`${folder}/node_modules`)} node ${program("etcd3_election.cjs")}`;
+  return `NODE_PATH=${shellQuote(`${folder}/node_modules`)} node ${program("etcd3_election.cjs")}`;
 }
 
 async function install(tool: string, words: readonly string[]): Promise<void> {
@@ -88,5 +88,5 @@ async function install(tool: string, words: readonly string[]): Promise<void> {
 }
 
 function program(name: string): string {
-  return quoted(packagePath(`examples/programs/${name}`));
+  return shellQuote(packagePath(`examples/programs/${name}`));
 }

@@ -92,10 +92,10 @@ function sectionOf(row: DefectRow): readonly string[] {
   const issueLink =
     issue === shortId(issue) ? "" : ` ([the issue](https://issues.apache.org/jira/browse/${issue}))`;
   const commands = reproductions
-    .filter((each) => each.defect === defect)
-    .map((each) => {
-      const tallies = talliesOf(each).map((tally) => describeTally(each, tally));
-      return `\`zabcheck reproduce ${each.name}\`: ${tallies.join("; ") || "not measured yet"}.`;
+    .filter((reproduction) => reproduction.defect === defect)
+    .map((reproduction) => {
+      const tallies = talliesOf(reproduction).map((tally) => describeTally(reproduction, tally));
+      return `\`zabcheck reproduce ${reproduction.name}\`: ${tallies.join("; ") || "not measured yet"}.`;
     });
   const suspicion = suspectedImpact === undefined ? "" : ` We also suspect: ${suspectedImpact}.`;
   const items = [

@@ -29,12 +29,16 @@ export interface MeasuredPresence {
  * and each breakpoint was reached.
  */
 export function presenceIn(
-  chosen: ServerReproduction,
+  chosenReproduction: ServerReproduction,
   runs: readonly AnalyzedRun[],
   cleanMin: number,
 ): MeasuredPresence {
   const symptoms = runs.map((run) =>
-    symptomIn(blamedOn(chosen.defect, run), chosen.defect.id, chosen.reproduction),
+    symptomIn(
+      blamedOn(chosenReproduction.defect, run),
+      chosenReproduction.defect.id,
+      chosenReproduction.reproduction,
+    ),
   );
   const otherViolations = violationsIn(runs.filter((_, i) => symptoms[i] === undefined));
   const symptom = symptoms.find((each) => each !== undefined) ?? [];
@@ -45,21 +49,24 @@ export function presenceIn(
     otherViolations,
   });
 
-  const shown = runs.filter((_, i) => symptoms[i] !== undefined);
-  if (shown.length > 0) {
-    const checks = violationsIn(shown).map(({ name }) => name);
+  const shownRuns = runs.filter((_, i) => symptoms[i] !== undefined);
+  if (shownRuns.length > 0) {
+    const checks = violationsIn(shownRuns).map(({ name }) => name);
     const broken = checks.length === 0 ? "" : `, and violated ${inWords(checks)}`;
-    return result("present", `${shown.length} of ${plural(runs.length, "run")} had its symptom${broken}.`);
+    return result(
+      "present",
+      `${shownRuns.length} of ${plural(runs.length, "run")} had its symptom${broken}.`,
+    );
   }
   if (otherViolations.length > 0)
     return result("undecided", "No run had its symptom, but something else broke.");
   const clean = runs.filter(isClean).length;
   const passed = `${clean} of ${plural(runs.length, "run")} took every step and passed every check.`;
   if (clean < cleanMin) {
-    const open = runs.flatMap(({ verdicts }) => verdicts).find((each) => !hasPassed(each));
-    return result("undecided", `${passed} ${open?.detail ?? `It takes ${cleanMin}.`}`);
+    const openVerdict = runs.flatMap(({ verdicts }) => verdicts).find((verdict) => !hasPassed(verdict));
+    return result("undecided", `${passed} ${openVerdict?.detail ?? `It takes ${cleanMin}.`}`);
   }
-  return showsOnlyInLogs(chosen)
+  return showsOnlyInLogs(chosenReproduction)
     ? result(
         "undecided",
         `${passed} But only a line in a log shows this defect, and the build may word it differently.`,
@@ -79,8 +86,10 @@ function hasPassed({ verdict, findings }: Verdict): boolean {
 }
 
 function violationsIn(runs: readonly AnalyzedRun[]): readonly Verdict[] {
-  const violated = runs.flatMap(({ verdicts }) => verdicts).filter(({ verdict }) => verdict === "violated");
-  return [...new Map(violated.map((each) => [each.name, each])).values()];
+  const violatedVerdicts = runs
+    .flatMap(({ verdicts }) => verdicts)
+    .filter(({ verdict }) => verdict === "violated");
+  return [...new Map(violatedVerdicts.map((verdict) => [verdict.name, verdict])).values()];
 }
 
 /**
@@ -94,7 +103,7 @@ function blamedOn(defect: ServerDefect, { directory, verdicts }: AnalyzedRun): A
     kinds.includes(finding.kind) ? { causes: [defect.id], ...finding } : finding;
   return {
     directory,
-    verdicts: verdicts.map((each) => ({ ...each, findings: each.findings?.map(blamed) ?? [] })),
+    verdicts: verdicts.map((verdict) => ({ ...verdict, findings: verdict.findings?.map(blamed) ?? [] })),
   };
 }
 

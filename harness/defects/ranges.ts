@@ -4,7 +4,9 @@ import { type RunTally, talliesOf } from "./track-record.ts";
 
 /** All that the track record has about a defect. */
 function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
-  return reproductions.filter((each) => each.defect === defect).flatMap((each) => talliesOf(each));
+  return reproductions
+    .filter((reproduction) => reproduction.defect === defect)
+    .flatMap((reproduction) => talliesOf(reproduction));
 }
 
 /**
@@ -16,11 +18,11 @@ export function isMeasuredOn(
   defect: ServerDefect,
   tallies: readonly RunTally[] = talliesOfDefect(defect),
 ): boolean {
-  const own = tallies.filter(({ on, isControl }) => on === release && !isControl);
-  const isShown = own.some(({ shown }) => shown > 0);
+  const ownTallies = tallies.filter(({ on, isControl }) => on === release && !isControl);
+  const isShown = ownTallies.some(({ shown }) => shown > 0);
   return hasDefect(release, defect)
     ? isShown
-    : !isShown && own.some(({ runs, unfinished }) => unfinished < runs);
+    : !isShown && ownTallies.some(({ runs, unfinished }) => unfinished < runs);
 }
 
 /**

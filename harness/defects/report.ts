@@ -135,13 +135,17 @@ export function isFinding({ confirmed, fixedIn }: DefectRow): boolean {
 
 /** The file in `docs/findings`, from the track record of this reproduction and the defect's others. */
 export function findingPage(name: string): string {
-  const chosen = findReproduction(name);
+  const chosenReproduction = findReproduction(name);
   const measured = reproductions
-    .filter(({ defect }) => defect === chosen.defect)
-    .flatMap((each) => talliesOf(each).map((tally) => `\`${each.name}\`: ${describeTally(each, tally)}.`));
+    .filter(({ defect }) => defect === chosenReproduction.defect)
+    .flatMap((reproduction) =>
+      talliesOf(reproduction).map(
+        (tally) => `\`${reproduction.name}\`: ${describeTally(reproduction, tally)}.`,
+      ),
+    );
   return defectMarkdown(
-    reportOf(chosen, {
-      headline: headlineOfSides(chosen, talliesOf(chosen)),
+    reportOf(chosenReproduction, {
+      headline: headlineOfSides(chosenReproduction, talliesOf(chosenReproduction)),
       command: `zabcheck reproduce ${name}`,
       measured: [
         "The command needs a Docker Engine. It runs unmodified servers: the official image, or the jars of Maven Central.",

@@ -3,7 +3,7 @@ import { type ServerDefect, defectIdsIn, hasDefect } from "../../model/index.ts"
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { performRun } from "../run/run.ts";
-import { quoted } from "../terminal/command-line.ts";
+import { shellQuote } from "../terminal/command-line.ts";
 import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
 import { reportOf } from "./report.ts";
 import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";
@@ -32,7 +32,7 @@ const cleanRunsMin = 3;
  * of a run.
  */
 export async function reproduceOnBuild(
-  chosen: ServerReproduction,
+  chosenReproduction: ServerReproduction,
   build: OwnBuild,
   {
     results,
@@ -41,9 +41,9 @@ export async function reproduceOnBuild(
     runs: cleanMin = cleanRunsMin,
   }: Pick<ReproduceOptions, "results" | "progress" | "signal" | "runs">,
 ): Promise<BuildResult> {
-  const { name, defect, reproduction } = chosen;
+  const { name, defect, reproduction } = chosenReproduction;
   const startedAt = new Date().toISOString();
-  const { steps, model } = await stepsOf(chosen, progress);
+  const { steps, model } = await stepsOf(chosenReproduction, progress);
   const variant = variantOf(reproduction);
   const { workload, options } = await specOfReproduction(
     variant,
@@ -55,7 +55,7 @@ export async function reproduceOnBuild(
 
   const runs: AnalyzedRun[] = [];
   let release: string | undefined;
-  while (!signal.aborted && !hasEnoughRuns(chosen, runs, cleanMin)) {
+  while (!signal.aborted && !hasEnoughRuns(chosenReproduction, runs, cleanMin)) {
     const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
     const prepared = await prepareRun(spec, progress);
     const { directory, manifest } = await performRun(prepared, { results, progress, signal, origin, model });
@@ -63,15 +63,15 @@ export async function reproduceOnBuild(
     [release] = /\d+\.\d+\.\d+/.exec(manifest.cluster.version) ?? [];
   }
 
-  const measured = presenceIn(chosen, runs, cleanMin);
+  const measured = presenceIn(chosenReproduction, runs, cleanMin);
   const isExpected =
     release !== undefined &&
     hasDefect(release, defect) &&
     !defectIdsIn(build.fixed ?? "").includes(defect.id);
   const verdicts = [presenceVerdict(defect, measured, isExpected), ...measured.otherViolations];
 
-  const flags = Object.entries(build).map(([option, value]) => `--${option} ${quoted(value)}`);
-  const report = reportOf(chosen, {
+  const flags = Object.entries(build).map(([option, value]) => `--${option} ${shellQuote(value)}`);
+  const report = reportOf(chosenReproduction, {
     command: ["zabcheck reproduce", name, ...flags].join(" "),
     steps,
     headline: `In ${nameOfBuild(build)}, ${defect.id} is ${measured.presence}.`,
@@ -83,11 +83,15 @@ export async function reproduceOnBuild(
 }
 
 /** The runs end when one shows the defect, when `cleanMin` have passed, or when as many have not. */
-function hasEnoughRuns(chosen: ServerReproduction, runs: readonly AnalyzedRun[], cleanMin: number): boolean {
+function hasEnoughRuns(
+  chosenReproduction: ServerReproduction,
+  runs: readonly AnalyzedRun[],
+  cleanMin: number,
+): boolean {
   const clean = runs.filter(isClean).length;
   return (
     Math.max(clean, runs.length - clean) >= cleanMin ||
-    presenceIn(chosen, runs, cleanMin).presence === "present"
+    presenceIn(chosenReproduction, runs, cleanMin).presence === "present"
   );
 }
 

@@ -10,7 +10,7 @@ import {
   writeAtomically,
 } from "../../results/index.ts";
 import type { RunEnvironment } from "../run/run.ts";
-import { quoted } from "../terminal/command-line.ts";
+import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
 import { reportOf } from "./report.ts";
@@ -43,35 +43,37 @@ export interface ReproduceOptions extends SideOptions {
  * InputError for a setting that the reproduction does not have, and the errors of a run.
  */
 export async function reproduce(
-  chosen: NamedReproduction,
+  chosenReproduction: NamedReproduction,
   options: ReproduceOptions,
 ): Promise<{
   readonly directory: string;
   readonly manifest: ReproductionManifest;
   readonly results: readonly ReproductionResult[];
 }> {
-  const sides = chooseSides(chosen, options);
+  const sides = chooseSides(chosenReproduction, options);
   const startedAt = new Date().toISOString();
-  const steps = await stepsOf(chosen, options.progress);
+  const steps = await stepsOf(chosenReproduction, options.progress);
   const results: ReproductionResult[] = [];
   for (const side of sides) {
     if (options.signal.aborted) break;
-    const sideSteps = side.isControl ? await stepsOf(chosen, options.progress, side.isControl) : steps;
-    const result = await runSide(chosen, side, sideSteps, options);
+    const sideSteps = side.isControl
+      ? await stepsOf(chosenReproduction, options.progress, side.isControl)
+      : steps;
+    const result = await runSide(chosenReproduction, side, sideSteps, options);
     if (result.runs === 0) break;
     results.push(result);
-    options.onResult(describeResult(chosen, result), result.excerpt?.symptom ?? []);
+    options.onResult(describeResult(chosenReproduction, result), result.excerpt?.symptom ?? []);
   }
 
-  const verdicts = results.map((result) => checkResult(chosen, result, options.runs));
-  let command = `zabcheck reproduce ${chosen.name}`;
-  if (options.only !== undefined) command += ` --release ${quoted(options.only.join())}`;
+  const verdicts = results.map((result) => checkResult(chosenReproduction, result, options.runs));
+  let command = `zabcheck reproduce ${chosenReproduction.name}`;
+  if (options.only !== undefined) command += ` --release ${shellQuote(options.only.join())}`;
   if (options.isControl === true) command += " --control";
 
-  const report = reportOf(chosen, {
+  const report = reportOf(chosenReproduction, {
     command,
     steps: steps.steps,
-    headline: headlineOfResults(chosen, results),
+    headline: headlineOfResults(chosenReproduction, results),
     measured: verdicts.map(({ detail }) => detail),
     excerpt: results.findLast(({ excerpt }) => excerpt !== undefined)?.excerpt,
   });
@@ -117,20 +119,23 @@ export async function storeReproduction(
 
 /** By default: a release with the defect, and one with the fix or else the control run. */
 function chooseSides(
-  chosen: NamedReproduction,
+  chosenReproduction: NamedReproduction,
   { only, isControl = false }: ReproduceOptions,
 ): readonly ReproductionSide[] {
-  const { affected, unaffected = [] } = chosen.reproduction;
-  const hasControl = describeDecisive(chosen.reproduction) !== undefined;
+  const { affected, unaffected = [] } = chosenReproduction.reproduction;
+  const hasControl = describeDecisive(chosenReproduction.reproduction) !== undefined;
   const plain = (on: string): ReproductionSide => ({
     on,
-    isAffected: isAffectedChoice(chosen, on),
+    isAffected: isAffectedChoice(chosenReproduction, on),
     isControl: false,
   });
   const control = (on: string): ReproductionSide => ({ ...plain(on), isAffected: false, isControl: true });
 
   if (isControl && !hasControl)
-    throw new InputError(`--control: ${chosen.name} has no decisive step`, "leave the option out");
+    throw new InputError(
+      `--control: ${chosenReproduction.name} has no decisive step`,
+      "leave the option out",
+    );
   if (isControl) return (only ?? [affected[0]]).map(control);
   if (only !== undefined) return only.map(plain);
 

@@ -61,10 +61,10 @@ function reproductionsOf(defect: Defect): readonly NamedReproduction[] {
 /** Throws InputError for an unknown name, and for a defect that has no reproduction. */
 export function findReproduction(name: string): NamedReproduction {
   const isNamed = (each: string): boolean => shortId(each).toLowerCase() === shortId(name).toLowerCase();
-  const found = reproductions.find((each) => isNamed(each.name));
-  if (found !== undefined) return found;
+  const reproduction = reproductions.find((reproduction) => isNamed(reproduction.name));
+  if (reproduction !== undefined) return reproduction;
   const defect = serverDefects.find(({ id }) => isNamed(id));
-  const names = reproductions.map((each) => each.name);
+  const names = reproductions.map((reproduction) => reproduction.name);
   if (defect === undefined)
     throw new InputError(`unknown defect '${name}'`, hintOfNames(shortId(name), names));
   throw new InputError(

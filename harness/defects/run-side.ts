@@ -69,14 +69,14 @@ interface Attempt {
 
 /** Performs the runs of one side, and adds them to the track record. */
 export async function runSide(
-  chosen: NamedReproduction,
+  chosenReproduction: NamedReproduction,
   side: ReproductionSide,
   { steps, model }: ReproductionSteps,
   { runs, results, progress, signal, trackRecord }: SideOptions,
 ): Promise<ReproductionResult> {
-  const variant = variantOf(chosen.reproduction, { isControl: side.isControl });
+  const variant = variantOf(chosenReproduction.reproduction, { isControl: side.isControl });
   const { workload, options } = await specOfReproduction(variant, side.on, steps, progress.note);
-  const origin = { kind: "reproduction", of: chosen.defect.id } as const;
+  const origin = { kind: "reproduction", of: chosenReproduction.defect.id } as const;
 
   const attempts: Attempt[] = [];
   for (let seed = 1; seed <= (runs ?? attemptsMax) && !signal.aborted; seed++) {
@@ -85,14 +85,15 @@ export async function runSide(
     const run = await performRun(prepared, { results, progress, signal, origin, model });
     if (signal.aborted) break;
 
-    const attempt = await evaluateRun(chosen, side, run, performance.now() - beginMs);
+    const attempt = await evaluateRun(chosenReproduction, side, run, performance.now() - beginMs);
     attempts.push(attempt);
     const isConclusive = side.isAffected ? attempt.isShown : attempt.unfinished === undefined;
     if (runs === undefined && isConclusive) break;
   }
 
   const result = summarizeAttempts(side, attempts);
-  if (attempts.length > 0) trackRecord?.add(chosen.name, toSeries(chosen, result, attempts), result.excerpt);
+  if (attempts.length > 0)
+    trackRecord?.add(chosenReproduction.name, toSeries(chosenReproduction, result, attempts), result.excerpt);
   return result;
 }
 

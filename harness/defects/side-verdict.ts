@@ -12,13 +12,13 @@ const shareMin = 0.9;
  * otherwise. So "holds" can mean that runs have failed.
  */
 export function checkResult(
-  chosen: NamedReproduction,
+  chosenReproduction: NamedReproduction,
   result: ReproductionResult,
   runsAsked?: number,
 ): Verdict {
   const { isAffected, runs, shown, unfinished } = result;
-  const check = describeExpectation(chosen, result);
-  const detail = describeResult(chosen, result);
+  const check = describeExpectation(chosenReproduction, result);
+  const detail = describeResult(chosenReproduction, result);
   const counts = { runs, shown };
   if (unfinished.length === runs) return { ...check, verdict: "unknown", detail, counts };
 
@@ -58,7 +58,10 @@ export function describeResult(
 }
 
 /** A run that broke a guarantee in another way shows neither the defect nor its absence. */
-export function headlineOfResults(chosen: NamedReproduction, results: readonly ReproductionResult[]): string {
+export function headlineOfResults(
+  chosenReproduction: NamedReproduction,
+  results: readonly ReproductionResult[],
+): string {
   const sides = results.map((result) => {
     const isInconclusive = result.isAffected
       ? result.shown === 0 && (result.otherViolations ?? []).length > 0
@@ -66,5 +69,5 @@ export function headlineOfResults(chosen: NamedReproduction, results: readonly R
     if (isInconclusive) return { ...result, shown: 0, unfinished: result.runs };
     return { ...result, unfinished: result.unfinished.length };
   });
-  return headlineOfSides(chosen, sides);
+  return headlineOfSides(chosenReproduction, sides);
 }

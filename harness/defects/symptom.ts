@@ -50,7 +50,7 @@ function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): s
 
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
   const found = findings.find((finding) =>
-    "finds" in sign ? fits(finding, sign) : isBlamedOn(finding, id, sign.causes),
+    "finds" in sign ? matchesSign(finding, sign) : isBlamedOn(finding, id, sign.causes),
   );
   return found && describeFinding(found);
 }
@@ -64,7 +64,7 @@ function isBlamedOn({ causes = [], severity }: Finding, id: string, mildest: Fin
   return causes.includes(id) && severities.indexOf(severity) <= severities.indexOf(mildest);
 }
 
-function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {
+function matchesSign({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {
   const { finds, serversMin = 0 } = sign;
   if (severity !== "violation" || !finds.includes(kind)) return false;
   if (sign.path !== undefined && sign.path !== path) return false;

@@ -51,14 +51,14 @@ function reproduced(rows: readonly DefectRow[]): readonly DefectRow[] {
 }
 
 function inferenceLines(rows: readonly DefectRow[], releases: readonly string[]): readonly string[] {
-  const all = reproduced(rows);
-  const { length } = all.filter(({ issue }) =>
+  const allRows = reproduced(rows);
+  const { length } = allRows.filter(({ issue }) =>
     releases.every((each) => isMeasuredOn(each, serverDefect(issue)!)),
   );
-  return length === all.length
+  return length === allRows.length
     ? []
     : [
-        `Measured on ${releases.join(" and ")}: ${length} of ${all.length}. The others are inferred from issues and sources.`,
+        `Measured on ${releases.join(" and ")}: ${length} of ${allRows.length}. The others are inferred from issues and sources.`,
       ];
 }
 
@@ -69,8 +69,8 @@ function worstOf(rows: readonly DefectRow[]): string {
   return `The worst impact, of ${count} of them: ${worst.impact}.`;
 }
 
-function section(title: string, all: readonly DefectRow[], category: DefectCategory): readonly string[] {
-  const rows = rowsOf(category, all);
+function section(title: string, allRows: readonly DefectRow[], category: DefectCategory): readonly string[] {
+  const rows = rowsOf(category, allRows);
   if (rows.length === 0) return [];
   const titles =
     category !== "unconfirmed"

@@ -63,11 +63,11 @@ type Measurement = NonNullable<DefectRow["confirmed"]> & { readonly lost: Impact
 /** Prefers the worst impact, then a measurement on this release, and then the newest release. */
 function bestMeasurement(defect: ServerDefect, release: string | undefined): Measurement | undefined {
   const measurements: Measurement[] = [];
-  for (const named of reproductions.filter((each) => each.defect === defect)) {
-    const lost = named.reproduction.impact ?? defect.impact;
-    for (const { on, isControl, shown, runs } of talliesOf(named))
+  for (const namedReproduction of reproductions.filter((reproduction) => reproduction.defect === defect)) {
+    const lost = namedReproduction.reproduction.impact ?? defect.impact;
+    for (const { on, isControl, shown, runs } of talliesOf(namedReproduction))
       if (!isControl && shown > 0 && hasDefect(on, defect))
-        measurements.push({ name: named.name, on, shown, runs, lost });
+        measurements.push({ name: namedReproduction.name, on, shown, runs, lost });
   }
   const [best] = measurements.toSorted(
     (one, other) =>

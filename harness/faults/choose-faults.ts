@@ -1,6 +1,6 @@
 import type { Cluster, Support } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { named } from "../terminal/named.ts";
+import { lookUpByName } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { failpointFamily } from "./families/failpoints.ts";
 import { targetedFamilies } from "./families/targeted.ts";
@@ -42,7 +42,7 @@ export function chooseFaults(list: string): ChosenFaults {
     throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");
   if (word === undefined)
     return {
-      families: [...names].map((name) => named("fault", name, allFamilies)),
+      families: [...names].map((name) => lookUpByName("fault", name, allFamilies)),
       clientFaults: ofClients,
       isOpen: false,
     };
@@ -66,12 +66,12 @@ export interface FamilySupport {
  */
 export async function tryFamilies(
   cluster: Cluster,
-  chosen: readonly Family[],
+  chosenFamilies: readonly Family[],
 ): Promise<readonly FamilySupport[]> {
   const voters = cluster.voters.length;
   const observers = cluster.servers.length - voters;
   return await Promise.all(
-    chosen.map(async (family): Promise<FamilySupport> => {
+    chosenFamilies.map(async (family): Promise<FamilySupport> => {
       const supports = await Promise.all(kindsOf(family).map((kind) => cluster.supports(kind)));
       const support = supports.find(({ supported }) => !supported) ?? supports[0]!;
       if (!support.supported || family.plans(voters, observers) !== undefined) return { family, support };

@@ -25,15 +25,15 @@ export interface ScheduleBounds {
  * time, and the last fault ends before the duration does.
  */
 export function schedules(
-  chosen: readonly Family[],
+  chosenFamilies: readonly Family[],
   bounds: ScheduleBounds,
 ): Arbitrary<readonly TimedFault[]> {
-  const plans = chosen.flatMap((family) => {
+  const plans = chosenFamilies.flatMap((family) => {
     const arbitrary = family.plans(bounds.servers, bounds.observers ?? 0);
     return arbitrary === undefined ? [] : [arbitrary.map((plan) => ({ family: family.name, plan }))];
   });
   if (plans.length === 0) return fc.constant([]);
-  const onceOnly = new Set(chosen.filter(({ once }) => once === true).map(({ name }) => name));
+  const onceOnly = new Set(chosenFamilies.filter(({ once }) => once === true).map(({ name }) => name));
 
   const faultCount = countFaultsToDraw(bounds, plans.length);
   const timings = exactly(faultCount, arbitraryTiming(bounds));
@@ -141,9 +141,16 @@ function exactly<T>(length: number, arbitrary: Arbitrary<T>): Arbitrary<T[]> {
 }
 
 /** The schedule of a seed. It is the same for the same families, bounds and version of fast-check. */
-export function drawSchedule(seed: number, chosen: readonly Family[], bounds: ScheduleBounds): Schedule {
+export function drawSchedule(
+  seed: number,
+  chosenFamilies: readonly Family[],
+  bounds: ScheduleBounds,
+): Schedule {
   // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all
   // faults short.
-  const [faults = []] = fc.sample(fc.noBias(schedules(chosen, bounds)), { seed: seed | 0, numRuns: 1 });
+  const [faults = []] = fc.sample(fc.noBias(schedules(chosenFamilies, bounds)), {
+    seed: seed | 0,
+    numRuns: 1,
+  });
   return { faults, steps: [] };
 }

@@ -35,9 +35,9 @@ export interface ResolvedFault {
  */
 export class FaultInjector {
   /** The number of faults that took effect. Callers add to it, because one fault can have several parts. */
-  applied = 0;
+  appliedCount = 0;
   /** The number of faults that could not be applied or undone. */
-  failed = 0;
+  failedCount = 0;
   readonly #context: FaultContext;
   /** The number of the cluster's repairs that are in the history. */
   #recordedRepairs = 0;
@@ -81,7 +81,7 @@ export class FaultInjector {
 
   /** Records that an applied fault had no effect, and no longer counts it. */
   recordUnfired({ family, id }: NumberedPlan, reason: string): void {
-    this.applied--;
+    this.appliedCount--;
     this.record({ family, id, action: "unfired", error: reason });
   }
 
@@ -115,7 +115,7 @@ export class FaultInjector {
       // A fault that does not fit the current state of the ensemble has done nothing.
       if (error.code === "fault") this.recordSkipped(entry, error.message);
       else {
-        this.failed++;
+        this.failedCount++;
         this.record({ family: entry.family, id: entry.id, action: "failed", error: error.message });
       }
       return undefined;

@@ -49,17 +49,22 @@ export class FaultRunner {
   readonly #schedule: Schedule;
   readonly #injector: FaultInjector;
   readonly #steps: StepRunner;
-  readonly #seen: SeenMessages | undefined;
+  readonly #seenMessages: SeenMessages | undefined;
   readonly #clients: FaultClients;
   /** Resolves when the last of the queued targeted faults has ended. */
   #targetedQueue: Promise<void> = Promise.resolve();
   /** The parts of targeted faults have ids above those of any schedule. */
   #nextPartId = faultsMax;
 
-  /** `seen` is needed for schedules with steps, or with targeted faults. */
-  constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, clients: FaultClients = {}) {
+  /** `seenMessages` is needed for schedules with steps, or with targeted faults. */
+  constructor(
+    context: FaultContext,
+    schedule: Schedule,
+    seenMessages?: SeenMessages,
+    clients: FaultClients = {},
+  ) {
     this.#context = context;
-    this.#seen = seen;
+    this.#seenMessages = seenMessages;
     this.#clients = clients;
     this.#schedule = schedule;
     this.#injector = new FaultInjector(context);
@@ -70,12 +75,12 @@ export class FaultRunner {
 
   /** The number of faults that took effect. */
   get applied(): number {
-    return this.#injector.applied;
+    return this.#injector.appliedCount;
   }
 
   /** The number of faults that could not be applied or undone. */
   get failed(): number {
-    return this.#injector.failed;
+    return this.#injector.failedCount;
   }
 
   /** Resolves when every fault of the schedule is undone, or when the run ends. */
@@ -83,7 +88,7 @@ export class FaultRunner {
     const startNs = this.#context.cluster.clock.now();
     await Promise.all([
       ...this.#schedule.faults.map((fault, id) => this.#runTimedFault({ ...fault, id }, startNs)),
-      this.#steps.run(this.#seen, this.#clients),
+      this.#steps.run(this.#seenMessages, this.#clients),
       this.striker?.watch(),
     ]);
   }
@@ -115,10 +120,10 @@ export class FaultRunner {
     const resolved = await this.#resolve(entry);
     if (resolved === undefined) return this.#injector.recordSkipped(entry, "no target");
 
-    const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seen);
+    const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seenMessages);
     const handle = await this.#injector.apply(entry, resolved);
     if (handle === undefined) return;
-    this.#injector.applied++;
+    this.#injector.appliedCount++;
 
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * nsPerMs);
     const whyUnfired = await trigger?.conclude();
@@ -163,7 +168,7 @@ export class FaultRunner {
     const entry = { id, family: failpointFamily.name, plan };
     const handle = await this.#injector.apply(entry, { fault }, undo && { fault, undo });
     if (handle === undefined) return undefined;
-    this.#injector.applied++;
+    this.#injector.appliedCount++;
     return () => this.#injector.undo(entry, handle);
   };
 
@@ -173,7 +178,7 @@ export class FaultRunner {
     await this.#clients.strike?.(entry, () => {
       if (hasBegun) return;
       hasBegun = true;
-      this.#injector.applied++;
+      this.#injector.appliedCount++;
       this.#injector.record({ family, id, action: "apply", plan });
       this.#injector.record({ family, id, action: "applied" });
     });
@@ -208,11 +213,11 @@ export class FaultRunner {
   }
 
   async #runTargetedFault(targeted: TargetedFamily, entry: TimedEntry): Promise<void> {
-    if (this.#seen === undefined || this.#context.stopping) return;
+    if (this.#seenMessages === undefined || this.#context.stopping) return;
     const environment = {
       context: this.#context,
       injector: this.#injector,
-      seen: this.#seen,
+      seen: this.#seenMessages,
       nextPartId: () => this.#nextPartId++,
     };
     await new TargetedFaultRun(entry, targeted.steps(entry.plan), environment).perform();

@@ -6,7 +6,7 @@ export function isSentOn(links: readonly Link[], event: MessageEvent): boolean {
 }
 
 /** Both directions between some servers and all others. */
-export function between(side: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {
+export function linksAcross(side: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {
   const other = servers.filter((server) => !side.includes(server));
   return side.flatMap((a) =>
     other.flatMap((b): readonly Link[] => [

@@ -28,7 +28,7 @@ export function findMutants(list: string | undefined): readonly string[] {
     return found;
   });
   const unique = [...new Set(files)];
-  const duplicate = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
+  const duplicate = unique.map(mutantName).find((name, index, all) => all.indexOf(name) < index);
   if (duplicate !== undefined)
     throw new InputError(`--mutants: two files have the name '${duplicate}'`, "rename one of them");
   return unique;

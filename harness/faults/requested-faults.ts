@@ -29,7 +29,7 @@ export class RequestedFaults {
   #stopping = false;
   #queueTail: Promise<unknown> = Promise.resolve();
 
-  constructor(cluster: ServedCluster, seen: SeenMessages) {
+  constructor(cluster: ServedCluster, seenMessages: SeenMessages) {
     this.#cluster = cluster;
     const isStopping = (): boolean => this.#stopping;
     this.#script = new Script({
@@ -41,7 +41,7 @@ export class RequestedFaults {
         sleep: (ms) => cluster.clock.sleep(ms),
         stop: () => undefined,
       },
-      seen,
+      seenMessages,
       apply: async (id, fault) => {
         this.#inForce.set(id, await cluster.apply(fault));
         return true;
@@ -61,7 +61,7 @@ export class RequestedFaults {
    * Takes these steps. Throws InputError for text that is not a step, and OperationError for a step that
    * failed.
    */
-  take(texts: readonly string[]): Promise<void> {
+  performSteps(texts: readonly string[]): Promise<void> {
     const steps = texts.map(parseStep);
     const impossible = steps.find(
       (step) => needsInterposer(step) || ["write", "read", "program"].includes(step.do),

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { type FaultKind, InputError, locatingErrors } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { firstIssue } from "../input/json-file.ts";
-import { named } from "../terminal/named.ts";
+import { lookUpByName } from "../terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
 import { parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
@@ -128,9 +128,9 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
 }
 
 /** The step, if it can come after the earlier ones. */
-function validateStepOrder(earlier: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
+function validateStepOrder(earlierSteps: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
   if (step.do !== "send") return step;
-  const connection = earlier.findLast((each) => each.do === "connect");
+  const connection = earlierSteps.findLast((step) => step.do === "connect");
   if (connection?.do === "connect" && connection.server === step.server) return step;
   throw new InputError(
     `the client is not connected to ${step.server}`,
@@ -140,7 +140,7 @@ function validateStepOrder(earlier: readonly ScheduleStep[], step: ScheduleStep)
 
 /** Each of these calls throws InputError for a name or a plan that it cannot read. */
 function validateFault(fault: TimedFault): TimedFault {
-  if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
+  if (!isClientFault(fault.family)) lookUpByName("fault", fault.family, allFamilies);
   targetedFamily(fault.family)?.steps(fault.plan);
   if (fault.family === failpointFamily.name) parseStrike(fault.plan);
   return fault;

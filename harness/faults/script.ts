@@ -54,7 +54,7 @@ type Probe<T> = () => Promise<T | false | undefined>;
 /** The parts of a run that a script uses. */
 export interface ScriptContext {
   readonly run: Pick<FaultContext, "cluster" | "stopping" | "stop" | "sleep">;
-  readonly seen: SeenMessages;
+  readonly seenMessages: SeenMessages;
   /** What steps ask clients to do; absent if there are no clients for that. */
   readonly scripted?: ScriptedOperations | undefined;
   /** Applies a fault for the step with this id, and records it. Returns false if it could not be applied. */
@@ -66,7 +66,7 @@ export interface ScriptContext {
   /** True when no more steps should be taken, although the run continues. */
   isOver?(): boolean;
   /** Notes that a step without a fault was taken. */
-  taken?(id: number): void;
+  onStepTaken?(id: number): void;
 }
 
 interface ActiveFault {
@@ -109,7 +109,9 @@ export class Script {
   async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
     let id = firstId;
     const awaited = steps.filter((step) => step.do === "await message");
-    this.#messageLog = this.#context.seen.begin((event) => awaited.some((step) => isSelected(step, event)));
+    this.#messageLog = this.#context.seenMessages.begin((event) =>
+      awaited.some((step) => isSelected(step, event)),
+    );
     try {
       if (steps.some(namesLetter)) await this.#nameServers();
       const { scripted } = this.#context;
@@ -118,7 +120,7 @@ export class Script {
       for (const step of steps) {
         if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
         await this.#takeStep(id, step);
-        if (!isFaultStep(step)) this.#context.taken?.(id);
+        if (!isFaultStep(step)) this.#context.onStepTaken?.(id);
         id++;
       }
       return undefined;
@@ -128,7 +130,7 @@ export class Script {
       if (steps.some((step) => step.do === "end")) this.#context.run.stop();
       return { stoppedAt: id, reason: error.message };
     } finally {
-      this.#context.seen.end(this.#messageLog);
+      this.#context.seenMessages.end(this.#messageLog);
     }
   }
 
@@ -215,7 +217,7 @@ export class Script {
         );
         if (ending.some(({ targets }) => targets.length > named.length))
           throw stepError(`a fault that hit all servers cannot be undone for ${step.server} alone`);
-        return this.#undo((each) => ending.includes(each));
+        return this.#undo((fault) => ending.includes(fault));
       }
       case "release": {
         const links = await this.#resolveLinks(step);
@@ -263,11 +265,11 @@ export class Script {
 
   /** True if no write is in flight, and none is reported within `quietMs`. */
   async #staysQuiet(): Promise<boolean> {
-    const { run, seen } = this.#context;
-    const writesBefore = seen.writes;
-    if (!seen.isQuiet) return false;
+    const { run, seenMessages } = this.#context;
+    const writesBefore = seenMessages.writes;
+    if (!seenMessages.isQuiet) return false;
     await run.sleep(quietMs);
-    return seen.isQuiet && seen.writes === writesBefore;
+    return seenMessages.isQuiet && seenMessages.writes === writesBefore;
   }
 
   async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
@@ -279,7 +281,7 @@ export class Script {
     };
     const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
     const isHeldNow = (link: Link): boolean => {
-      const event = this.#context.seen.held(link);
+      const event = this.#context.seenMessages.heldMessage(link);
       return event !== undefined && matches(event);
     };
     const hasCome = async (): Promise<boolean> =>
@@ -293,13 +295,13 @@ export class Script {
     const { cluster } = this.#context.run;
     const named = await this.#resolveServers(server);
     const isNamed = (each: ServerName): boolean => named.includes(each);
-    const newest = this.#activeFaults.findLast(
+    const newestFault = this.#activeFaults.findLast(
       ({ fault, targets }) => fault.kind === "breakpoint" && targets.some(isNamed),
     );
-    if (newest?.fault.kind !== "breakpoint")
+    if (newestFault?.fault.kind !== "breakpoint")
       throw stepError(`no breakpoint is set on ${server}`, "set one with 'break at'");
 
-    const { fault, targets } = newest;
+    const { fault, targets } = newestFault;
     const isReached = async (): Promise<boolean> => {
       for (const each of targets.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
       return false;
@@ -310,12 +312,12 @@ export class Script {
   /** Lets held messages pass, up to and including the next one of these types. */
   async #pass(selection: MessageSelection): Promise<void> {
     const { types, from, to } = selection;
-    const { run, seen } = this.#context;
+    const { run, seenMessages } = this.#context;
     const links = await this.#resolveLinks(selection);
     const what = `${types.join(" or ")} from ${from} to ${to}`;
     const findHeld: Probe<{ link: Link; event: MessageEvent }> = async () => {
       for (const link of links) {
-        const event = seen.held(link);
+        const event = seenMessages.heldMessage(link);
         if (event !== undefined) return { link, event };
       }
       return undefined;
@@ -323,7 +325,11 @@ export class Script {
     for (;;) {
       const { link, event } = await this.#poll(what, findHeld, pollMs.messages);
       run.cluster.letPass?.(link);
-      await this.#poll(`the passing of ${what}`, async () => seen.held(link) !== event, pollMs.messages);
+      await this.#poll(
+        `the passing of ${what}`,
+        async () => seenMessages.heldMessage(link) !== event,
+        pollMs.messages,
+      );
       if (isSelected(selection, event)) return;
     }
   }
@@ -341,7 +347,7 @@ export class Script {
 
   async #undo(matches: (each: ActiveFault) => boolean): Promise<void> {
     const ending = this.#activeFaults.filter(matches);
-    this.#activeFaults = this.#activeFaults.filter((each) => !ending.includes(each));
+    this.#activeFaults = this.#activeFaults.filter((fault) => !ending.includes(fault));
     for (const { id } of ending.toReversed()) await this.#context.undo(id);
   }
 
@@ -438,8 +444,8 @@ function stopsAtBreakpoint(fault: Fault): boolean {
   return fault.kind === "breakpoint" && fault.fails === undefined;
 }
 
-function matchesRole(wanted: AwaitedRole, role: ServerRole): boolean {
-  switch (wanted) {
+function matchesRole(wantedRole: AwaitedRole, role: ServerRole): boolean {
+  switch (wantedRole) {
     case "leads":
       return role === "leader" || role === "standalone";
     case "follows":

@@ -27,14 +27,14 @@ const partOf: { readonly [type in MessageType]?: keyof Progress } = {
 export class SeenMessages {
   readonly #logs = new Set<MessageLog>();
   /** The message that is held, by connection and direction. */
-  readonly #held = new Map<string, MessageEvent>();
+  readonly #heldMessages = new Map<string, MessageEvent>();
   readonly #progress = new Map<string, Progress>();
   readonly #listeners = new Set<(event: MessageEvent) => void>();
   #writes = 0;
 
   /** Call it before the cluster starts. */
   constructor(cluster: Cluster) {
-    cluster.watchMessages((event) => this.#see(event));
+    cluster.watchMessages((event) => this.#onMessage(event));
   }
 
   /** Returns a log that collects the wanted messages, until `end` is called with it. */
@@ -55,8 +55,8 @@ export class SeenMessages {
   }
 
   /** The message that is held on its way from one server to another. */
-  held([from, to]: Link): MessageEvent | undefined {
-    return [...this.#held.values()].find(
+  heldMessage([from, to]: Link): MessageEvent | undefined {
+    return [...this.#heldMessages.values()].find(
       (event) => from === serverName(event.from) && to === serverName(event.to),
     );
   }
@@ -74,19 +74,19 @@ export class SeenMessages {
     );
   }
 
-  #see(event: MessageEvent): void {
+  #onMessage(event: MessageEvent): void {
     const { action, link, from, to, type, zxid } = event;
     if (type === undefined) {
       // This event is about the connection itself, so what we knew of it is outdated.
-      for (const way of [`${from}>${to}`, `${to}>${from}`]) this.#held.delete(`${link} ${way}`);
+      for (const way of [`${from}>${to}`, `${to}>${from}`]) this.#heldMessages.delete(`${link} ${way}`);
       this.#progress.delete(link);
       return;
     }
     for (const { events, wants } of this.#logs) if (wants?.(event) === true) events.push(event);
     for (const listener of this.#listeners) listener(event);
     const way = `${link} ${from}>${to}`;
-    if (action === "hold") this.#held.set(way, event);
-    else this.#held.delete(way);
+    if (action === "hold") this.#heldMessages.set(way, event);
+    else this.#heldMessages.delete(way);
     const part = partOf[type];
     if (part === undefined || zxid === undefined) return;
     this.#writes++;

@@ -47,25 +47,25 @@ export class StepRunner {
   }
 
   /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
-  async run(seen: SeenMessages | undefined, { scripted, direct }: StepClients): Promise<void> {
-    if (this.#steps.length === 0 || seen === undefined) return;
+  async run(seenMessages: SeenMessages | undefined, { scripted, direct }: StepClients): Promise<void> {
+    if (this.#steps.length === 0 || seenMessages === undefined) return;
     const injector = this.#injector;
     const script = new Script({
       run: this.#context,
-      seen,
+      seenMessages,
       scripted,
-      apply: (id, fault, leader) => this.#apply(id, fault, leader, seen),
+      apply: (id, fault, leader) => this.#apply(id, fault, leader, seenMessages),
       undo: async (id) => {
         await this.#conclude(id);
         await injector.undo(this.#entryOf(id), this.#handles.get(id)!);
       },
       direct: async (id, step) => direct?.(step, () => this.#recordProgramFault(id)),
-      taken: (id) => this.#record(id, "applied"),
+      onStepTaken: (id) => this.#record(id, "applied"),
     });
 
     const stop = await script.run(this.#steps, this.#firstId);
     if (stop === undefined) return;
-    injector.failed++;
+    injector.failedCount++;
     this.#markMissed(stop.stoppedAt);
     const { id, family, plan } = this.#entryOf(stop.stoppedAt);
     injector.record({ id, action: "failed", family, plan, error: stop.reason });
@@ -81,20 +81,20 @@ export class StepRunner {
     id: number,
     fault: Fault,
     leader: ServerName | undefined,
-    seen: SeenMessages,
+    seenMessages: SeenMessages,
   ): Promise<boolean> {
     // A breakpoint that is set again forgets that it was reached.
     for (const [earlier, trigger] of this.#triggers)
       if (fault.kind === "breakpoint" && isDeepStrictEqual(trigger.fault, fault))
         await this.#conclude(earlier);
-    const trigger = watchTrigger(fault, this.#context.cluster, seen);
+    const trigger = watchTrigger(fault, this.#context.cluster, seenMessages);
     const handle = await this.#injector.apply(this.#entryOf(id), { fault, leader });
     if (handle === undefined) {
       this.#markMissed(id);
       return false;
     }
     if (trigger !== undefined) this.#triggers.set(id, trigger);
-    this.#injector.applied++;
+    this.#injector.appliedCount++;
     this.#handles.set(id, handle);
     return true;
   }
@@ -108,7 +108,7 @@ export class StepRunner {
 
   /** A fault of a program is recorded as a single moment. */
   #recordProgramFault(id: number): void {
-    this.#injector.applied++;
+    this.#injector.appliedCount++;
     for (const action of ["apply", "applied", "undone"] as const) this.#record(id, action);
   }
 

@@ -7,7 +7,7 @@ import type {
   ServerName,
   MessageEvent,
 } from "../../model/index.ts";
-import { between, linksBetween } from "./links.ts";
+import { linksAcross, linksBetween } from "./links.ts";
 import { type ProgramStep, isProgramFault } from "./program-steps.ts";
 
 /**
@@ -102,7 +102,7 @@ export function faultOfStep(
   ensemble: Pick<Cluster, "servers" | "spares">,
 ): Fault {
   const isAll = ensemble.servers.every((server) => servers.includes(server));
-  const links = isAll ? linksBetween(servers, servers) : between(servers, ensemble.servers);
+  const links = isAll ? linksBetween(servers, servers) : linksAcross(servers, ensemble.servers);
   const isSpare = (server: ServerName): boolean => ensemble.spares.includes(server);
   switch (kind) {
     case "partition":

@@ -61,7 +61,7 @@ export class TargetedFaultRun {
     const untilNs = clock.now() + busyFactor * holdMs * nsPerMs;
     const script: Script = new Script({
       run: context,
-      seen,
+      seenMessages: seen,
       apply: (step, fault) => this.#applyPart(step, fault, script),
       undo: (step) => this.#undoPart(step),
       isOver: () => clock.now() >= untilNs,
@@ -91,7 +91,7 @@ export class TargetedFaultRun {
 
     // The whole counts as applied with its first part.
     if (this.#parts.size === 0) {
-      injector.applied++;
+      injector.appliedCount++;
       injector.record({ family: this.#entry.family, id: this.#entry.id, action: "applied" });
     }
     this.#parts.set(step, { entry, handle, trigger });

@@ -30,12 +30,12 @@ const backgroundShare = 0.3;
  */
 export function drawTargetedSchedule(
   seed: number,
-  chosen: readonly Family[],
+  chosenFamilies: readonly Family[],
   bounds: Omit<ScheduleBounds, keyof Pace>,
 ): Schedule {
   const random = new Random(seed).fork(streamName);
   const streams = backgroundStreams.filter(() => random.chance(backgroundShare));
-  const faults = [{ families: chosen, ...targetedPace }, ...streams]
+  const faults = [{ families: chosenFamilies, ...targetedPace }, ...streams]
     .flatMap(
       ({ families, holdMs, gapMs }) =>
         drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }).faults,

@@ -16,8 +16,12 @@ export interface Trigger {
 }
 
 /** Begins to watch a fault that is about to be applied; undefined for one that acts at once. */
-export function watchTrigger(fault: Fault, cluster: Cluster, seen?: SeenMessages): Trigger | undefined {
-  if (fault.kind === "hold" && seen !== undefined) return watchMessages(fault, cluster, seen);
+export function watchTrigger(
+  fault: Fault,
+  cluster: Cluster,
+  seenMessages?: SeenMessages,
+): Trigger | undefined {
+  if (fault.kind === "hold" && seenMessages !== undefined) return watchMessages(fault, cluster, seenMessages);
   if (fault.kind === "disk-error" || fault.kind === "slow-disk") return watchLogs(fault, cluster);
   if (fault.kind === "breakpoint")
     return askServers(
@@ -62,9 +66,9 @@ function askServers(
   };
 }
 
-function watchMessages(fault: FaultOf<"hold">, cluster: Cluster, seen: SeenMessages): Trigger {
+function watchMessages(fault: FaultOf<"hold">, cluster: Cluster, seenMessages: SeenMessages): Trigger {
   let hasFired = false;
-  const stop = seen.listen((event) => {
+  const stop = seenMessages.listen((event) => {
     hasFired ||=
       event.action === (fault.instead ?? "hold") &&
       isSentOn(fault.links, event) &&

@@ -57,7 +57,7 @@ export async function bundleModule(
 /** The entries of this package, as package.json names them. */
 const entries: readonly string[] = ["model", "checkers", "clusters", "results", "harness"];
 /** The prefix of a virtual module that re-exports an entry, so that `require` of it becomes an import. */
-const required = "\0required:";
+const requiredPrefix = "\0required:";
 
 /** Resolves a module's imports. This package's own exports stay outside the bundle. */
 const ownPackage: Plugin = {
@@ -66,7 +66,7 @@ const ownPackage: Plugin = {
     if (name.startsWith("file:")) return { id: name, external: true };
     const entry = name.startsWith("zabcheck/") ? name.slice("zabcheck/".length) : "";
     if (entries.includes(entry)) {
-      return kind === "require-call" ? required + entry : { id: entryUrl(entry), external: true };
+      return kind === "require-call" ? requiredPrefix + entry : { id: entryUrl(entry), external: true };
     }
     if (from === undefined || name.startsWith("node:") || builtinModules.includes(name)) return null;
     const found = await this.resolve(name, from, { kind, skipSelf: true });
@@ -74,7 +74,9 @@ const ownPackage: Plugin = {
     throw Object.assign(new Error(`cannot find '${name}'`), { missing: name, from });
   },
   load: (id) =>
-    id.startsWith(required) ? `export * from ${JSON.stringify(entryUrl(id.slice(required.length)))};` : null,
+    id.startsWith(requiredPrefix)
+      ? `export * from ${JSON.stringify(entryUrl(id.slice(requiredPrefix.length)))};`
+      : null,
 };
 
 /** Node cannot import this package's sources, so tests that run the sources use the compiled files here. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { enter, leave, placeOfError, shownPath } from "../../checkers/exploration/index.ts";
+import { enterCall, leaveCall, placeOfError, shownPath } from "../../checkers/exploration/index.ts";
 import { InputError, messageOf } from "../../model/index.ts";
 
 /** A user's module, after it has run. */
@@ -26,7 +26,7 @@ export async function importModule(file: string, expectedExport: string): Promis
 /** Runs a module that was bundled. */
 async function run(code: string, file: string): Promise<ImportedModule["exported"]> {
   const path = shownPath(file);
-  enter("the module");
+  enterCall("the module");
   try {
     return (await import(code)) as ImportedModule["exported"];
   } catch (error) {
@@ -43,7 +43,7 @@ async function run(code: string, file: string): Promise<ImportedModule["exported
     }
     throw new InputError(`${placeOfError(error) ?? path}: ${reason}`, "correct the module", error);
   } finally {
-    leave();
+    leaveCall();
   }
 }
 

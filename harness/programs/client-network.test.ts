@@ -47,7 +47,7 @@ test("a client that is cut off hears nothing, not even the end, until its networ
   late.socket.write("late");
   await roundTrip();
   expect([heard(), late.heard(), socket.destroyed]).toEqual(["one ", "", false]);
-  network.mend();
+  network.heal();
   await expect.poll(heard).toBe("one two ");
   await expect.poll(late.heard).toBe("late");
 });

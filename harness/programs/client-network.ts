@@ -22,7 +22,7 @@ interface Link {
   readonly decoder: ConnectionDecoder | undefined;
   readonly splitter: PacketSplitter | undefined;
   /** By sender: a delayed packet, and all that came after it. */
-  readonly held: { readonly [from in Side]: Piece[] };
+  readonly heldPackets: { readonly [from in Side]: Piece[] };
   /** "new" until the server has answered the handshake. */
   state: "new" | "in session" | "without session";
 }
@@ -36,7 +36,7 @@ export type PacketAction = "pass" | "lose" | "delay";
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
  * to that server. This cuts off one client, without privileges, and leaves the others connected.
  *
- * There are three kinds of faults. `cut` stalls all bytes until `mend`. `disconnect` closes and refuses
+ * There are three kinds of faults. `cut` stalls all bytes until `heal`. `disconnect` closes and refuses
  * connections until `resume`. An interceptor loses a single packet, or delays it until `resume`.
  */
 export class ClientNetwork {
@@ -106,7 +106,7 @@ export class ClientNetwork {
   /**
    * Lets bytes pass again, including those that were held, and notifies each end if the other one has closed.
    */
-  mend(): void {
+  heal(): void {
     this.#isCut = false;
     for (const link of this.#links) {
       if (link.client.destroyed || link.server.destroyed) {
@@ -129,10 +129,10 @@ export class ClientNetwork {
     this.#isRefusing = false;
     for (const link of this.#links) {
       for (const from of sides) {
-        const [delayed, ...later] = link.held[from].splice(0);
+        const [delayed, ...laterPieces] = link.heldPackets[from].splice(0);
         // The interceptors have seen the delayed packet, but not those that queued behind it.
         if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
-        for (const piece of later) this.#route(link, from, piece);
+        for (const piece of laterPieces) this.#route(link, from, piece);
       }
     }
   }
@@ -150,7 +150,14 @@ export class ClientNetwork {
 
     const server = connect({ host, port });
     const splitter = decoder && new PacketSplitter();
-    const link: Link = { client, server, decoder, splitter, held: { client: [], server: [] }, state: "new" };
+    const link: Link = {
+      client,
+      server,
+      decoder,
+      splitter,
+      heldPackets: { client: [], server: [] },
+      state: "new",
+    };
     this.#links.add(link);
     for (const side of sides) this.#forwardFrom(link, side);
   }
@@ -173,7 +180,7 @@ export class ClientNetwork {
     });
     from.on("error", () => from.destroy());
     from.on("close", () => {
-      // During a cut, the other end learns of the close only in `mend`.
+      // During a cut, the other end learns of the close only in `heal`.
       if (this.#isCut) decoder?.end(closed);
       else this.#end(link);
     });
@@ -185,14 +192,14 @@ export class ClientNetwork {
    */
   #route(link: Link, from: Side, piece: Piece): void {
     if (!this.#links.has(link)) return;
-    if (link.held[from].length > 0) {
-      link.held[from].push(piece);
+    if (link.heldPackets[from].length > 0) {
+      link.heldPackets[from].push(piece);
       return;
     }
 
     const actions = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
     if (actions.includes("lose")) this.#end(link);
-    else if (actions.includes("delay")) link.held[from].push(piece);
+    else if (actions.includes("delay")) link.heldPackets[from].push(piece);
     else this.#deliver(link, from, piece.bytes);
   }
 
@@ -222,8 +229,8 @@ export class ClientNetwork {
 
 const closed = "the connection was closed";
 
-function hasDelayedPacket({ held }: Link): boolean {
-  return held.client.length > 0 || held.server.length > 0;
+function hasDelayedPacket({ heldPackets }: Link): boolean {
+  return heldPackets.client.length > 0 || heldPackets.server.length > 0;
 }
 
 async function listen(server: Server): Promise<number> {

@@ -294,7 +294,7 @@ export class ProgramClient {
 
   /** Records the request that the program has not answered, if there is one. */
   noteUnanswered(): void {
-    const line = this.#program?.unanswered;
+    const line = this.#program?.oldestOpenRequest;
     if (line !== undefined) this.recordEvent("unanswered", line);
   }
 

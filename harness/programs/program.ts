@@ -102,7 +102,7 @@ export class ProgramProcess {
   }
 
   /** The oldest request without a response, as it was sent. */
-  get unanswered(): string | undefined {
+  get oldestOpenRequest(): string | undefined {
     return this.#waiting.values().next().value?.line;
   }
 

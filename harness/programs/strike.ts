@@ -19,7 +19,7 @@ export async function strike(
   client.network.cut();
   client.recordEvent("cut");
   await client.pause(holdMs);
-  client.network.mend();
+  client.network.heal();
   client.recordEvent("mended");
 }
 

@@ -15,7 +15,7 @@ import {
 import { type Breakpoint, defaultRelease } from "../../model/index.ts";
 import { findMutant } from "../faults/mutant-files.ts";
 import { readTextFile } from "../input/json-file.ts";
-import { named } from "../terminal/named.ts";
+import { lookUpByName } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
 import { drawSettings } from "./drawn-settings.ts";
 import { drawActions } from "./failpoints.ts";
@@ -71,7 +71,7 @@ export async function makeCluster(
     jvmFlags: spec.jvm,
     firstId: spec.firstId,
     configuration: config && parseSettings(config.join("\n"), "--config"),
-    system: system === undefined ? undefined : named("system", system, systems),
+    system: system === undefined ? undefined : lookUpByName("system", system, systems),
     progress: onProgress,
   });
 }

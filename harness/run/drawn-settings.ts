@@ -19,7 +19,7 @@ interface VariedSetting {
   draw(random: Random): Settings;
 }
 
-const varied: readonly VariedSetting[] = [
+const variedSettings: readonly VariedSetting[] = [
   // Servers then restart from snapshots that they wrote under load.
   { share: 0.7, draw: (random) => ({ snapCount: random.pick([100, 400, 2000]) }) },
   // A leader then synchronizes from its log on disk, or by a snapshot.
@@ -85,8 +85,8 @@ export function drawSettings(seed: number): {
   readonly jvmFlags: readonly string[];
 } {
   const random = new Random(seed).fork("settings");
-  const drawn = varied.flatMap((each) =>
-    random.chance(each.share) ? Object.entries(each.draw(random)) : [],
+  const drawn = variedSettings.flatMap((setting) =>
+    random.chance(setting.share) ? Object.entries(setting.draw(random)) : [],
   );
   return {
     settings: Object.fromEntries(drawn),
@@ -98,7 +98,7 @@ const readOnlyMode = "readonlymode.enabled";
 
 /** Everything that a seed can switch on. A group of settings has the name of its first. */
 export const settingNames: readonly string[] = [
-  ...varied.map((each) => Object.keys(each.draw(new Random(0)))[0]!),
+  ...variedSettings.map((setting) => Object.keys(setting.draw(new Random(0)))[0]!),
   readOnlyMode,
   "observers",
 ];

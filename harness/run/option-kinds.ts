@@ -55,23 +55,23 @@ type Kind<Value, Written = Value> = Pick<
   "placeholder" | "schema" | "write" | "fromText"
 >;
 
-const same = <T>(value: T): T => value;
+const identity = <T>(value: T): T => value;
 
 export function text(placeholder: string, schema: z.ZodType<string> = z.string().min(1)): Kind<string> {
-  return { placeholder, schema, write: same };
+  return { placeholder, schema, write: identity };
 }
 
 export function word<const Word extends string>(placeholder: string, words: readonly Word[]): Kind<Word> {
-  return { placeholder, schema: parsedText(oneOf(placeholder, words)) as z.ZodType<Word>, write: same };
+  return { placeholder, schema: parsedText(oneOf(placeholder, words)) as z.ZodType<Word>, write: identity };
 }
 
-export function whole(min: number, max: number, placeholder: string = "number"): Kind<number> {
+export function wholeNumber(min: number, max: number, placeholder: string = "number"): Kind<number> {
   const error = `expected a whole number from ${min} to ${max}`;
   const schema = z.int({ error }).min(min, { error }).max(max, { error });
   return {
     placeholder,
     schema,
-    write: same,
+    write: identity,
     fromText: (given) => (/^-?\d+$/.test(given) ? Number(given) : given),
   };
 }
@@ -83,7 +83,7 @@ export const timeSpan: Kind<number, string> = {
   write: formatDuration,
 };
 
-export const onOrOff: Kind<boolean> = { schema: z.boolean(), write: same };
+export const onOrOff: Kind<boolean> = { schema: z.boolean(), write: identity };
 
 /** Any number of words. */
 export function repeated(
@@ -91,7 +91,7 @@ export function repeated(
   item: z.ZodType<string> = z.string().regex(/^\S+$/, "expected one word"),
 ): Kind<readonly string[]> {
   const schema = z.array(item);
-  return { placeholder, schema, write: same, fromText: (given, before = []) => [...before, given] };
+  return { placeholder, schema, write: identity, fromText: (given, before = []) => [...before, given] };
 }
 
 export const znodePath: z.ZodType<string> = parsedText(parseZnodePath);
@@ -102,11 +102,11 @@ export type Assignments<Value> = { readonly [name: string]: Value };
 export const assignments: Kind<Assignments<string>, Assignments<string | number | boolean>> = {
   placeholder: "name=value",
   schema: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String)),
-  write: same,
+  write: identity,
   fromText(given, before) {
-    const at = given.indexOf("=");
-    if (at < 1) throw new InvalidArgumentError("expected name=value");
-    return { ...before, [given.slice(0, at)]: given.slice(at + 1) };
+    const index = given.indexOf("=");
+    if (index < 1) throw new InvalidArgumentError("expected name=value");
+    return { ...before, [given.slice(0, index)]: given.slice(index + 1) };
   },
 };
 

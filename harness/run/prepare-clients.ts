@@ -1,6 +1,6 @@
 import { serverVariants, systems } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { named } from "../terminal/named.ts";
+import { lookUpByName } from "../terminal/named.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withApplication } from "../workloads/with-application.ts";
@@ -35,7 +35,7 @@ export function prepareClients(
       variant: clientVariants.find((name) => name === variant),
     };
 
-  const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
+  const system = spec.system === undefined ? undefined : lookUpByName("system", spec.system, systems);
   if (system?.workloads.includes(workload.name) === false)
     throw new InputError(
       `${system.name} has no ${workload.name}`,

@@ -136,8 +136,8 @@ function withClientFaults(
 ): Pick<PreparedRun, "schedule" | "searchActions" | "requestedFaults"> {
   // A program may never write, so a run need not lose a reply. With other systems, it cannot.
   const required = clientFaults.filter((name) => name !== "lose-reply");
-  const drawn = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
-  const faults = [...schedule.faults, ...drawn].toSorted((a, b) => a.startMs - b.startMs);
+  const drawnFaults = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
+  const faults = [...schedule.faults, ...drawnFaults].toSorted((a, b) => a.startMs - b.startMs);
   const names = [...families.map(({ name }) => name), ...required];
   return {
     schedule: { ...schedule, faults },

@@ -18,7 +18,7 @@ const progressIntervalMs = 250;
 interface WorkloadEnvironment {
   readonly directory: RunDirectory;
   readonly progress: Progress;
-  readonly seen: SeenMessages | undefined;
+  readonly seenMessages: SeenMessages | undefined;
 }
 
 /**
@@ -32,12 +32,12 @@ interface WorkloadEnvironment {
 export async function runWorkload(
   request: PreparedRun,
   context: RunContext,
-  { directory, progress, seen }: WorkloadEnvironment,
+  { directory, progress, seenMessages }: WorkloadEnvironment,
 ): Promise<{ readonly faults: FaultRunner; readonly settles: readonly (Settle | void)[] }> {
   const { cluster, spec, searchActions, clients, workload } = request;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
-  const faults = new FaultRunner(faultContext, request.schedule, seen, {
+  const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
     scripted: context.options.scripted,
     strike: clients.strike,
     direct: clients.direct,

@@ -22,7 +22,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { type CheckingOptions, analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { pictureOfLogs, withRealNames } from "../analysis/log-picture.ts";
 import { writeReadableLogs } from "../analysis/readable-log.ts";
-import { quoted } from "../terminal/command-line.ts";
+import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
 import { type Progress } from "../terminal/progress.ts";
@@ -86,9 +86,9 @@ export async function performRun(
     directory.update({ command: repeatingCommand(request.spec, directory) });
     if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
 
-    const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
+    const seenMessages = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await startCluster(request, directory, progress);
-    await recordHistory(request, directory, progress, signal, context, seen);
+    await recordHistory(request, directory, progress, signal, context, seenMessages);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
 
     await checkRun(request, directory, progress, model);
@@ -129,7 +129,7 @@ const commandCharactersMax = 400;
 
 /** Null for a workload that a program has passed as an object, because no command can name it. */
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  const replay = `zabcheck replay ${quoted(path)}`;
+  const replay = `zabcheck replay ${shellQuote(path)}`;
   // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
   // it.
   if (origin?.kind === "trace" || spec.faults === "failpoints") return replay;
@@ -137,7 +137,7 @@ function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDire
     workloadNames.includes(spec.workload) || isModule(spec.workload) || spec.app !== undefined;
   if (!hasNamedWorkload) return null;
   if (origin?.kind === "replay" || origin?.kind === "shrink") return replay;
-  const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
+  const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(shellQuote).join(" ");
   return command.length > commandCharactersMax ? replay : command;
 }
 
@@ -194,7 +194,7 @@ async function recordHistory(
   progress: Progress,
   interruption: AbortSignal,
   context: RunContext,
-  seen: SeenMessages | undefined,
+  seenMessages: SeenMessages | undefined,
 ): Promise<void> {
   const { cluster, clients } = request;
   const interrupted = (): void => context.stop();
@@ -202,7 +202,7 @@ async function recordHistory(
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    const { faults, settles } = await runWorkload(request, context, { directory, progress, seen });
+    const { faults, settles } = await runWorkload(request, context, { directory, progress, seenMessages });
     progress.stage("healing, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")

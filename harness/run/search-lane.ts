@@ -18,7 +18,7 @@ import type { PreparedRun } from "./prepare.ts";
 import { recoveryMs } from "./recovery.ts";
 
 /** What a trial has shown. */
-export interface Played {
+export interface TrialOutcome {
   /** `missed`: nothing went wrong, but the packet at which a fault should strike never came. */
   readonly outcome: "passed" | "missed" | "stuck" | "violated";
   /** The packets after its last fault. */
@@ -118,7 +118,7 @@ export class Lane {
   }
 
   /** Takes the trial's steps, and checks the history that they produce. */
-  async play({ steps, faults }: FaultTrial): Promise<Played> {
+  async play({ steps, faults }: FaultTrial): Promise<TrialOutcome> {
     this.#recorder.beginTrial();
     this.recent = [...this.recent, steps].slice(-recentMax);
 
@@ -132,7 +132,7 @@ export class Lane {
         counts.set(client + packet, nth);
         if (pendingFaults.size === 0) places.push({ at, client, packet, nth });
       };
-      await this.#stage.take(step, () => pendingFaults.delete(step));
+      await this.#stage.performStep(step, () => pendingFaults.delete(step));
     }
 
     const failure = await this.#failure();

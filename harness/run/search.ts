@@ -15,7 +15,7 @@ import {
 import { duration, noProgress } from "../terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
-import { Lane, type Played } from "./search-lane.ts";
+import { Lane, type TrialOutcome } from "./search-lane.ts";
 import { LaneLimit, SearchClock } from "./search-limits.ts";
 
 /*
@@ -82,7 +82,7 @@ class Search {
   readonly #laneLimit = new LaneLimit();
   readonly #clock: SearchClock;
   /** How many trials have passed. */
-  readonly #tried: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
+  readonly #passedByFaultCount: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Lanes whose failure no fresh run has repeated. */
   readonly #unconfirmedLanes: Lane[] = [];
   /** Trials in which the targeted packet never came. */
@@ -119,7 +119,8 @@ class Search {
 
     progress.stage("writing the report");
     const result =
-      this.#violatingRun ?? (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#tried));
+      this.#violatingRun ??
+      (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#passedByFaultCount));
     for (const [i, { folder }] of this.#unconfirmedLanes.entries())
       cpSync(folder, join(result.directory, `unconfirmed-${i + 1}`), { recursive: true });
     rmSync(this.#folder, { recursive: true });
@@ -148,7 +149,7 @@ class Search {
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
         this.#clock.elapsedShare,
-        describeSearch(this.#summary(warmUp, this.#tried)),
+        describeSearch(this.#summary(warmUp, this.#passedByFaultCount)),
       );
 
       const dueMs = performance.now() + pollMs;
@@ -187,7 +188,7 @@ class Search {
     let isUsable = await this.#judgeTrial(lane, warmUp, await lane.play(warmUp));
     while (isUsable && !this.#isOver) {
       if (this.#laneLimit.isExceededBy(this.#activeLanes)) return;
-      const trial = this.#isConfirming ? undefined : this.#queue.take();
+      const trial = this.#isConfirming ? undefined : this.#queue.next();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
       else isUsable = await this.#runTrial(lane, trial);
     }
@@ -205,13 +206,13 @@ class Search {
     return passes;
   }
 
-  #countPass(trial: FaultTrial, { outcome, places }: Played): void {
+  #countPass(trial: FaultTrial, { outcome, places }: TrialOutcome): void {
     if (outcome === "missed") {
       this.#missedTrials++;
       return;
     }
     const level = levelOf(trial);
-    this.#tried[level]++;
+    this.#passedByFaultCount[level]++;
     if (level !== "pairs") this.#queue.add(withOneMoreFault(trial, places));
   }
 
@@ -219,7 +220,7 @@ class Search {
    * Returns true if the trial has ended well. A failed one is repeated in fresh runs until one of them fails.
    * Stuck copies get more time in between, because they may only be slow.
    */
-  async #judgeTrial(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
+  async #judgeTrial(lane: Lane, trial: FaultTrial, { outcome }: TrialOutcome): Promise<boolean> {
     if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
@@ -250,7 +251,7 @@ class Search {
       `repeating a suspicious trial with fresh processes of the program: ${what}`,
     );
     // If this run becomes the result, its own trial counts as tried.
-    const tried = { ...this.#tried };
+    const tried = { ...this.#passedByFaultCount };
     tried[levelOf(trial)]++;
 
     const result = await this.#runAfresh(trial, steps, tried);
@@ -259,7 +260,11 @@ class Search {
     this.#isConfirming = false;
   }
 
-  async #runAfresh(trial: FaultTrial, steps: readonly ProgramStep[], tried: TrialCounts): Promise<RunResult> {
+  async #runAfresh(
+    trial: FaultTrial,
+    steps: readonly ProgramStep[],
+    triedCounts: TrialCounts,
+  ): Promise<RunResult> {
     const { spec, workload } = this.#run;
     const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
     const clients = steps[0] === takeTurns ? spec.clients : copiesIn(steps);
@@ -268,16 +273,16 @@ class Search {
       noProgress,
       { workload },
     );
-    const search = this.#summary(trial, tried);
+    const search = this.#summary(trial, triedCounts);
     return performRun(run, { ...this.#environment, progress: noProgress, report: false, search });
   }
 
-  #summary({ scenario, faults }: FaultTrial, tried: TrialCounts): FaultSearch {
+  #summary({ scenario, faults }: FaultTrial, triedCounts: TrialCounts): FaultSearch {
     const { totals } = this.#queue;
     return {
-      scenarios: { tried: tried.scenarios, of: totals.scenarios },
-      singles: { tried: tried.singles, of: totals.singles },
-      pairs: { tried: tried.pairs, of: totals.pairs },
+      scenarios: { tried: triedCounts.scenarios, of: totals.scenarios },
+      singles: { tried: triedCounts.singles, of: totals.singles },
+      pairs: { tried: triedCounts.pairs, of: totals.pairs },
       missed: this.#missedTrials,
       unconfirmed: this.#unconfirmedLanes.length,
       scenario,

@@ -38,8 +38,8 @@ export async function drawServerFaults(
   leaveOut: LeaveOut,
 ): Promise<ServerFaults> {
   const { families, isOpen } = chooseFaults(spec.faults);
-  const usable = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
-  const isSearch = usable.includes(failpointFamily);
+  const usableFamilies = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
+  const isSearch = usableFamilies.includes(failpointFamily);
   const searchActions = await prepareActions(
     cluster,
     isSearch ? drawActions(spec.seed, spec.servers) : [],
@@ -53,7 +53,7 @@ export async function drawServerFaults(
     ...paceOf(cluster),
   };
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
-  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usable, bounds) };
+  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usableFamilies, bounds) };
 }
 
 /** Throws InputError unless the cluster supports every fault and step of the schedule. */
@@ -120,16 +120,16 @@ async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): P
 /** Prepares the cluster for the families that it supports, and returns them. */
 async function prepareFaults(
   cluster: Cluster,
-  chosen: readonly Family[],
+  chosenFamilies: readonly Family[],
   leaveOut: LeaveOut,
 ): Promise<readonly Family[]> {
-  const usable: Family[] = [];
-  for (const { family, support } of await tryFamilies(cluster, chosen)) {
-    if (support.supported) usable.push(family);
+  const usableFamilies: Family[] = [];
+  for (const { family, support } of await tryFamilies(cluster, chosenFamilies)) {
+    if (support.supported) usableFamilies.push(family);
     else leaveOut(family.name, support);
   }
-  await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
-  return usable;
+  await cluster.prepare([...new Set(usableFamilies.flatMap(kindsOf))]);
+  return usableFamilies;
 }
 
 /**
@@ -144,7 +144,7 @@ async function prepareActions(
   const needed = allFamilies.filter(
     ({ name }) => name !== "delay" && actions.some((action) => action === name),
   );
-  const usable = await prepareFaults(cluster, needed, leaveOut);
-  const unsupported = needed.filter((family) => !usable.includes(family)).map(({ name }) => name);
+  const usableFamilies = await prepareFaults(cluster, needed, leaveOut);
+  const unsupported = needed.filter((family) => !usableFamilies.includes(family)).map(({ name }) => name);
   return actions.filter((action) => !unsupported.includes(action));
 }

@@ -17,7 +17,7 @@ import {
   onOrOff,
   text,
   timeSpan,
-  whole,
+  wholeNumber,
   word,
   repeated,
   znodePath,
@@ -25,17 +25,17 @@ import {
 
 // The kinds of clusters to which an option applies.
 const zookeeperInDocker = ["docker"] as const;
-const started = ["embedded", "docker", "system"] as const;
-const connected = ["connected"] as const;
+const startedClusters = ["embedded", "docker", "system"] as const;
+const connectedClusters = ["connected"] as const;
 
 /**
  * Every option of a run, with its default. The flags of `zabcheck run`, the keys of a plan, the options of
  * the library's `run`, the manifest and the command that repeats a run all derive from this table. To add an
  * option, add its row.
  *
- * A row begins with the kind of its value, such as `text` or `whole`. `clusters` limits where it applies.
- * `isHarmless` lets a stored run set it without the user's consent. A default that depends on other options
- * has `derive`, which computes it, and `described`, which the help shows.
+ * A row begins with the kind of its value, such as `text` or `wholeNumber`. `clusters` limits where it
+ * applies. `isHarmless` lets a stored run set it without the user's consent. A default that depends on other
+ * options has `derive`, which computes it, and `described`, which the help shows.
  *
  * It is a class only because that lets each row declare its own type.
  */
@@ -74,7 +74,7 @@ export class RunOptionTable {
     },
   };
   readonly seed: RunOption<number> = {
-    ...whole(0, 2 ** 32 - 1),
+    ...wholeNumber(0, 2 ** 32 - 1),
     group: "Faults",
     help: "seed of all random choices",
     isHarmless: true,
@@ -88,7 +88,7 @@ export class RunOptionTable {
   };
 
   readonly clients: RunOption<number> = {
-    ...whole(1, 1000),
+    ...wholeNumber(1, 1000),
     group: "Clients",
     help: "number of clients",
     isHarmless: true,
@@ -102,7 +102,7 @@ export class RunOptionTable {
     },
   };
   readonly rate: RunOption<number> = {
-    ...whole(0, 1_000_000),
+    ...wholeNumber(0, 1_000_000),
     group: "Clients",
     help: "operations per second of all clients together; 0 for as many as possible",
     isHarmless: true,
@@ -167,7 +167,7 @@ export class RunOptionTable {
     group: "Servers",
     help: "embedded or docker",
     isHarmless: true,
-    clusters: started,
+    clusters: startedClusters,
     default: {
       described: "embedded",
       derive: ({ system }) => (system === undefined ? "embedded" : "docker"),
@@ -182,15 +182,15 @@ export class RunOptionTable {
     default: false,
   };
   readonly servers: RunOption<number | undefined> = {
-    ...whole(1, 9),
+    ...wholeNumber(1, 9),
     group: "Servers",
     help: "number of voting servers",
     isHarmless: true,
-    clusters: started,
+    clusters: startedClusters,
     default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
   };
   readonly observers: RunOption<number | undefined> = {
-    ...whole(0, 9),
+    ...wholeNumber(0, 9),
     group: "Servers",
     help: "number of observers",
     isHarmless: true,
@@ -203,7 +203,7 @@ export class RunOptionTable {
   };
   readonly firstId: RunOption<number | undefined> = {
     // With TTL znodes, ZooKeeper allows ids up to 254. That leaves room for 9 voters and 9 observers.
-    ...whole(1, 236),
+    ...wholeNumber(1, 236),
     group: "Servers",
     help: "the myid of s1; the other servers get the following ids",
     isHarmless: true,
@@ -315,14 +315,14 @@ export class RunOptionTable {
     ...text("file"),
     group: "Your own ensemble",
     help: "a password and TLS keys, as JSON",
-    clusters: connected,
+    clusters: connectedClusters,
   };
   readonly faultCommand: RunOption<string | undefined> = {
     ...text("command"),
     group: "Your own ensemble",
     help: "a command of yours that breaks something, and repairs it",
     mayHoldSecret: true,
-    clusters: connected,
+    clusters: connectedClusters,
   };
   readonly yes: RunOption<boolean> = {
     ...onOrOff,

@@ -82,12 +82,12 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
     connect: cluster.addresses,
     ports: cluster.ports,
     history,
-    fault: async (...steps) => faults.take(steps),
+    fault: async (...steps) => faults.performSteps(steps),
     heal: () => faults.heal(),
     state: () => faults.state(),
-    async check(...own) {
+    async check(...ownChecks) {
       const events = [...history];
-      const ofOwn = await Promise.all(own.map((check) => runCheck(check, events)));
+      const ofOwn = await Promise.all(ownChecks.map((check) => runCheck(check, events)));
       const checks = [...attribute([...checkZookeeper(events), ...ofOwn.flat()], { events })];
       if (!events.some(isResponse))
         checks.push({ name: "run-coverage", verdict: "unknown", detail: "No operation was answered." });

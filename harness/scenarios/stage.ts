@@ -62,7 +62,7 @@ export class Stage {
   }
 
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
-  async take(step: ProgramStep, onApplied: () => void): Promise<void> {
+  async performStep(step: ProgramStep, onApplied: () => void): Promise<void> {
     if (this.#context.stopping || this.#isStuck) return;
     if ("packet" in step) return void this.#armedFaults.push({ fault: step, onApplied, seen: 0 });
     if (isProgramFault(step)) onApplied();
@@ -136,11 +136,11 @@ export class Stage {
     player.observePacket(packet);
     const name = `${packet.op} ${packet.kind}`;
     this.onPacket?.(number, name);
-    const matching = this.#armedFaults.filter(
+    const matchingFaults = this.#armedFaults.filter(
       ({ fault }) => fault.client === number && fault.packet === name,
     );
-    for (const each of matching) each.seen++;
-    const triggered = matching.find(({ fault, seen }) => seen === fault.nth);
+    for (const fault of matchingFaults) fault.seen++;
+    const triggered = matchingFaults.find(({ fault, seen }) => seen === fault.nth);
     if (triggered === undefined) return "pass";
     triggered.onApplied();
     if (triggered.fault.act !== "expire at") return triggered.fault.act;

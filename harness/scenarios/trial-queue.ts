@@ -59,11 +59,11 @@ export class TrialQueue {
     return levels.every((level) => this.#waiting[level].length === 0);
   }
 
-  take(): FaultTrial | undefined {
+  next(): FaultTrial | undefined {
     const level = this.#chooseLevel();
     if (level === undefined) return undefined;
-    const waiting = this.#waiting[level].sort((one, other) => one.rank - other.rank);
-    return waiting.shift()?.trial;
+    const waitingTrials = this.#waiting[level].sort((one, other) => one.rank - other.rank);
+    return waitingTrials.shift()?.trial;
   }
 
   #chooseLevel(): TrialLevel | undefined {

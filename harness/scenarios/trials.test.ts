@@ -41,7 +41,7 @@ test("each trial is taken once, and pairs come last", () => {
   const [queue, pairs] = [new TrialQueue(), withOneMoreFault(singles[0]!, [])];
   const all = [...pairs, ...singles, ...scenarios];
   queue.add(all);
-  const taken = all.map(() => queue.take());
+  const taken = all.map(() => queue.next());
   expect(new Set(taken)).toEqual(new Set(all));
   expect(new Set(taken.slice(-pairs.length))).toEqual(new Set(pairs));
   expect(queue.isEmpty).toBe(true);

@@ -6,13 +6,13 @@ import { RunDirectory, type RunManifest, unwritable } from "../../results/index.
 import { prepareRun } from "../run/prepare.ts";
 import { performRun } from "../run/run.ts";
 import type { RunSpec } from "../run/spec.ts";
-import { quoted } from "../terminal/command-line.ts";
+import { shellQuote } from "../terminal/command-line.ts";
 import { noProgress } from "../terminal/progress.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
 
 export interface TrialOptions {
   /** The options of the original run. */
-  readonly of: RunSpec;
+  readonly originalSpec: RunSpec;
   /** The directory of the original run. */
   readonly original: string;
   /** The verdict that must fail again. */
@@ -29,7 +29,7 @@ export interface TrialOptions {
 }
 
 /** The smallest failing run so far, in the store. */
-export interface Found {
+export interface SmallestFailure {
   readonly candidate: Candidate;
   readonly directory: RunDirectory;
 }
@@ -41,8 +41,8 @@ export interface Found {
 export class Trials {
   readonly #options: TrialOptions;
   readonly #scratch: string;
-  readonly #known = new Map<string, boolean>();
-  #found: Found | undefined;
+  readonly #outcomeCache = new Map<string, boolean>();
+  #smallestFailure: SmallestFailure | undefined;
   #runs = 0;
 
   /** Throws OperationError if the results cannot be written. */
@@ -51,8 +51,8 @@ export class Trials {
     this.#scratch = makeScratch(resolve(options.results));
   }
 
-  get found(): Found | undefined {
-    return this.#found;
+  get smallestFailure(): SmallestFailure | undefined {
+    return this.#smallestFailure;
   }
 
   /** The number of runs so far. */
@@ -61,21 +61,21 @@ export class Trials {
   }
 
   /** True if the property fails in one of a candidate's runs. Remembers results. */
-  readonly fails = async (wanted: Candidate): Promise<boolean> => {
-    const candidate = effective(wanted);
+  readonly fails = async (wantedCandidate: Candidate): Promise<boolean> => {
+    const candidate = effective(wantedCandidate);
     const key = JSON.stringify(candidate);
-    const known = this.#known.get(key);
+    const known = this.#outcomeCache.get(key);
     if (known !== undefined) return known;
     for (let attempt = 0; attempt < this.#options.repeats; attempt++) {
       if (this.#options.over.aborted) return false;
       const directory = await this.#run(candidate);
       if (directory === undefined) continue;
       this.#keep(candidate, directory);
-      this.#known.set(key, true);
+      this.#outcomeCache.set(key, true);
       return true;
     }
     // An interrupted trial has no result.
-    if (!this.#options.over.aborted) this.#known.set(key, false);
+    if (!this.#options.over.aborted) this.#outcomeCache.set(key, false);
     return false;
   };
 
@@ -86,11 +86,11 @@ export class Trials {
 
   /** The run's directory if it failed as expected. Otherwise the run is deleted. */
   async #run(candidate: Candidate): Promise<string | undefined> {
-    const { of, over, original, property, log } = this.#options;
+    const { originalSpec, over, original, property, log } = this.#options;
     this.#runs++;
     const { durationMs: time, clients, faults, steps } = candidate;
     try {
-      const prepared = await prepareRun({ ...of, time, clients }, noProgress, {
+      const prepared = await prepareRun({ ...originalSpec, time, clients }, noProgress, {
         schedule: { faults, steps },
       });
       const origin = { kind: "shrink", of: original } as const;
@@ -113,10 +113,10 @@ export class Trials {
   #keep(candidate: Candidate, path: string): void {
     const directory = RunDirectory.open(path);
     directory.moveTo(this.#options.results);
-    directory.update({ command: `zabcheck replay ${quoted(directory.path)}` });
+    directory.update({ command: `zabcheck replay ${shellQuote(directory.path)}` });
     directory.link();
-    const before = this.#found;
-    this.#found = { candidate, directory };
+    const before = this.#smallestFailure;
+    this.#smallestFailure = { candidate, directory };
     before?.directory.discard();
     this.#options.log(`trial ${this.#runs}: it fails with ${sizeOf(candidate)}`);
   }
@@ -133,11 +133,11 @@ function failsIn({ verdicts, status }: RunManifest, property: string): boolean {
  * property each time.
  */
 export function failures(verdicts: readonly Verdict[]): readonly string[] {
-  const failed = (["violated", "known-defect"] as const).flatMap((outcome) =>
+  const failedVerdicts = (["violated", "known-defect"] as const).flatMap((outcome) =>
     verdicts.filter(({ verdict }) => verdict === outcome),
   );
-  const issues = failed.flatMap((verdict) => (verdict.issues ?? []).map(({ issue }) => issue));
-  return [...new Set([...failed.map(({ name }) => name), ...issues])];
+  const issues = failedVerdicts.flatMap((verdict) => (verdict.issues ?? []).map(({ issue }) => issue));
+  return [...new Set([...failedVerdicts.map(({ name }) => name), ...issues])];
 }
 
 const scratchName = /^\.shrinking-(\d+)-/;

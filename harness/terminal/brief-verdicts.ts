@@ -21,35 +21,35 @@ export function briefVerdictLines(
 ): readonly string[] {
   const { untested } = groupByCause(verdicts);
   const having = (outcome: Outcome): readonly Verdict[] =>
-    verdicts.filter((each) => each.verdict === outcome && !untested.includes(each));
-  const violated = having("violated");
+    verdicts.filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict));
+  const violatedVerdicts = having("violated");
   const defects = having("known-defect");
-  const undecided = having("unknown");
+  const undecidedVerdicts = having("unknown");
   const partial = having("holds").filter(isPartial);
-  const holding = [...partial, ...having("holds").filter((each) => !isPartial(each))];
+  const holding = [...partial, ...having("holds").filter((verdict) => !isPartial(verdict))];
 
   // A failure gets the room, so milder outcomes show fewer reasons. A pass shows all that are partial.
-  const isFailure = violated.length + defects.length > 0;
+  const isFailure = violatedVerdicts.length + defects.length > 0;
   const lines = [
     ...byReason(holding, { shownMax: isFailure ? 0 : Math.max(reasonsMax, partial.length) }),
     ...namesLine("skipped", "not exercised: ", untested),
-    ...byReason(undecided, { shownMax: isFailure ? 1 : reasonsMax }),
-    ...byReason(defects, { shownMax: violated.length > 0 ? 1 : reasonsMax }),
+    ...byReason(undecidedVerdicts, { shownMax: isFailure ? 1 : reasonsMax }),
+    ...byReason(defects, { shownMax: violatedVerdicts.length > 0 ? 1 : reasonsMax }),
   ];
 
-  const worst = gravest(violated);
-  const otherViolated = violated.filter((each) => each !== worst);
-  const failed = [...otherViolated, ...defects, ...undecided];
+  const worst = gravest(violatedVerdicts);
+  const otherViolated = violatedVerdicts.filter((verdict) => verdict !== worst);
+  const failedVerdicts = [...otherViolated, ...defects, ...undecidedVerdicts];
   if (worst !== undefined) {
     lines.push(...violationLines(worst), ...evidence(worst));
     lines.push(...namesLine(verdictMarks.violated, "also: ", otherViolated));
-    failed.unshift(worst);
+    failedVerdicts.unshift(worst);
   }
-  return [...lines, ...issueLines(failed), ...similarDefectLines(failed)];
+  return [...lines, ...issueLines(failedVerdicts), ...similarDefectLines(failedVerdicts)];
 }
 
-function similarDefectLines(failed: readonly Verdict[]): readonly string[] {
-  const issues = failed.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
+function similarDefectLines(failedVerdicts: readonly Verdict[]): readonly string[] {
+  const issues = failedVerdicts.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
   const names = [...new Set(issues)].map((name) => ({ name }));
   return namesLine(noMark, "similar known defects (unconfirmed): ", names);
 }
@@ -84,12 +84,12 @@ function byReason(
   const rows = [...groupBy(verdicts, ({ detail }) => detail)]
     .slice(0, shownMax)
     .map(([reason, group]) => ({ reason, names: namesWithin(group, namesColumns) }));
-  const others = verdicts.filter(({ detail }) => !rows.some(({ reason }) => reason === detail));
+  const otherVerdicts = verdicts.filter(({ detail }) => !rows.some(({ reason }) => reason === detail));
 
   const width = Math.max(0, ...rows.map(({ names }) => names.length));
   return [
     ...rows.flatMap(({ names, reason }) => marked(mark, `${names.padEnd(width)}  ${reason}`)),
-    ...namesLine(mark, rows.length === 0 ? "" : "also: ", others),
+    ...namesLine(mark, rows.length === 0 ? "" : "also: ", otherVerdicts),
   ];
 }
 
@@ -101,10 +101,10 @@ function violationLines({ name, detail, meaning, violation }: Verdict): readonly
 }
 
 /** The first known issue, and the names of the others. */
-function issueLines(failed: readonly Verdict[]): readonly string[] {
-  const [first, ...others] = failed.flatMap(({ issues = [] }) => issues);
+function issueLines(failedVerdicts: readonly Verdict[]): readonly string[] {
+  const [first, ...otherIssues] = failedVerdicts.flatMap(({ issues = [] }) => issues);
   if (first === undefined) return [];
-  const names = new Set(others.map(({ issue }) => issue).filter((issue) => issue !== first.issue));
+  const names = new Set(otherIssues.map(({ issue }) => issue).filter((issue) => issue !== first.issue));
   return [
     ...marked("known as", describeIssue(first)),
     ...namesLine(

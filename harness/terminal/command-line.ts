@@ -51,7 +51,7 @@ export function formatDuration(ms: number): string {
 }
 
 /** An argument, quoted for a shell if necessary. */
-export function quoted(word: string): string {
+export function shellQuote(word: string): string {
   return /^[\w.,:/=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 

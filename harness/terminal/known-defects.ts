@@ -19,7 +19,10 @@ export function knownDefectsOption(): Option {
 }
 
 /** The outcomes that decide the exit code. */
-export function counted(outcomes: readonly Outcome[], how: KnownDefects = "fail"): readonly Outcome[] {
+export function decidingOutcomes(
+  outcomes: readonly Outcome[],
+  how: KnownDefects = "fail",
+): readonly Outcome[] {
   return how === "fail" ? outcomes : outcomes.filter((outcome) => outcome !== "known-defect");
 }
 
@@ -28,10 +31,10 @@ export function counted(outcomes: readonly Outcome[], how: KnownDefects = "fail"
  * known defect become one verdict with the defect's name. A finding without a known cause keeps its verdict.
  */
 export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const all = verdicts.flatMap(splitByDefect);
+  const allVerdicts = verdicts.flatMap(splitByDefect);
   const isFirstOfItsName = (verdict: Verdict): boolean =>
-    all.find(({ name }) => name === verdict.name) === verdict;
-  return all.filter((verdict) => verdict.verdict !== "known-defect" || isFirstOfItsName(verdict));
+    allVerdicts.find(({ name }) => name === verdict.name) === verdict;
+  return allVerdicts.filter((verdict) => verdict.verdict !== "known-defect" || isFirstOfItsName(verdict));
 }
 
 /** One verdict for each finding with a known cause, and what remains of the verdict itself. */
@@ -44,10 +47,12 @@ function splitByDefect(verdict: Verdict): readonly Verdict[] {
   });
   const isExplained = causedBy !== undefined && defects.length > 0;
   if (!isExplained) return [verdict, ...defects];
-  const undecided = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
-  return undecided === undefined
+  const undecidedFinding = findings.find(
+    ({ severity, causes }) => severity === "undecided" && causes === undefined,
+  );
+  return undecidedFinding === undefined
     ? defects
-    : [...defects, { name, verdict: "unknown", detail: describeFinding(undecided) }];
+    : [...defects, { name, verdict: "unknown", detail: describeFinding(undecidedFinding) }];
 }
 
 /**
@@ -59,5 +64,5 @@ export function exitOutcome(
 ): Outcome {
   if (outcome === null) return "unknown";
   const outcomes = collapseKnownDefects(verdicts).map(({ verdict }) => verdict);
-  return worst(counted(outcome === "violated" ? outcomes : [outcome, ...outcomes], how));
+  return worst(decidingOutcomes(outcome === "violated" ? outcomes : [outcome, ...outcomes], how));
 }

@@ -2,7 +2,7 @@ import { InputError } from "../../model/index.ts";
 import { hintOfNames } from "./names.ts";
 
 /** Finds an entry by name. Throws InputError with the nearest name as its hint. */
-export function named<T extends { readonly name: string }>(
+export function lookUpByName<T extends { readonly name: string }>(
   what: string,
   name: string,
   table: readonly T[],

@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import { type Command, Option } from "commander";
 import type { Outcome } from "../../checkers/index.ts";
-import { print, quoted } from "./command-line.ts";
+import { print, shellQuote } from "./command-line.ts";
 
 /** What a command prints at its end, in this order: what happened, the verdict, and what to do next. */
 export interface TerminalSummary {
@@ -106,7 +106,7 @@ export function fileLine(label: string, path: string): string {
 
 /** `zabcheck` with these arguments, for a shell. */
 export function commandOf(...words: readonly string[]): string {
-  return ["zabcheck", ...words].map(quoted).join(" ");
+  return ["zabcheck", ...words].map(shellQuote).join(" ");
 }
 
 /** A command after `head`. A long one is continued with backslashes, so that it can still be pasted. */
@@ -128,8 +128,8 @@ const shellWord = /(?:'[^']*'|\\.|\S)+/g;
 function unbreakableParts(command: string): readonly string[] {
   const words = command.match(shellWord) ?? [];
   const parts: string[] = [];
-  for (const [at, word] of words.entries()) {
-    const isValue = words[at - 1]?.startsWith("-") === true && !word.startsWith("-");
+  for (const [index, word] of words.entries()) {
+    const isValue = words[index - 1]?.startsWith("-") === true && !word.startsWith("-");
     parts.push(isValue ? `${parts.pop()} ${word}` : word);
   }
   return parts;

@@ -74,8 +74,8 @@ class ScriptRunner implements PlayerContext {
     this.#script = script;
     this.#processes = Array.from({ length: workersOf(script) }, () => 0);
     this.#setupSession = this.newSession(0);
-    for (const [at, client] of players.all.members.entries())
-      this.#players.set(client, new TracePlayer(this, at + 1, players.decisions(client)));
+    for (const [index, client] of players.all.members.entries())
+      this.#players.set(client, new TracePlayer(this, index + 1, players.decisions(client)));
   }
 
   readonly realPath = (path: string): string => {

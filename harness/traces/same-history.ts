@@ -34,7 +34,7 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
  * The fields that may differ from the model's: times, servers, positions in a log that has other transactions
  * too, and the length of data that may contain ids.
  */
-const ignored: ReadonlySet<string> = new Set([
+const ignoredFields: ReadonlySet<string> = new Set([
   "ctime",
   "mtime",
   "timeoutMs",
@@ -56,7 +56,7 @@ function normalForm(events: readonly Event[]): readonly string[] {
   const lines = events.map(({ process, type, f, value, session, error }) => {
     // A replacer for JSON.stringify, which passes the whole value with the key "".
     const normal = (key: string, field: Json): unknown => {
-      if (ignored.has(key)) return undefined;
+      if (ignoredFields.has(key)) return undefined;
       if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
       if (isRecord(field))
         return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -14,7 +14,7 @@ import { type Event, InputError, type Model } from "../../model/index.ts";
 import { type Recipe, type TraceScript, scriptOf } from "../../model/recipes/index.ts";
 import { models } from "../../model/registry.ts";
 import { readJsonFile } from "../input/json-file.ts";
-import { named } from "../terminal/named.ts";
+import { lookUpByName } from "../terminal/named.ts";
 import { runCheck } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
@@ -74,7 +74,7 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
 /** A file may claim anything, so the model takes its steps first. */
 function validated(trace: Trace): { readonly script: TraceScript; readonly isBroken: boolean } {
   const { parameters, variant, counterexample } = trace;
-  const definition = trace.module === null ? named("model", trace.model, models) : undefined;
+  const definition = trace.module === null ? lookUpByName("model", trace.model, models) : undefined;
   try {
     const model = definition && buildModel(definition, { parameters, ...(variant !== null && { variant }) });
     if (definition === undefined || model?.recipe === undefined)

@@ -13,12 +13,12 @@ import {
   openAcl,
   permission,
 } from "../../model/index.ts";
-import { filled, root, anyVersion } from "./workload.ts";
+import { padToBytes, root, anyVersion } from "./workload.ts";
 
 export const apiRoot: string = `${root}/api`;
 
 /** The znodes below which the workload `api` works. */
-export const places: {
+export const rootPaths: {
   readonly [name in "tree" | "queue" | "leases" | "counted" | "full" | "large" | "ballast"]: string;
 } = {
   tree: `${apiRoot}/tree`,
@@ -30,37 +30,37 @@ export const places: {
   ballast: `${apiRoot}/ballast`,
 };
 
-/** The children of `places.queue` with this prefix are ephemeral. */
+/** The children of `rootPaths.queue` with this prefix are ephemeral. */
 export const ephemeralPrefix = "multi-";
 
 const ephemeralItem = {
   op: "create",
-  path: `${places.queue}/${ephemeralPrefix}`,
+  path: `${rootPaths.queue}/${ephemeralPrefix}`,
   data: "",
   mode: "ephemeral-sequential",
 } as const;
 
 /** By path, in the format of StatsTrack. Releases before 3.7 read no hard limits from it. */
 export const quotas: { readonly [path: string]: string } = {
-  [places.counted]: "count=3,bytes=100",
-  [places.full]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
+  [rootPaths.counted]: "count=3,bytes=100",
+  [rootPaths.full]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
 };
 
 const alice = digestIdentity("alice:a");
 const bob = digestIdentity("bob:b");
 const anyone = { scheme: "world", id: "anyone" };
 const { read, write, create, delete: remove, admin } = permission;
-const all = read | write | create | remove | admin;
+const allPermissions = read | write | create | remove | admin;
 
 /** With each of them, some client can still delete the children. */
 const acls: readonly (readonly Acl[])[] = [
-  [{ permissions: all, ...alice }],
+  [{ permissions: allPermissions, ...alice }],
   [
-    { permissions: all, ...bob },
+    { permissions: allPermissions, ...bob },
     { permissions: read, ...anyone },
   ],
   [
-    { permissions: all, ...alice },
+    { permissions: allPermissions, ...alice },
     { permissions: read | write, ...bob },
     { permissions: create, ...anyone },
   ],
@@ -68,9 +68,9 @@ const acls: readonly (readonly Acl[])[] = [
     { permissions: admin | remove, ...bob },
     { permissions: write | create, ...alice },
   ],
-  [{ permissions: all, scheme: "auth", id: "" }],
-  [{ permissions: all & ~write, scheme: "ip", id: "0.0.0.0/0" }],
-  [{ permissions: all, scheme: "digest", id: "without a hash" }],
+  [{ permissions: allPermissions, scheme: "auth", id: "" }],
+  [{ permissions: allPermissions & ~write, scheme: "ip", id: "0.0.0.0/0" }],
+  [{ permissions: allPermissions, scheme: "digest", id: "without a hash" }],
 ];
 
 /** The number of its own znodes with unique names that a client remembers. */
@@ -84,7 +84,7 @@ export class ApiRequests {
   readonly #largeBytes: number;
   /** The last version that this client has seen, by path. */
   readonly #versions = new Map<string, number>();
-  /** The paths of its znodes below `places.queue` and `places.leases`, the oldest first. */
+  /** The paths of its znodes below `rootPaths.queue` and `rootPaths.leases`, the oldest first. */
   readonly #items: string[] = [];
   readonly #leases: string[] = [];
   #uniqueCount = 0;
@@ -99,9 +99,9 @@ export class ApiRequests {
   /** Takes note of a successful response, so that later requests can name its version or its znode. */
   learn(request: ClientRequest, { path: created, stat }: ZnodeResult): void {
     if (!("path" in request)) return;
-    if (request.path.startsWith(places.tree) && stat !== undefined)
+    if (request.path.startsWith(rootPaths.tree) && stat !== undefined)
       this.#versions.set(request.path, stat.version);
-    if (request.op === "create" && created?.startsWith(places.queue) === true) this.#items.push(created);
+    if (request.op === "create" && created?.startsWith(rootPaths.queue) === true) this.#items.push(created);
   }
 
   draw(): ClientRequest {
@@ -120,7 +120,7 @@ export class ApiRequests {
         // Most random multis with several parts fail, and so change nothing.
         const change = {
           op: "setData",
-          path: places.tree,
+          path: rootPaths.tree,
           data: this.#unique(),
           version: anyVersion,
         } as const;
@@ -139,7 +139,7 @@ export class ApiRequests {
       case "getACL":
         return { op: choice, path };
       case "setACL":
-        return path === places.tree
+        return path === rootPaths.tree
           ? { op: "getACL", path }
           : { op: choice, path, acl: random.pick([openAcl, ...acls]), version: random.between(-1, 1) };
       case "queue":
@@ -193,22 +193,22 @@ export class ApiRequests {
 
   /** Reads or writes the large value. */
   drawLarge(): ClientRequest {
-    const path = places.large;
+    const path = rootPaths.large;
     if (this.#random.chance(0.5)) return { op: "getData", path };
-    return { op: "setData", path, data: filled(this.#unique(), this.#largeBytes), version: anyVersion };
+    return { op: "setData", path, data: padToBytes(this.#unique(), this.#largeBytes), version: anyVersion };
   }
 
   /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */
   #drawPath(): string {
     const depth = this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]);
     const names = Array.from({ length: depth }, () => this.#random.pick(["a", "ab"]));
-    return [places.tree, ...names].join("/");
+    return [rootPaths.tree, ...names].join("/");
   }
 
   #drawWrite(path: string): Exclude<SubRequest, CheckRequest> {
     const random = this.#random;
     const data = random.chance(0.05) ? null : this.#unique();
-    const op = path === places.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
+    const op = path === rootPaths.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
     if (op === "delete") return { op, path, version: this.#drawVersion(path) };
     if (op === "setData") return { op, path, data, version: this.#drawVersion(path) };
     const mode = random.chance(0.25) ? "ephemeral" : "persistent";
@@ -226,7 +226,7 @@ export class ApiRequests {
       case "item":
         return ephemeralItem;
       case "counted":
-        return this.#drawWrite(`${places.counted}/a`);
+        return this.#drawWrite(`${rootPaths.counted}/a`);
     }
   }
 
@@ -238,28 +238,28 @@ export class ApiRequests {
     const items = this.#items;
     const random = this.#random;
     const op = random.weighted({ list: 1, getACL: items.length > 0 ? 1 : 0, passing: 3, change: 5 });
-    if (op === "list") return { op: "getChildren", path: places.queue, watch: true };
+    if (op === "list") return { op: "getChildren", path: rootPaths.queue, watch: true };
     if (op === "getACL") return { op, path: random.pick(items) };
 
     const create = { op: "create", data: this.#unique(), acl: this.#newAcl() } as const;
     if (op === "passing") {
       // A znode that is created and deleted at once leaves a gap in the table of ACLs. A server that restarts
       // then numbers the later ones differently.
-      const path = `${places.queue}/passing`;
+      const path = `${rootPaths.queue}/passing`;
       const remove = { op: "delete", path, version: anyVersion } as const;
       return { op: "multi", operations: [{ ...create, path, mode: "persistent" }, remove] };
     }
 
     if (items.length > rememberedMax) return { op: "delete", path: items.shift()!, version: anyVersion };
     const mode = random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
-    return { ...create, path: `${places.queue}/item-`, mode };
+    return { ...create, path: `${rootPaths.queue}/item-`, mode };
   }
 
   #drawQuotaRequest(): ClientRequest {
     const random = this.#random;
     if (random.chance(0.3))
-      return { op: "getData", path: `/zookeeper/quota${places.counted}/zookeeper_stats` };
-    const parent = random.chance(0.2) ? places.full : places.counted;
+      return { op: "getData", path: `/zookeeper/quota${rootPaths.counted}/zookeeper_stats` };
+    const parent = random.chance(0.2) ? rootPaths.full : rootPaths.counted;
     return this.#drawWrite(`${parent}/${random.pick(["a", "b", "a/a"])}`);
   }
 
@@ -280,7 +280,7 @@ export class ApiRequests {
   /** Each lease has a unique name, because the leader deletes by name what it has chosen earlier. */
   #drawNewLease(): ClientRequest {
     const random = this.#random;
-    const path = `${places.leases}/${this.#unique()}`;
+    const path = `${rootPaths.leases}/${this.#unique()}`;
     this.#leases.push(path);
     if (this.#leases.length > rememberedMax / 2) this.#leases.shift();
 

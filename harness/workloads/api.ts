@@ -4,7 +4,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { ApiRequests, apiRoot, places, quotas, ephemeralPrefix } from "./api-requests.ts";
+import { ApiRequests, apiRoot, rootPaths, quotas, ephemeralPrefix } from "./api-requests.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
 import { type Workload, root, anyVersion } from "./workload.ts";
@@ -54,7 +54,7 @@ export const api: Workload<ApiOptions> = {
   },
 
   async setup(session, { nodes }) {
-    for (const path of [root, apiRoot, ...Object.values(places)]) await createIfAbsent(session, path, "");
+    for (const path of [root, apiRoot, ...Object.values(rootPaths)]) await createIfAbsent(session, path, "");
     await createQuotas(session);
     await createBallast(session, nodes);
   },
@@ -80,12 +80,12 @@ export const api: Workload<ApiOptions> = {
   },
 
   async read(session) {
-    await session.perform({ op: "getChildren", path: places.tree }, { synced: true });
-    const queue = await session.perform({ op: "getChildren", path: places.queue }, { synced: true });
+    await session.perform({ op: "getChildren", path: rootPaths.tree }, { synced: true });
+    const queue = await session.perform({ op: "getChildren", path: rootPaths.queue }, { synced: true });
     // The servers' digests do not cover ACLs, so only reading them shows whether servers differ in them.
     const items = queue.type === "ok" ? (queue.response.result.children ?? []) : [];
     await session.pipeline(
-      items.slice(0, itemsReadMax).map((name) => ({ op: "getACL", path: `${places.queue}/${name}` })),
+      items.slice(0, itemsReadMax).map((name) => ({ op: "getACL", path: `${rootPaths.queue}/${name}` })),
     );
   },
 
@@ -109,7 +109,7 @@ async function createQuotas(session: Session): Promise<void> {
 async function createBallast(session: Session, nodes: number): Promise<void> {
   const create = {
     op: "create",
-    path: `${places.ballast}/`,
+    path: `${rootPaths.ballast}/`,
     data: "",
     mode: "persistent-sequential",
   } as const;
@@ -192,10 +192,13 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
   operations.invoke("await-collection", {
     waitsFor: "the servers to delete empty containers, expired TTL znodes and the znodes of ended sessions",
   });
-  const expiring = [`${places.queue}/${ephemeralPrefix}`, ...(await createExpiringZnodes(worker, session))];
+  const expiring = [
+    `${rootPaths.queue}/${ephemeralPrefix}`,
+    ...(await createExpiringZnodes(worker, session)),
+  ];
   const isExpiring = (path: string): boolean => expiring.some((prefix) => path.startsWith(prefix));
   while (!context.stopping) {
-    const parents = [places.queue, places.leases];
+    const parents = [rootPaths.queue, rootPaths.leases];
     const lists = await session.pipeline(parents.map((path) => ({ op: "getChildren", path })));
     const isCollected = lists.every((list, i) => {
       if (list.type !== "ok") return false;
@@ -220,8 +223,8 @@ async function createExpiringZnodes(
   // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has
   // caught up.
   if (!features.extendedOperations || context.tally.hasClockFaults) return [];
-  const container = `${places.leases}/last-${number}-container`;
-  const ttl = `${places.leases}/last-${number}-ttl`;
+  const container = `${rootPaths.leases}/last-${number}-container`;
+  const ttl = `${rootPaths.leases}/last-${number}-ttl`;
   const child = `${container}/child`;
   const [, emptied] = await session.pipeline([
     { op: "create", path: container, data: "", mode: "container" },

@@ -7,7 +7,7 @@ import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { checkRegister, registerTask, writtenValue } from "./register.ts";
-import { type Workload, filled, initialValue, root, type Check } from "./workload.ts";
+import { type Workload, padToBytes, initialValue, root, type Check } from "./workload.ts";
 
 const casPrefix = `${root}/cas-`;
 
@@ -85,7 +85,7 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
       const kind = worker.random.weighted(weights);
       const old = known.get(path);
       if (kind === "cas" && old !== undefined) {
-        const value = filled(`${worker.number}.${written++}`, size);
+        const value = padToBytes(`${worker.number}.${written++}`, size);
         const now = await exchange(session, operations, path, old, value);
         if (now === undefined) known.delete(path);
         else known.set(path, now);

@@ -15,7 +15,7 @@ import type { ResponseShape } from "../programs/lines.ts";
 import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
-import { type Settle, type Workload, filled, root, type Check } from "./workload.ts";
+import { type Settle, type Workload, padToBytes, root, type Check } from "./workload.ts";
 
 const configurationParent = `${root}/configuration`;
 
@@ -136,7 +136,7 @@ async function runWriter(worker: Worker, options: ConfigurationOptions, writing:
     if (client.state.phase === "idle") {
       const number = writes++;
       operations.invoke("write", number);
-      client.command("write", filled(`${number}`, options.size));
+      client.command("write", padToBytes(`${number}`, options.size));
     }
     await client.run(({ phase }) => phase === "idle");
   };

@@ -41,18 +41,18 @@ export async function importWorkload(name: string): Promise<Workload> {
   const [file = "", wanted] = name.split("#");
   const path = shownPath(resolve(file));
   const { exported } = await importModule(resolve(file), "a workload");
-  const found = [...new Set(Object.values(exported))]
+  const workloads = [...new Set(Object.values(exported))]
     .filter((value) => isRecord(value) && ("work" in value || "checks" in value))
     .map((value) => validWorkload(value, path))
     .filter((workload) => wanted === undefined || workload.name === wanted);
-  const [only, second] = found;
+  const [only, second] = workloads;
   if (only === undefined)
     throw new InputError(
       `${path}: exports no workload${wanted === undefined ? "" : ` '${wanted}'`}`,
       `expected: ${example}`,
     );
   if (second === undefined) return withLocatedErrors(only, path);
-  const names = found.map((workload) => `${path}#${workload.name}`);
+  const names = workloads.map((workload) => `${path}#${workload.name}`);
   throw new InputError(`${path}: exports several workloads`, `choose one: ${names.join(", ")}`);
 }
 

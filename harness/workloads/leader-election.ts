@@ -160,10 +160,10 @@ class Candidate {
     const { random, context } = this.#worker;
     // The recipe keeps the same state object for as long as this leadership lasts.
     const isOver = (state: CandidateState): boolean => state !== leading;
-    const written = await this.#append(leading);
+    const writtenWrite = await this.#append(leading);
     const hasEndedEarly = await this.#client.run(isOver, random.between(1, leadMs));
     if (hasEndedEarly) return;
-    if (!context.stopping && random.chance(crash)) await this.#stall(written);
+    if (!context.stopping && random.chance(crash)) await this.#stall(writtenWrite);
     else if (this.#client.commands.includes("resign")) this.#client.command("resign");
     else await this.#client.run(isOver);
   }

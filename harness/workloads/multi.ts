@@ -113,7 +113,10 @@ class Teller {
     const amount = random.between(1, amountMax);
     if (from === undefined || to === undefined || other === undefined || from.balance < amount) return;
     this.#operations.invoke("transfer", { from: from.path, to: to.path, amount });
-    const writes = [written(from, from.balance - amount), written(to, to.balance + amount)];
+    const writes = [
+      setBalanceRequest(from, from.balance - amount),
+      setBalanceRequest(to, to.balance + amount),
+    ];
     if (!this.#writesApart) {
       const check = { op: "check", path: other.path, version: other.version } as const;
       return this.#end(await this.session.perform({ op: "multi", operations: [...writes, check] }));
@@ -142,7 +145,7 @@ class Teller {
     const [account, other] = await this.#load([0, 1]);
     if (account === undefined || other === undefined) return;
     this.#operations.invoke("forge", { account: account.path });
-    const forged = { ...written(account, account.balance + balanceAtFirst), version: anyVersion };
+    const forged = { ...setBalanceRequest(account, account.balance + balanceAtFirst), version: anyVersion };
     const check = { op: "check", path: other.path, version: neverVersion } as const;
     this.#end(await this.session.perform({ op: "multi", operations: [forged, check] }));
   }
@@ -168,6 +171,9 @@ class Teller {
   }
 }
 
-function written({ path, version }: Account, balance: number): SubRequest & { readonly op: "setData" } {
+function setBalanceRequest(
+  { path, version }: Account,
+  balance: number,
+): SubRequest & { readonly op: "setData" } {
   return { op: "setData", path, data: `${balance}`, version };
 }

@@ -7,7 +7,7 @@ import type { ResponseShape } from "../programs/lines.ts";
 import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
-import { type Workload, filled, initialValue, root, anyVersion } from "./workload.ts";
+import { type Workload, padToBytes, initialValue, root, anyVersion } from "./workload.ts";
 
 const registerPrefix = `${root}/register-`;
 
@@ -59,8 +59,8 @@ const registerFunctions: ReadonlySet<string> = new Set(["read", "write", "cas"])
 
 /** Checks the reads, writes and exchanges of programs. */
 export function checkRegister(events: readonly Event[]): readonly Verdict[] {
-  const own = events.filter(({ f }) => registerFunctions.has(f));
-  return [linearizable(own, casRegister(), { timeMs: searchMs }), checkCurrentReads(own)];
+  const ownEvents = events.filter(({ f }) => registerFunctions.has(f));
+  return [linearizable(ownEvents, casRegister(), { timeMs: searchMs }), checkCurrentReads(ownEvents)];
 }
 
 /**
@@ -99,7 +99,7 @@ export const register: Workload<RegisterOptions> = {
     const { keys, size, readOnly: _, ...weights } = options;
     while (await worker.pace()) {
       const path = pathOf(worker.random.below(keys));
-      const value = filled(`${worker.number}.${writes}`, size);
+      const value = padToBytes(`${worker.number}.${writes}`, size);
       switch (worker.random.weighted(weights)) {
         case "getData":
           await read(session, path, versions);

@@ -35,11 +35,11 @@ const uniqueIds: Check = {
   name: "unique-ids",
   run(history) {
     const source = new Map<number | string, Json>();
-    const own = history.filter(({ f }) => f === "generate");
-    for (const { process, type, value } of own) if (type === "invoke") source.set(process, value);
+    const ownEvents = history.filter(({ f }) => f === "generate");
+    for (const { process, type, value } of ownEvents) if (type === "invoke") source.set(process, value);
     return ["names", "versions"].flatMap((name) =>
       checkUniqueIds(
-        own.filter(({ process }) => source.get(process) === name),
+        ownEvents.filter(({ process }) => source.get(process) === name),
         { increasing: true, wraps: true },
       ).map((verdict) => ({ ...verdict, name: `${verdict.name}-by-${name}` })),
     );

@@ -1,7 +1,7 @@
 import { checkSetBySearch } from "../../checkers/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { count, dataBytes, weight } from "./options.ts";
-import { type Workload, filled, root, type Check, anyVersion } from "./workload.ts";
+import { type Workload, padToBytes, root, type Check, anyVersion } from "./workload.ts";
 
 const setPath = `${root}/set`;
 
@@ -50,7 +50,7 @@ export const set: Workload<SetOptions> = {
       const path = `${setPath}/${worker.random.below(keys)}`;
       switch (worker.random.weighted(weights)) {
         case "add": {
-          const data = filled(`${worker.number}.${adds++}`, size);
+          const data = padToBytes(`${worker.number}.${adds++}`, size);
           await session.perform({ op: "create", path, data, mode: "persistent" });
           break;
         }

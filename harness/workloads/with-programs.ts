@@ -50,7 +50,7 @@ export interface ProgramClients {
  * A workload whose clients are copies of a third-party program (docs/programs.md). Throws InputError if no
  * program can take part in it.
  */
-export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
+export function withPrograms({ name, programs }: Workload, givenClients: ProgramClients): PreparedWorkload {
   if (programs === undefined)
     throw new InputError(
       `--program: the workload '${name}' does not support programs`,
@@ -59,17 +59,17 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const { task } = programs;
   const clients: ProgramClient[] = [];
   // Directed copies do not perform the task. A stage drives them, which exists once all have begun.
-  const turns = given.isDirected === true ? task.turns : undefined;
+  const turns = givenClients.isDirected === true ? task.turns : undefined;
   let stage: Stage | undefined;
   /** The stage's final phase. The first client begins it, and all wait for it. */
   let draining: Promise<void> | undefined;
 
   const workload: Workload<ProgramOptions> = {
     name,
-    options: optionsFor(systemOfBuiltInClient(given)),
-    setup: async (session) => (given.system === undefined ? createFolder(session) : undefined),
+    options: optionsFor(systemOfBuiltInClient(givenClients)),
+    setup: async (session) => (givenClients.system === undefined ? createFolder(session) : undefined),
     async work(worker, options) {
-      const client = await openClient(worker, given, options);
+      const client = await openClient(worker, givenClients, options);
       clients.push(client);
       if (turns === undefined) {
         while (!worker.context.stopping) await task.turn(client, worker);
@@ -90,9 +90,9 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   };
 
   return {
-    ...prepareWorkload(workload, given.options),
+    ...prepareWorkload(workload, givenClients.options),
     hasPrograms: true,
-    ...(turns && { direct: async (step, struck) => stage?.take(step, struck) }),
+    ...(turns && { direct: async (step, struck) => stage?.performStep(step, struck) }),
     async strike(fault, begun) {
       await Promise.all(targetsOf(fault, clients).map((client) => strike(client, fault, begun)));
     },
@@ -125,12 +125,12 @@ function systemOfBuiltInClient({ command, system }: ProgramClients): System | un
 
 function openClient(
   worker: Worker,
-  given: ProgramClients,
+  givenClients: ProgramClients,
   { keepMs, ...settings }: ProgramOptions,
 ): Promise<ProgramClient> {
-  const { command = "", image } = given;
+  const { command = "", image } = givenClients;
   const { cluster } = worker.context;
-  const system = systemOfBuiltInClient(given);
+  const system = systemOfBuiltInClient(givenClients);
   return ProgramClient.open(worker, {
     command: system === undefined ? command : clientCommand(system),
     path: `${cluster.folder ?? ""}${path}`,

@@ -83,7 +83,7 @@ export interface Workload<Options extends object = object> {
 }
 
 /** Pads an ASCII text to a number of bytes. */
-export function filled(text: string, bytes: number): string {
+export function padToBytes(text: string, bytes: number): string {
   return text.padEnd(bytes, ".");
 }
 

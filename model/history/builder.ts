@@ -65,12 +65,12 @@ export class HistoryBuilder {
   }
 
   #complete(process: number | string, type: EventType, value: Json | undefined, evidence: Evidence): this {
-    const open = this.#open.get(process);
+    const openEvent = this.#open.get(process);
     return this.add({
       process,
       type,
-      f: open?.f ?? "unknown",
-      value: value === undefined ? (open?.value ?? null) : value,
+      f: openEvent?.f ?? "unknown",
+      value: value === undefined ? (openEvent?.value ?? null) : value,
       ...evidence,
     });
   }

@@ -124,6 +124,6 @@ export function readMessages(text: string): readonly MessageEvent[] {
 }
 
 function parseDetail(text: string): [string, string] {
-  const at = text.indexOf("=");
-  return [text.slice(0, at), text.slice(at + 1)];
+  const index = text.indexOf("=");
+  return [text.slice(0, index), text.slice(index + 1)];
 }

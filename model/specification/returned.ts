@@ -22,7 +22,7 @@ export type PropertyResult = boolean | typeof vacuous;
 export function isTaken(returned: unknown): boolean {
   if (returned === undefined) return true;
   if (returned === disabled) return false;
-  const what = described(returned);
+  const what = describeValue(returned);
   if (typeof returned === "boolean" || returned === null)
     throw new ModelError(
       `returned ${what}: return \`disabled\` if the action is not enabled, and nothing if it is taken`,
@@ -36,24 +36,24 @@ export function isTaken(returned: unknown): boolean {
 /** The result of a property. Throws ModelError for anything else. */
 export function toPropertyResult(returned: unknown): PropertyResult {
   if (returned === true || returned === false || returned === vacuous) return returned;
-  throw new ModelError(`returned ${described(returned)}; expected true, false or \`vacuous\``);
+  throw new ModelError(`returned ${describeValue(returned)}; expected true, false or \`vacuous\``);
 }
 
 /** The result of a condition. Throws ModelError for anything else. */
 export function truthOf(returned: unknown): boolean {
   if (typeof returned === "boolean") return returned;
-  throw new ModelError(`returned ${described(returned)}; expected true or false`);
+  throw new ModelError(`returned ${describeValue(returned)}; expected true or false`);
 }
 
 /** Parameter lists, as an array. Throws ModelError if they are something else. */
 export function listsOf(given: unknown): readonly (readonly Value[])[] {
   const isIterable = typeof given === "object" && given !== null && Symbol.iterator in given;
   if (!isIterable)
-    throw new ModelError(`expected parameter lists, such as [[0], [1]], instead of ${described(given)}`);
+    throw new ModelError(`expected parameter lists, such as [[0], [1]], instead of ${describeValue(given)}`);
   const lists = [...(given as Iterable<unknown>)];
   const wrong = lists.findIndex((list) => !Array.isArray(list));
   if (wrong >= 0) {
-    const one = described(lists[wrong]);
+    const one = describeValue(lists[wrong]);
     throw new ModelError(
       `expected parameter lists, and ${one} is not a list: write [[0], [1]] for one parameter with the values 0 and 1, and [[]] for no parameters`,
     );
@@ -62,7 +62,7 @@ export function listsOf(given: unknown): readonly (readonly Value[])[] {
 }
 
 /** A value that should not be there, in a few words. */
-function described(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === "function") return "a function";
   if (typeof value === "string") return JSON.stringify(value.slice(0, 40));
   if (typeof value !== "object" || value === null) return String(value);

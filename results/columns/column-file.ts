@@ -2,8 +2,8 @@ import type { ReadHistory } from "./operation-table.ts";
 
 /*
  * A history's columns as a file, so that the page need not read a large history line by line. The first line
- * is JSON: the history, with a `Place` for each array. The bytes of the arrays follow, each at a multiple of
- * eight.
+ * is JSON: the history, with a `ColumnLocation` for each array. The bytes of the arrays follow, each at a
+ * multiple of eight.
  */
 
 /** The name of the file, which is next to the history. */
@@ -14,7 +14,7 @@ const version = 2;
 const newline = 0x0a;
 const arrayTypes = { Uint8Array, Int32Array, Float64Array } as const;
 
-interface Place {
+interface ColumnLocation {
   readonly type: keyof typeof arrayTypes;
   /** In bytes after the first line. */
   readonly at: number;
@@ -46,12 +46,12 @@ export function encodeColumns(history: ReadHistory): Uint8Array<ArrayBuffer> {
  */
 export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHistory | undefined {
   const lineBytes = new Uint8Array(file).indexOf(newline) + 1;
-  // Replaces each `Place`, which is recognized by its `type`, with a view of the file.
+  // Replaces each `ColumnLocation`, which is recognized by its `type`, with a view of the file.
   const withArrays = (part: unknown): unknown => {
     if (typeof part !== "object" || part === null) return part;
     if (!("type" in part))
       return Object.fromEntries(Object.entries(part).map(([name, each]) => [name, withArrays(each)]));
-    const { type, at, length } = part as Place;
+    const { type, at, length } = part as ColumnLocation;
     return new arrayTypes[type](file, aligned(lineBytes) + at, length);
   };
   try {

@@ -117,7 +117,7 @@ export class EventScanner {
   readonly #vocabulary: SharedTexts;
   #bytes: Uint8Array = new Uint8Array();
   /** The position of the forward scan. The backward scan stops there. */
-  #at = 0;
+  #offset = 0;
   /** The result of `#readInteger`. */
   #number = 0;
 
@@ -128,7 +128,7 @@ export class EventScanner {
   /** Returns the end of the line that begins at `from`, or `notRecognised`. */
   read(bytes: Uint8Array, from: number): number {
     this.#bytes = bytes;
-    this.#at = from;
+    this.#offset = from;
     if (!this.#consume(texts.index) || !this.#readInteger()) return notRecognised;
     this.index = this.#number;
     if (!this.#consume(texts.time) || !this.#readInteger()) return notRecognised;
@@ -138,9 +138,9 @@ export class EventScanner {
     if (!this.#readInteger()) return notRecognised;
     this.process = this.#number;
     if (!this.#consume(texts.type) || !this.#readType() || !this.#consume(texts.f)) return notRecognised;
-    const name = this.#at;
+    const name = this.#offset;
     if (!this.#skipString()) return notRecognised;
-    this.f = this.#vocabulary.functions.find(bytes, name, this.#at);
+    this.f = this.#vocabulary.functions.find(bytes, name, this.#offset);
     if (!this.#consume(texts.value)) return notRecognised;
     this.key = noName;
     if (this.type === "invoke" && !this.#readKey()) return notRecognised;
@@ -151,10 +151,11 @@ export class EventScanner {
   /** Reads the znode at the beginning of a value. False for other objects and lists. */
   #readKey(): boolean {
     const bytes = this.#bytes;
-    if (!this.#consume(texts.path)) return bytes[this.#at] !== openBrace && bytes[this.#at] !== openBracket;
-    const start = this.#at;
+    if (!this.#consume(texts.path))
+      return bytes[this.#offset] !== openBrace && bytes[this.#offset] !== openBracket;
+    const start = this.#offset;
     if (!this.#skipString()) return false;
-    this.key = this.#vocabulary.keys.find(bytes, start, this.#at);
+    this.key = this.#vocabulary.keys.find(bytes, start, this.#offset);
     return true;
   }
 
@@ -165,51 +166,51 @@ export class EventScanner {
   }
 
   #lineEnd(): number {
-    const feed = this.#bytes.indexOf(lineFeed, this.#at);
+    const feed = this.#bytes.indexOf(lineFeed, this.#offset);
     return feed === -1 ? this.#bytes.length : feed;
   }
 
   #consume(expected: Uint8Array): boolean {
     const bytes = this.#bytes;
-    const at = this.#at;
+    const at = this.#offset;
     for (let i = 0; i < expected.length; i++) if (bytes[at + i] !== expected[i]) return false;
-    this.#at = at + expected.length;
+    this.#offset = at + expected.length;
     return true;
   }
 
   /** Reads a non-negative integer. */
   #readInteger(): boolean {
     const bytes = this.#bytes;
-    const from = this.#at;
+    const from = this.#offset;
     let at = from;
     let number = 0;
     for (; isDigit(bytes[at]); at++) number = number * 10 + bytes[at]! - digit0;
-    this.#at = at;
+    this.#offset = at;
     this.#number = number;
     return at > from && at - from <= digitsMax;
   }
 
   #readType(): boolean {
-    const first = this.#bytes[this.#at];
+    const first = this.#bytes[this.#offset];
     if (first === letterO) this.type = "ok";
     else if (first === letterF) this.type = "fail";
-    else if (first === letterI) this.type = this.#bytes[this.#at + 2] === letterV ? "invoke" : "info";
+    else if (first === letterI) this.type = this.#bytes[this.#offset + 2] === letterV ? "invoke" : "info";
     else return false;
-    this.#at += this.type.length;
+    this.#offset += this.type.length;
     return true;
   }
 
   /** Moves to the closing quote. False if there is a character that JSON escapes. */
   #skipString(): boolean {
     const bytes = this.#bytes;
-    let at = this.#at;
+    let at = this.#offset;
     for (;;) {
       const byte = bytes[at];
       if (byte === quote) break;
       if (byte === undefined || byte === backslash || byte === lineFeed) return false;
       at++;
     }
-    this.#at = at;
+    this.#offset = at;
     return true;
   }
 
@@ -252,7 +253,7 @@ export class EventScanner {
   /** Searches backwards from a position, and gives up just before the position of the forward scan. */
   #lastIndexOf(byte: number, from: number): number {
     let at = from;
-    while (at >= this.#at && this.#bytes[at] !== byte) at--;
+    while (at >= this.#offset && this.#bytes[at] !== byte) at--;
     return at;
   }
 

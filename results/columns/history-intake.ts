@@ -70,7 +70,7 @@ export class HistoryIntake {
   readonly #lines: HistoryLines;
   /** Checks the events, and pairs completions with invocations. Each invocation takes the next row. */
   readonly #rules: HistoryRules<number, EventHead>;
-  readonly #others: Event[] = [];
+  readonly #otherEvents: Event[] = [];
   #columns = newColumns(firstRows);
   #count = 0;
   #events = 0;
@@ -98,7 +98,7 @@ export class HistoryIntake {
       { file, isLenient: true },
       {
         recognise: (bytes, from) => (recognises ? this.#recognise(bytes, from) : notRecognised),
-        take: (event) => this.#take(event),
+        take: (event) => this.#addEvent(event),
       },
     );
   }
@@ -143,7 +143,7 @@ export class HistoryIntake {
     };
     return {
       operations: { count: rows, ...cut, names },
-      others: this.#others.slice(),
+      others: this.#otherEvents.slice(),
       originNs,
       spanNs,
       events: this.#events,
@@ -179,7 +179,7 @@ export class HistoryIntake {
     return (this.#functions[number] ??= this.#vocabulary.functions.text(number));
   }
 
-  #take(event: Event): void {
+  #addEvent(event: Event): void {
     const { index, time, process, type, f, value, server = "", session = "", zxid = unknownZxid } = event;
     Object.assign(this.#head, { index, time, process, type, f });
     const { functions, keys, servers, sessions } = this.#vocabulary;
@@ -190,7 +190,7 @@ export class HistoryIntake {
       session: sessions.numberOf(session),
       zxid,
     });
-    if (!isOperation && process !== watchesProcess) this.#others.push(event);
+    if (!isOperation && process !== watchesProcess) this.#otherEvents.push(event);
   }
 
   /** Adds the event in `#head`, with these fields. Returns false if it belongs to no operation. */

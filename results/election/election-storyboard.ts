@@ -58,22 +58,22 @@ export function isAboutElection({ kind, severity, events }: Finding): boolean {
  * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a
  * counterexample. It begins where the clients in the finding joined.
  */
-export function electionStoryboard(recorded: readonly Event[], finding: Finding): Storyboard {
-  const history = withoutTakeovers(withNamedSessions(recorded, finding));
+export function electionStoryboard(recordedEvents: readonly Event[], finding: Finding): Storyboard {
+  const history = withoutTakeovers(withNamedSessions(recordedEvents, finding));
   const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
   // This scene is played to the end, to select the events. The frames replay a fresh one step by step.
   const scene = new ElectionScene(history);
-  for (const event of events) scene.take(event);
+  for (const event of events) scene.applyEvent(event);
 
-  const named = events.filter(({ index }) => finding.events.includes(index));
-  const anchors = finding.kind === "no-progress" ? [...named, ...blockingCreation(scene)] : named;
+  const namedEvents = events.filter(({ index }) => finding.events.includes(index));
+  const anchors = finding.kind === "no-progress" ? [...namedEvents, ...blockingCreation(scene)] : namedEvents;
   const narrated = events.filter(
     (event) => scene.clientOf(event) !== undefined && narrationOf(event, role) !== undefined,
   );
-  const shown = withoutRepeats(selectRelevantEvents(narrated, anchors, scene), scene);
-  const marked = named.flatMap((event) => scene.clientOf(event) ?? []);
-  return { ...buildFrames(events, shown, new ElectionScene(history), role), marked };
+  const shownEvents = withoutRepeats(selectRelevantEvents(narrated, anchors, scene), scene);
+  const marked = namedEvents.flatMap((event) => scene.clientOf(event) ?? []);
+  return { ...buildFrames(events, shownEvents, new ElectionScene(history), role), marked };
 }
 
 /** In a capture, a session that is no candidate may be the culprit. It becomes a client, too. */
@@ -181,11 +181,11 @@ function joinIndexes(
     const ofClient = narrated.filter(
       (event) => event.index <= anchor.index && scene.clientOf(event) === client,
     );
-    const created = ofClient.findLast(({ f }) => f === "create") ?? anchor;
+    const createdEvent = ofClient.findLast(({ f }) => f === "create") ?? anchor;
     const asked = ofClient.findLast(
-      ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index,
+      ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= createdEvent.index,
     );
-    joinedAt.set(client, (asked ?? created).index);
+    joinedAt.set(client, (asked ?? createdEvent).index);
   }
   return joinedAt;
 }
@@ -202,12 +202,12 @@ function selectRelevantEvents(
 ): readonly Event[] {
   const joinedAt = joinIndexes(narrated, anchors, scene);
   const begin = Math.min(...joinedAt.values());
-  const recent = narrated.filter(({ index }) => index >= begin);
-  if (new Set(recent.map((event) => scene.clientOf(event))).size <= lanesMax) return recent;
+  const recentEvents = narrated.filter(({ index }) => index >= begin);
+  if (new Set(recentEvents.map((event) => scene.clientOf(event))).size <= lanesMax) return recentEvents;
 
   const isOfAnchorClient = (event: Event): boolean =>
     event.index >= (joinedAt.get(scene.clientOf(event)) ?? Infinity);
-  const usedPaths = new Set(recent.filter(isOfAnchorClient).flatMap((event) => pathOf(event) ?? []));
+  const usedPaths = new Set(recentEvents.filter(isOfAnchorClient).flatMap((event) => pathOf(event) ?? []));
   const changesUsedZnode = (event: Event): boolean =>
     event.type !== "fail" &&
     (event.f === "create" || event.f === "delete") &&
@@ -215,7 +215,7 @@ function selectRelevantEvents(
   const owners = new Set(narrated.filter(changesUsedZnode).map(({ session }) => session));
   const endsOwner = ({ f, session, value }: Event): boolean =>
     ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
-  return recent.filter(
+  return recentEvents.filter(
     (event) =>
       isOfAnchorClient(event) || (changesUsedZnode(event) && event.f === "delete") || endsOwner(event),
   );
@@ -224,26 +224,28 @@ function selectRelevantEvents(
 /** A client that polls is shown with its first two equal responses. */
 function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonly Event[] {
   const lastTwoTexts = new Map<string | undefined, readonly string[]>();
-  return events.filter((event, at) => {
+  return events.filter((event, index) => {
     const client = scene.clientOf(event);
     const { text } = narrationOf(event, "")!;
     const [last = "", before = ""] = lastTwoTexts.get(client) ?? [];
     lastTwoTexts.set(client, [text, last]);
     const isThirdInRow = text === last && text === before;
-    return !isThirdInRow || at === events.length - 1;
+    return !isThirdInRow || index === events.length - 1;
   });
 }
 
-/** Plays all `events` on the scene, and makes a frame at each `chosen` one. Both have the same order. */
+/**
+ * Plays all `events` on the scene, and makes a frame at each `chosenEvents` one. Both have the same order.
+ */
 function buildFrames(
   events: readonly Event[],
-  chosen: readonly Event[],
+  chosenEvents: readonly Event[],
   scene: ElectionScene,
   role: string,
 ): Omit<Storyboard, "marked"> {
-  const leftOut = Math.max(0, chosen.length - 2 * keptAtEachEnd);
-  const shown = chosen.toSpliced(keptAtEachEnd, leftOut);
-  const clients = [...new Set(shown.map((event) => scene.clientOf(event)!))].sort();
+  const leftOut = Math.max(0, chosenEvents.length - 2 * keptAtEachEnd);
+  const shownEvents = chosenEvents.toSpliced(keptAtEachEnd, leftOut);
+  const clients = [...new Set(shownEvents.map((event) => scene.clientOf(event)!))].sort();
   const captionFrame = (text: string): StoryboardFrame => ({
     text,
     title: text,
@@ -259,11 +261,11 @@ function buildFrames(
   const sent = new Map<Event | undefined, number>();
   let shownCount = 0;
   const play = (event: Event): void => {
-    scene.take(event);
+    scene.applyEvent(event);
     if (event.type === "invoke" && shownCount > 0) sent.set(event, frames.length - 1);
   };
   for (const event of events) {
-    if (event !== shown[shownCount]) {
+    if (event !== shownEvents[shownCount]) {
       play(event);
       continue;
     }
@@ -282,7 +284,7 @@ function buildFrames(
     // A request from before the first frame starts there.
     const sentStep = sent.get(invocations.get(event)) ?? 0;
     arrows.push(...arrowsOf(event, lane, sentStep, frames.length));
-    const previous = shown[shownCount - 1] ?? event;
+    const previous = shownEvents[shownCount - 1] ?? event;
     addFrame(frames, frame, event, event.time - previous.time);
     shownCount++;
   }

@@ -48,8 +48,8 @@ const znodesMax = 12;
 const watchesMax = 2;
 
 /**
- * The znodes and the clients of an election, as far as the events until now show them. Call `take` for each
- * event in order, and `picture` wherever a step needs one.
+ * The znodes and the clients of an election, as far as the events until now show them. Call `applyEvent` for
+ * each event in order, and `picture` wherever a step needs one.
  *
  * The history has only what clients saw, so the znodes are inferred. One appears when a create succeeds or a
  * reply shows it. It disappears when a reply or a watch event shows it gone, or when its session ends.
@@ -91,7 +91,7 @@ export class ElectionScene {
   }
 
   /** Advances the scene by one event. */
-  take(event: Event): void {
+  applyEvent(event: Event): void {
     const name = this.clientOf(event);
     if (name === undefined) return;
     this.#changeClient(this.#ensureClient(name), event);

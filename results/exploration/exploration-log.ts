@@ -38,9 +38,9 @@ export class ExplorationLog {
   #run: RunDirectory<ExplorationManifest> | undefined;
   #nextMs = intervalMsMin;
 
-  constructor(root: string, begun: BegunExploration) {
+  constructor(root: string, begunExploration: BegunExploration) {
     this.#root = root;
-    this.#begun = begun;
+    this.#begun = begunExploration;
   }
 
   /** The directory, for the result; undefined if nothing was written. */
@@ -69,13 +69,13 @@ export class ExplorationLog {
 }
 
 /** The manifest of an exploration that is still running. */
-export function manifestOf(begun: BegunExploration): ExplorationManifest {
+export function manifestOf(begunExploration: BegunExploration): ExplorationManifest {
   return {
     format: "zabcheck-run",
     formatVersion: manifestVersion,
     kind: "exploration",
-    scenario: `explore-${begun.model}`,
-    ...begun,
+    scenario: `explore-${begunExploration.model}`,
+    ...begunExploration,
     showsWitness: false,
     endedAt: null,
     status: "running",

@@ -24,13 +24,13 @@ export interface ExplorationHost {
  */
 export function storeExploration(
   root: string,
-  kept: KeptExploration,
+  keptExploration: KeptExploration,
   trace: Trace | null,
   { zabcheck, host, seed }: ExplorationHost,
-  begun?: RunDirectory<ExplorationManifest>,
+  begunDirectory?: RunDirectory<ExplorationManifest>,
 ): string {
-  const { result, startedAt, command } = kept;
-  const finding = kept.details?.finding;
+  const { result, startedAt, command } = keptExploration;
+  const finding = keptExploration.details?.finding;
   const manifest: ExplorationManifest = {
     ...manifestOf({ model: result.model, variant: result.variant, startedAt, zabcheck, host, seed, command }),
     showsWitness: result.counterexample?.kind === "witness",
@@ -40,8 +40,8 @@ export function storeExploration(
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
     verdicts: result.verdicts,
   };
-  const run = begun ?? RunDirectory.create(root, manifest);
-  writeAtomically(join(run.path, files.exploration), `${JSON.stringify(kept)}\n`);
+  const run = begunDirectory ?? RunDirectory.create(root, manifest);
+  writeAtomically(join(run.path, files.exploration), `${JSON.stringify(keptExploration)}\n`);
   if (trace !== null) writeAtomically(join(run.path, files.trace), `${JSON.stringify(trace)}\n`);
   // Live readers load the files once the manifest says that the exploration has ended.
   run.update(manifest);

@@ -106,7 +106,7 @@ function groupOf(
   before: NightlySummary | undefined,
 ): FailureGroup {
   const worst = failures.toSorted((a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict))[0]!;
-  const known = before?.failures.find((group) => group.key === key);
+  const knownGroup = before?.failures.find((group) => group.key === key);
   const { kind, name: workload, where: ensemble } = worst.job.topic;
   return {
     key,
@@ -116,8 +116,8 @@ function groupOf(
     verdict: worst.verdict,
     summary: worst.summary,
     ...(worst.meaning === undefined ? {} : { meaning: worst.meaning }),
-    since: known?.since ?? startedAt,
-    isNew: known === undefined,
+    since: knownGroup?.since ?? startedAt,
+    isNew: knownGroup === undefined,
     jobs: failures.map(({ job, result }) => ({
       id: job.id,
       faults: job.topic.faults,
@@ -154,10 +154,10 @@ export function goneSince(
  * The nightly run to compare with, chosen from the earlier nightly runs, which are in order. An interrupted
  * nightly run has not looked for most failures, so old failures would seem new next to it.
  */
-export function nightlyRunBefore(earlier: readonly NightlySummary[]): NightlySummary | undefined {
+export function nightlyRunBefore(earlierSummaries: readonly NightlySummary[]): NightlySummary | undefined {
   const isBrokenOff = ({ ending }: NightlySummary): boolean =>
     ending === "ended early" || ending === "the disk is full";
-  return earlier.findLast((each) => !isBrokenOff(each)) ?? earlier.at(-1);
+  return earlierSummaries.findLast((summary) => !isBrokenOff(summary)) ?? earlierSummaries.at(-1);
 }
 
 /** Failures that probably have one cause. */

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
-import type { Inlined } from "../page/common/data.ts";
+import type { InlinedData } from "../page/common/data.ts";
 import { embedded, markup, trusted, type Html } from "../text/html.ts";
 
 /** The built page: one script and one style sheet, made from `results/page` by `npm run build`. */
@@ -63,7 +63,11 @@ export interface DocumentTexts {
  * One self-contained file: the page and the data of a few entries. It makes no requests, and its policy
  * forbids them.
  */
-export function inlinedDocument({ script, style }: PageFiles, data: Inlined, texts: DocumentTexts): string {
+export function inlinedDocument(
+  { script, style }: PageFiles,
+  data: InlinedData,
+  texts: DocumentTexts,
+): string {
   // In JavaScript, "<\/" and "</" are the same; in HTML, only the second one can end the element.
   const text = script.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");
   const hash = createHash("sha256").update(text).digest("base64");

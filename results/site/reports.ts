@@ -89,8 +89,8 @@ export interface CheckedHistory {
 }
 
 /** The page about a history that was checked without a run, as one self-contained file. */
-export function renderHistory(checked: CheckedHistory): string {
-  const { events, files = {}, ...description } = checked;
+export function renderHistory(checkedHistory: CheckedHistory): string {
+  const { events, files = {}, ...description } = checkedHistory;
   const {
     title,
     notes,

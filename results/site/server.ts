@@ -2,7 +2,7 @@ import { createReadStream, fstatSync, openSync, closeSync, constants } from "nod
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { messageOf } from "../../model/errors.ts";
-import { addresses, type Changed } from "../page/common/data.ts";
+import { addresses, type ChangeNotice } from "../page/common/data.ts";
 import { readPageFiles, servedDocument, servedPolicy, type PageFiles } from "./page-files.ts";
 import type { StoreReader } from "./store-reader.ts";
 
@@ -170,7 +170,8 @@ function follow(reader: StoreReader, ids: readonly string[], response: ServerRes
       stamps.set(id, stamp);
       return !isSame;
     });
-    if (changed.length > 0) response.write(`data: ${JSON.stringify({ ids: changed } satisfies Changed)}\n\n`);
+    if (changed.length > 0)
+      response.write(`data: ${JSON.stringify({ ids: changed } satisfies ChangeNotice)}\n\n`);
   };
   const timer = setInterval(compare, comparisonMs);
   response.on("close", () => clearInterval(timer));

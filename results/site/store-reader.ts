@@ -15,7 +15,7 @@ export class StoreReader {
   readonly root: string;
   /** The version that the page names. */
   readonly zabcheck: string;
-  readonly #known = new Map<string, { readonly stamp: string; readonly entry: Entry }>();
+  readonly #cache = new Map<string, { readonly stamp: string; readonly entry: Entry }>();
 
   readonly #isAlive: IsAlive;
 
@@ -35,7 +35,7 @@ export class StoreReader {
 
   /** An entry with its files; undefined if there is none. */
   listing(id: string): Listing | undefined {
-    const directory = this.#within(id);
+    const directory = this.#resolveInStore(id);
     const entry = directory === undefined ? undefined : this.#entry(directory, id);
     if (directory === undefined || entry === undefined) return undefined;
     const files: StoredFile[] = [];
@@ -48,9 +48,9 @@ export class StoreReader {
           const bytes = lstatSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0;
           files.push({ path, bytes });
         } else if (item.isDirectory()) {
-          const found = this.#entry(join(directory, path), `${id}/${path}`);
-          if (found === undefined) walk(path);
-          else inner.push(found);
+          const entry = this.#entry(join(directory, path), `${id}/${path}`);
+          if (entry === undefined) walk(path);
+          else inner.push(entry);
         }
       }
     };
@@ -63,7 +63,7 @@ export class StoreReader {
    * store.
    */
   file(path: string): string | undefined {
-    const real = this.#within(path);
+    const real = this.#resolveInStore(path);
     return real !== undefined && statSync(real).isFile() ? real : undefined;
   }
 
@@ -74,7 +74,7 @@ export class StoreReader {
   }
 
   /** Follows links, and refuses any target outside the store. */
-  #within(path: string): string | undefined {
+  #resolveInStore(path: string): string | undefined {
     // No part of the path may be "", "." or "..".
     if (path === "" || path.includes("\0") || path.split("/").some((part) => /^\.{0,2}$/.test(part)))
       return undefined;
@@ -90,12 +90,12 @@ export class StoreReader {
   #entry(directory: string, id: string): Entry | undefined {
     const stamp = stampOfEntry(directory);
     if (stamp === undefined) return undefined;
-    const known = this.#known.get(id);
+    const known = this.#cache.get(id);
     // Whether an entry is running can change even if these files do not.
     const isFinal = known !== undefined && !["going on", "killed"].includes(known.entry.state);
     if (isFinal && known.stamp === stamp) return known.entry;
     const entry = describeEntry(directory, id, this.#isAlive);
-    this.#known.set(id, { stamp, entry });
+    this.#cache.set(id, { stamp, entry });
     return entry;
   }
 }

@@ -19,7 +19,7 @@ const batchEventsMax = 256;
 export class HistoryRecorder {
   readonly path: string;
   readonly #descriptor: number;
-  readonly #through: boolean;
+  readonly #writesThrough: boolean;
   #count = 0;
   #pending = "";
   #pendingEvents = 0;
@@ -28,7 +28,7 @@ export class HistoryRecorder {
   /** Throws OperationError if the file cannot be created. Does not overwrite an existing file. */
   constructor(path: string, through: boolean) {
     this.path = path;
-    this.#through = through;
+    this.#writesThrough = through;
     this.#descriptor = this.#attempt(() => openSync(path, "ax"));
     this.#write(encodeHeader());
   }
@@ -37,7 +37,7 @@ export class HistoryRecorder {
     const event: Event = { index: this.#count++, ...recorded };
     this.#pending += encodeEvent(event);
     this.#pendingEvents++;
-    if (this.#through || this.#pendingEvents >= batchEventsMax) this.flush();
+    if (this.#writesThrough || this.#pendingEvents >= batchEventsMax) this.flush();
     return event;
   }
 

@@ -12,7 +12,7 @@ const quotedMax = 8;
 export function ticketOf(title: string, manifest: Manifest): string {
   const { verdicts, command } = manifest;
   const worst = gravest(verdicts);
-  const others = groupByCause(verdicts).groups.filter(
+  const otherGroups = groupByCause(verdicts).groups.filter(
     ({ root }) => root !== worst && root.verdict !== "holds",
   );
   const caused = verdicts.filter(
@@ -30,8 +30,8 @@ export function ticketOf(title: string, manifest: Manifest): string {
   if (caused.length > 0) lines.push(`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`);
   lines.push(...evidenceOf(worst));
 
-  if (others.length > 0) lines.push("", "Also:");
-  for (const { root } of others) lines.push(`- ${root.name} (${root.verdict}): ${root.detail}`);
+  if (otherGroups.length > 0) lines.push("", "Also:");
+  for (const { root } of otherGroups) lines.push(`- ${root.name} (${root.verdict}): ${root.detail}`);
   if (command !== null) lines.push("", `Reproduce: ${command}`);
   return lines.join("\n");
 }

@@ -64,13 +64,13 @@ describe("the audit reports an engine that", () => {
         vi.spyOn(Effects.prototype, "add").mockImplementation(function (
           this: Effects,
           instance,
-          { reads, ids, written, writtenIds },
+          { reads, ids, writes, writtenIds },
         ) {
           const from = this.count > 500 ? 1 : 0;
           return add.call(this, instance, {
             reads,
             ids,
-            written: written.slice(from),
+            writes: writes.slice(from),
             writtenIds: writtenIds.slice(from),
           });
         }),

@@ -87,7 +87,7 @@ export class Audit {
   readonly #random: Random = new Random(0);
   readonly #constants: Constants;
   /** The checks that `finish` repeats. */
-  readonly #kept: Check[] = [];
+  readonly #checksToRepeat: Check[] = [];
 
   constructor(
     { initial, identities, actions }: Model<unknown>,
@@ -121,7 +121,7 @@ export class Audit {
     trials.push(this.#numberedTrial(this.#random.below(trialNumbers)));
 
     const check = yield* this.#compare(state, questions, trials);
-    if (this.#kept.length < keptMax) this.#kept.push(check);
+    if (this.#checksToRepeat.length < keptMax) this.#checksToRepeat.push(check);
     else yield* this.#checkConstants(check);
   }
 
@@ -183,7 +183,7 @@ export class Audit {
     if (!run.isIntact) return this.#findMutation(state, questions);
 
     const previousRun = runs.at(-1);
-    if (previousRun !== undefined) this.#constants.learn(previousRun.described, run.described);
+    if (previousRun !== undefined) this.#constants.learn(previousRun.describedObjects, run.describedObjects);
     runs.push(run);
 
     if (question === undefined) return undefined;
@@ -196,7 +196,7 @@ export class Audit {
    * matters was audited.
    */
   *finish(): Generator<AuditFinding> {
-    for (const check of this.#kept.splice(0)) yield* this.#checkConstants(check);
+    for (const check of this.#checksToRepeat.splice(0)) yield* this.#checkConstants(check);
   }
 
   /** Asks the questions again, with the model's own constants in place of equal values. */
@@ -206,7 +206,7 @@ export class Audit {
     const run = this.#run(other);
     // One constant may now stand in several places.
     run.isShared = true;
-    const question = questions.find((each, i) => tryAnswer(each, run) !== expected[i]);
+    const question = questions.find((question, i) => tryAnswer(question, run) !== expected[i]);
     if (question !== undefined) yield { question, cause: { kind: "identity" } };
   }
 

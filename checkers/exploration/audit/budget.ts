@@ -8,7 +8,7 @@
  * - `wide`: a state is audited in further orders and permutations.
  * - `state`: a whole state is audited.
  */
-export type Account = "first" | "near" | "new" | "caught" | "wide" | "state";
+export type AuditReason = "first" | "near" | "new" | "caught" | "wide" | "state";
 
 /**
  * Each account has some work for free (see `PlainRun.work`), so small models are audited in the same way on
@@ -35,12 +35,19 @@ const cheapStates = { workEach: 150, work: 135_000 } as const;
 /** Keeps the audit to about a tenth of the time. */
 export class AuditBudget {
   readonly #startMs: number = performance.now();
-  readonly #work: Record<Account, number> = { first: 0, near: 0, new: 0, caught: 0, wide: 0, state: 0 };
-  readonly #spentMs: Record<Account, number> = { first: 0, near: 0, new: 0, caught: 0, wide: 0, state: 0 };
+  readonly #work: Record<AuditReason, number> = { first: 0, near: 0, new: 0, caught: 0, wide: 0, state: 0 };
+  readonly #spentMs: Record<AuditReason, number> = {
+    first: 0,
+    near: 0,
+    new: 0,
+    caught: 0,
+    wide: 0,
+    state: 0,
+  };
   #states = 0;
 
   /** Runs an audit, which returns its work, if the account allows it. Returns false if it does not. */
-  spend(account: Account, audit: () => number): boolean {
+  spend(account: AuditReason, audit: () => number): boolean {
     const nowMs = performance.now();
     if (account !== "first" && !this.#allows(account, nowMs)) return false;
     this.#work[account] += audit();

@@ -26,12 +26,12 @@ export class Constants {
   constructor(declared: readonly Value[]) {
     const texts = new ValueTexts();
     try {
-      for (const value of declared.slice(0, constantsMax)) texts.of(value);
+      for (const value of declared.slice(0, constantsMax)) texts.textOf(value);
     } catch {
       // These are not values. The engine will say so.
     }
     // Every declared object is long-lived, so it needs no second run.
-    this.learn(texts.known, texts.known);
+    this.learn(texts.textCache, texts.textCache);
   }
 
   /**
@@ -41,7 +41,7 @@ export class Constants {
     const texts = new ValueTexts();
     for (const object of firstRun.keys()) {
       if (secondRun.has(object) && this.size < constantsMax)
-        this.#byText.set(texts.of(object as Value), object as Value);
+        this.#byText.set(texts.textOf(object as Value), object as Value);
     }
   }
 
@@ -57,7 +57,7 @@ export class Constants {
       return substituted.get(value)!;
     };
     const substituteInObject = (value: Value & object): Value => {
-      const constant = this.#byText.get(texts.of(value));
+      const constant = this.#byText.get(texts.textOf(value));
       // With another order of fields, a dependence on that order would be blamed on `===`.
       if (constant !== undefined && haveSameFieldOrder(constant, value)) return constant;
       return mapParts(value, substitute);

@@ -51,7 +51,7 @@ export class Copier {
   /**
    * The shared copies, by a key that lists their parts. The key names an object by its number in `#numbers`.
    */
-  readonly #shared: Map<string, Value> = new Map();
+  readonly #sharedCopies: Map<string, Value> = new Map();
   readonly #numbers: Map<Value, number> = new Map();
   /** The last copy of each object. */
   readonly #copies: Map<Value, Value> = new Map();
@@ -115,14 +115,14 @@ export class Copier {
     const usualOrder = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
     // A parameter may come from a copy. Reordering it again could restore its order.
     const isCopy = this.#originalParts.has(value);
-    const order = isCopy ? usualOrder : this.#reordered(usualOrder);
+    const order = isCopy ? usualOrder : this.#chooseKeyOrder(usualOrder);
     const copy: Fields = {};
     for (const key of order) copy[key] = fields.get(key) as Value;
     return copy;
   }
 
   /** Counts a record in `kinds`, and returns the order of keys for its copy. */
-  #reordered(keys: readonly string[]): readonly string[] {
+  #chooseKeyOrder(keys: readonly string[]): readonly string[] {
     const { order, reorders } = this.#variation;
     if (order === undefined || keys.length < 2) return keys;
     const kind = JSON.stringify(keys.toSorted());
@@ -157,9 +157,9 @@ export class Copier {
       const isObject = typeof part === "object" && part !== null;
       key += isObject ? `#${this.#numbers.get(part)}` : `,${literalOf(part as Atom)}`;
     }
-    const known = this.#shared.get(key);
+    const known = this.#sharedCopies.get(key);
     if (known !== undefined) return known;
-    this.#shared.set(key, copy);
+    this.#sharedCopies.set(key, copy);
     this.#numbers.set(copy, this.#numbers.size);
     return copy;
   }

@@ -47,7 +47,7 @@ export class PlainRun {
    * copied or written.
    */
   get work(): number {
-    return this.#calls + this.#texts.known.size + (this.#copier?.size ?? 0);
+    return this.#calls + this.#texts.textCache.size + (this.#copier?.size ?? 0);
   }
 
   /** The kinds of record that were copied (see `Variation`). */
@@ -56,8 +56,8 @@ export class PlainRun {
   }
 
   /** The objects in the steps that were described. */
-  get described(): ReadonlyMap<object, unknown> {
-    return this.#texts.known;
+  get describedObjects(): ReadonlyMap<object, unknown> {
+    return this.#texts.textCache;
   }
 
   /** True if no function has changed the state in place. */
@@ -84,8 +84,8 @@ export class PlainRun {
 
   /** The enabled steps of an action. Throws what the model throws. */
   steps(action: Action<unknown>): readonly PlainStep[] {
-    const known = this.#steps.get(action);
-    if (known !== undefined) return known;
+    const knownSteps = this.#steps.get(action);
+    if (knownSteps !== undefined) return knownSteps;
     const steps: PlainStep[] = [];
     for (const list of parameterLists(action, this.now)) {
       const parameters = list.map((each) => this.#copier?.copy(each, unchanged) ?? each);
@@ -104,7 +104,7 @@ export class PlainRun {
    */
   describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
     const lines = steps.map(({ parameters, after }) => {
-      const call = this.#namesParameters ? `${name}(${this.#texts.of(parameters).slice(1, -1)})` : name;
+      const call = this.#namesParameters ? `${name}(${this.#texts.textOf(parameters).slice(1, -1)})` : name;
       const changes = changesOf(this.now as Fields, after as Fields, this.#tables, this.#texts);
       return `${call} sets ${changes.sort().join(", ") || "nothing"}\n`;
     });

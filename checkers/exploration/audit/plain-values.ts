@@ -50,31 +50,31 @@ const textMax = 4000;
 export class ValueTexts {
   readonly rename: Rename;
   /** The objects that were written. States before and after a step have most parts in common. */
-  readonly known: Map<object, string> = new Map();
+  readonly textCache: Map<object, string> = new Map();
 
   constructor(rename: Rename = unchanged) {
     this.rename = rename;
   }
 
-  readonly of = (value: Value): string => {
+  readonly textOf = (value: Value): string => {
     if (typeof value === "string") return JSON.stringify(this.rename(value));
     if (typeof value === "bigint") return `${value}n`;
     if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
-    let text = this.known.get(value);
+    let text = this.textCache.get(value);
     if (text !== undefined) return text;
     text = this.#ofObject(value);
     if (text.length > textMax) text = createHash("sha1").update(text).digest("hex");
-    this.known.set(value, text);
+    this.textCache.set(value, text);
     return text;
   };
 
   #ofObject(value: Value & object): string {
     rejectUnstorableKeys(value);
-    if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.of).join()}]`;
-    if (value instanceof FiniteSet) return `{${[...value].map(this.of).sort().join()}}`;
-    if (isCollection(value)) return `${value.constructor.name}(${[...value].map(this.of).join()})`;
+    if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.textOf).join()}]`;
+    if (value instanceof FiniteSet) return `{${[...value].map(this.textOf).sort().join()}}`;
+    if (isCollection(value)) return `${value.constructor.name}(${[...value].map(this.textOf).join()})`;
     const fields = Object.keys(value).map(
-      (name) => `${this.rename(name)}:${this.of((value as Fields)[name]!)}`,
+      (name) => `${this.rename(name)}:${this.textOf((value as Fields)[name]!)}`,
     );
     return `(${fields.sort().join()})`;
   }
@@ -141,7 +141,7 @@ export function changesOf(
     const name = path === "" ? key : `${path}[${texts.rename(key)}]`;
     const inner = tables.get(key);
     if (inner !== undefined) changes.push(...changesOf(old as Fields, value as Fields, inner, texts, name));
-    else if (texts.of(old) !== texts.of(value)) changes.push(`${name}=${texts.of(value)}`);
+    else if (texts.textOf(old) !== texts.textOf(value)) changes.push(`${name}=${texts.textOf(value)}`);
   }
   return changes;
 }

@@ -237,7 +237,7 @@ class Evaluation {
 
   #template(node: SyntaxNode, scope: Scope): string {
     const values = (node["expressions"] as readonly SyntaxNode[]).map(
-      (each) => this.evaluate(each, scope) as Value,
+      (node) => this.evaluate(node, scope) as Value,
     );
     return (node["quasis"] as readonly SyntaxNode[])
       .map((quasi, index) => {

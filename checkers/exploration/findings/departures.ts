@@ -38,15 +38,18 @@ export function departureOf(model: Model<unknown>, path: Counterexample): Depart
   const differences: Departure[] = [];
   try {
     const original = model.original();
-    for (const [at, step] of taken.entries()) {
-      const sentence = differenceIn(original, states[at]!, states[at + 1]!, step);
-      if (sentence !== undefined) differences.push({ step: at + 1, sentence });
+    for (const [index, step] of taken.entries()) {
+      const sentence = differenceIn(original, states[index]!, states[index + 1]!, step);
+      if (sentence !== undefined) differences.push({ step: index + 1, sentence });
     }
   } catch {
     // A variant may reach states that the model cannot read. Its counterexample must not be lost.
   }
-  const [first, ...later] = differences;
-  const again = later.length === 0 ? "" : `, and again at ${inWords(later.map(({ step }) => String(step)))}`;
+  const [first, ...laterDepartures] = differences;
+  const again =
+    laterDepartures.length === 0
+      ? ""
+      : `, and again at ${inWords(laterDepartures.map(({ step }) => String(step)))}`;
   return (
     first && { step: first.step, sentence: `The variant departs here${again}. ${first.sentence}`.trim() }
   );

@@ -32,8 +32,8 @@ export interface ViolatingPath {
 
 /** One result for each `recoverable` and each temporal property, in the order of the model. */
 export interface GraphResults {
-  readonly recoveries: readonly (Recovery | Unchecked)[];
-  readonly temporalResults: readonly (TemporalResult | Unchecked)[];
+  readonly recoveries: readonly (Recovery | WhyUnchecked)[];
+  readonly temporalResults: readonly (TemporalResult | WhyUnchecked)[];
 }
 
 /** The result for a temporal property. */
@@ -46,7 +46,7 @@ export interface TemporalResult extends TemporalOutcome {
 }
 
 /** Why a property of the whole graph was not checked. */
-export type Unchecked =
+export type WhyUnchecked =
   | { readonly why: "switched off"; readonly option: string }
   | { readonly why: "incomplete" }
   | { readonly why: "impossible"; readonly reason: string };

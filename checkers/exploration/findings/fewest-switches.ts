@@ -52,7 +52,7 @@ class Levels {
   readonly #stepper: Stepper;
   readonly #goal: Goal;
   /** The keys of the states in all levels so far. */
-  readonly #seen: Set<number> = new Set();
+  readonly #seenKeys: Set<number> = new Set();
   /** The results of `#actorOf`, by instance (an action with its parameters). */
   readonly #actors: (string | null)[] = [];
   /** The states of the current level, by key. */
@@ -68,18 +68,18 @@ class Levels {
       const row = program.rowOf(state);
       const path: PartialPath = { actor: null, switches: 0, initial: index };
       const key = stepper.key(row);
-      if (this.#seen.has(key) || !stepper.isWithinBounds(row)) continue;
-      this.#seen.add(key);
+      if (this.#seenKeys.has(key) || !stepper.isWithinBounds(row)) continue;
+      this.#seenKeys.add(key);
       this.#level.set(key, { row, paths: [path] });
     }
   }
 
   get size(): number {
-    return this.#seen.size;
+    return this.#seenKeys.size;
   }
 
   best(): Path | undefined {
-    const candidates = this.#goal.kind === "deadlock" ? this.#deadlocked() : this.#violatingPaths;
+    const candidates = this.#goal.kind === "deadlock" ? this.#deadlockedPaths() : this.#violatingPaths;
     const [best] = candidates.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
 
@@ -119,14 +119,14 @@ class Levels {
   /** A state's entry in the current level; undefined if it is in an earlier level or out of bounds. */
   #addToLevel(row: Row): SearchNode | undefined {
     const key = this.#stepper.key(row);
-    if (!this.#seen.has(key) && this.#stepper.isWithinBounds(row)) {
-      this.#seen.add(key);
+    if (!this.#seenKeys.has(key) && this.#stepper.isWithinBounds(row)) {
+      this.#seenKeys.add(key);
       this.#level.set(key, { row, paths: [] });
     }
     return this.#level.get(key);
   }
 
-  #deadlocked(): PartialPath[] {
+  #deadlockedPaths(): PartialPath[] {
     const dead = [...this.#level.values()].filter(({ row }) => this.#stepper.moves(row).length === 0);
     return dead.flatMap(({ paths }) => paths);
   }

@@ -48,7 +48,7 @@ function stepsWithinBounds(model: Model<unknown>, from: unknown): PathStep[] {
   const steps: PathStep[] = [];
   for (const { action: name, parameters, state } of successors(model, from)) {
     if (model.constraint?.(state as Now<unknown>) === false) continue;
-    const action = model.actions.find((each) => each.name === name)!;
+    const action = model.actions.find((action) => action.name === name)!;
     steps.push({ action, parameters, state });
   }
   return steps;

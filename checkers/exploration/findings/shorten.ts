@@ -86,11 +86,11 @@ class Shortening {
   readonly #random: Random = new Random(0);
   #stepsTried = 0;
 
-  constructor(stepper: Stepper, start: Row, found: FailingPath, signal: AbortSignal | undefined) {
+  constructor(stepper: Stepper, start: Row, path: FailingPath, signal: AbortSignal | undefined) {
     this.#stepper = stepper;
     this.#start = start;
-    this.best = found;
-    this.#seeksDeadlock = found.kind === "deadlock";
+    this.best = path;
+    this.#seeksDeadlock = path.kind === "deadlock";
     this.#signal = signal;
   }
 
@@ -104,13 +104,13 @@ class Shortening {
 
   async run(): Promise<void> {
     const { program } = this.#stepper;
-    // `Stepper.broken` requires that the state before a step has been checked.
+    // `Stepper.findViolatedGoal` requires that the state before a step has been checked.
     program.predicates.check(program.idsOf(this.#start));
 
-    let found: FailingPath | undefined = this.best;
-    while (found !== undefined) {
-      this.best = this.#withoutNeedlessSteps(found);
-      found = await this.#findShorter();
+    let path: FailingPath | undefined = this.best;
+    while (path !== undefined) {
+      this.best = this.#withoutNeedlessSteps(path);
+      path = await this.#findShorter();
     }
   }
 
@@ -154,12 +154,12 @@ class Shortening {
     while (this.#stepsTried < end && this.#mayContinue()) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
       // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
-      const drawn = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength() - kept.length)).fill("random");
-      const walk = this.#replay([...kept, ...drawn], drawWeights(actions, random));
+      const drawnSteps = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength() - kept.length)).fill("random");
+      const walk = this.#replay([...kept, ...drawnSteps], drawWeights(actions, random));
       if (walk !== undefined) {
-        const found = this.#withoutNeedlessSteps(walk);
-        if (found.instances.length < this.#bestLength()) return found;
-        current = found.instances;
+        const path = this.#withoutNeedlessSteps(walk);
+        if (path.instances.length < this.#bestLength()) return path;
+        current = path.instances;
       }
       await this.#yieldIfDue();
     }
@@ -183,7 +183,7 @@ class Shortening {
       if (move === undefined) continue;
 
       const successor = stepper.after(row, move);
-      const violation = stepper.broken(row, move, successor);
+      const violation = stepper.findViolatedGoal(row, move, successor);
       if (violation !== undefined) return { ...violation, instances: [...takenSteps, move.instance] };
       if (!stepper.isWithinBounds(successor)) continue;
 
@@ -222,7 +222,7 @@ class Shortening {
 
         const row = stepper.after(from.row, move);
         const successor = { row, length, detours, lastStep: { from, instance: move.instance } };
-        const violation = stepper.broken(from.row, move, row);
+        const violation = stepper.findViolatedGoal(from.row, move, row);
         if (violation !== undefined) return { ...violation, instances: instancesTo(successor) };
 
         const key = stepper.key(row);

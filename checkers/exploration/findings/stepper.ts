@@ -80,7 +80,7 @@ export class Stepper {
   /**
    * The first property that a step, or the state after it, breaks. The state before must have been checked.
    */
-  broken(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
+  findViolatedGoal(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
     const { program } = this;
     program.catchUp();
     const step = program.stepProperties.check(record, row);
@@ -95,7 +95,7 @@ export class Stepper {
 
   /** As much of a state's fingerprint as a number can hold exactly: 32 bits of one half, 21 of the other. */
   key(row: Row): number {
-    const fingerprintStart = this.program.packing.words;
+    const fingerprintStart = this.program.packing.wordCount;
     const lo = row[fingerprintStart]! >>> 0;
     const topOfHi = row[fingerprintStart + 1]! >>> 11;
     return lo * 2 ** 21 + topOfHi;

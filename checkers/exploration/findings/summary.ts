@@ -36,40 +36,40 @@ import { verdictsOf } from "./verdicts.ts";
  */
 
 /** Builds the result of an exploration from what it left in memory. */
-export function summarise(ended: EndedExploration): ExplorationResult {
-  const { program, memory, seconds } = ended;
+export function summarise(endedExploration: EndedExploration): ExplorationResult {
+  const { program, memory, seconds } = endedExploration;
   const { model } = program;
   const control = new ControlBlock(memory.control);
   const { actionsOfInstances, valuePairs } = program.census();
-  const actions = actionCoverage(ended, actionsOfInstances);
+  const actions = actionCoverage(endedExploration, actionsOfInstances);
   const generated = model.initial.length + actions.reduce((sum, action) => sum + action.generated, 0);
   const distinct = control.distinctStates.value;
   const partial = {
     model: model.name,
     parameters: model.parameters,
     variant: model.variant ?? null,
-    mode: ended.mode,
-    symmetry: ended.symmetry,
-    view: ended.view ? (model.ghosts ?? []) : [],
-    workers: ended.workers,
+    mode: endedExploration.mode,
+    symmetry: endedExploration.symmetry,
+    view: endedExploration.view ? (model.ghosts ?? []) : [],
+    workers: endedExploration.workers,
     ending: endingOf(control),
     generated,
     distinct,
     depth: control.level.value,
     seconds,
     generatedPerSecond: generated / Math.max(seconds, 1e-9),
-    unexpanded: ended.unexpanded,
+    unexpanded: endedExploration.unexpanded,
     actions,
-    witnesses: witnessCoverage(ended),
-    counterexample: counterexampleOf(ended),
+    witnesses: witnessCoverage(endedExploration),
+    counterexample: counterexampleOf(endedExploration),
     audited: control.auditedStates.value,
     // TLC's estimate: each successor that was taken for a known state could collide with each stored state.
     // Any two values of a variable could collide, too.
     collisionProbability: (distinct * Math.max(1, generated - distinct) + valuePairs) / 2 ** 64,
-    memory: { visitedBytes: ended.visitedBytes, frontierBytes: ended.frontierBytes },
-    ...(ended.walks === undefined ? {} : { walks: ended.walks }),
+    memory: { visitedBytes: endedExploration.visitedBytes, frontierBytes: endedExploration.frontierBytes },
+    ...(endedExploration.walks === undefined ? {} : { walks: endedExploration.walks }),
   };
-  return { ...partial, ...verdictsOf(ended, partial) };
+  return { ...partial, ...verdictsOf(endedExploration, partial) };
 }
 
 function endingOf({ stopReason }: ControlBlock): Ending {
@@ -88,7 +88,7 @@ function actionCoverage(
     distinct: 0,
   }));
   for (const [instance, actionIndex] of actionsOfInstances.entries()) {
-    const { generated, distinct } = coverage.of(instance);
+    const { generated, distinct } = coverage.countsOf(instance);
     const sum = sums[actionIndex]!;
     sum.generated += generated;
     sum.distinct += distinct;
@@ -96,8 +96,8 @@ function actionCoverage(
   return sums;
 }
 
-function witnessCoverage(ended: EndedExploration): WitnessCoverage[] {
-  const { model, knowledge } = ended.program;
+function witnessCoverage(endedExploration: EndedExploration): WitnessCoverage[] {
+  const { model, knowledge } = endedExploration.program;
   // The flags of witnesses follow those of invariants.
   const firstFlag = (model.invariants ?? []).length;
   return (model.witnesses ?? []).map(({ name, meaning }, index) => ({
@@ -153,8 +153,12 @@ function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: Vi
 /**
  * The counterexample of the violation, or else of the first `recoverable` or temporal property that fails.
  */
-function counterexampleOf(ended: EndedExploration): Counterexample | null {
-  return safetyCounterexample(ended) ?? trapCounterexample(ended) ?? loopCounterexample(ended);
+function counterexampleOf(endedExploration: EndedExploration): Counterexample | null {
+  return (
+    safetyCounterexample(endedExploration) ??
+    trapCounterexample(endedExploration) ??
+    loopCounterexample(endedExploration)
+  );
 }
 
 function safetyCounterexample({
@@ -199,11 +203,11 @@ function loopCounterexample({
 }: EndedExploration): Counterexample | null {
   for (const result of temporalResults) {
     const isUnchecked = "why" in result;
-    if (isUnchecked || result.broken === undefined) continue;
-    const { initial, steps } = replayPath(model, result.broken.path);
+    if (isUnchecked || result.counterexample === undefined) continue;
+    const { initial, steps } = replayPath(model, result.counterexample.path);
     return {
       ...buildCounterexample(layout, result.name, "temporal", initial, steps),
-      loop: loopOf(model, initial, steps, result.broken),
+      loop: loopOf(model, initial, steps, result.counterexample),
     };
   }
   return null;

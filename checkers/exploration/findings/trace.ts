@@ -87,7 +87,7 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   let before: unknown = state;
   for (const [index, { action: name, parameters, state: recorded }] of counterexample.steps.entries()) {
     const at = `step ${index + 1}, ${name}`;
-    const action = model.actions.find((each) => each.name === name);
+    const action = model.actions.find((action) => action.name === name);
     if (action === undefined) return changed(`${at}: there is no such action any more`);
     let next: unknown;
     try {
@@ -141,9 +141,11 @@ function isTemporalPropertyBroken(
   model: Model<unknown>,
   { property, initial, steps, loop }: Counterexample,
 ): boolean {
-  const broken = model.temporalProperties?.find(({ name }) => name === property);
+  const brokenProperty = model.temporalProperties?.find(({ name }) => name === property);
   const states = [initial, ...steps.map(({ state }) => state)].map(decodeValue);
-  return broken !== undefined && loop !== undefined && isBrokenBy(model, broken, states, loop.at);
+  return (
+    brokenProperty !== undefined && loop !== undefined && isBrokenBy(model, brokenProperty, states, loop.at)
+  );
 }
 
 function isSameState(state: unknown, encoded: EncodedValue): boolean {
@@ -161,16 +163,17 @@ function isBroken(
     case "temporal":
       return isTemporalPropertyBroken(model, counterexample);
     case "step": {
-      const broken = model.stepProperties?.find(({ name }) => name === property);
+      const brokenProperty = model.stepProperties?.find(({ name }) => name === property);
       const { action = "", parameters = [] } = steps.at(-1) ?? {};
       const taken = { action, parameters: parameters.map(decodeValue) };
       return (
-        broken !== undefined && evaluateStepProperty(broken, before as never, after as never, taken) === false
+        brokenProperty !== undefined &&
+        evaluateStepProperty(brokenProperty, before as never, after as never, taken) === false
       );
     }
     case "invariant": {
-      const broken = model.invariants?.find(({ name }) => name === property);
-      return broken !== undefined && evaluateInvariant(broken, after as never) === false;
+      const brokenInvariant = model.invariants?.find(({ name }) => name === property);
+      return brokenInvariant !== undefined && evaluateInvariant(brokenInvariant, after as never) === false;
     }
     case "witness": {
       const witness = model.witnesses?.find(({ name }) => name === property);

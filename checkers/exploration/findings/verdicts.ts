@@ -6,7 +6,7 @@ import { stepFlags } from "../properties/step-predicates.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";
-import type { EndedExploration, TemporalResult, Unchecked } from "./ended.ts";
+import type { EndedExploration, TemporalResult, WhyUnchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
 /*
@@ -19,7 +19,7 @@ import { describeBounds, type Ending, type ExplorationResult } from "./result.ts
  */
 
 /** The result of an exploration, before its properties are checked. */
-type Counted = Omit<ExplorationResult, "verdicts" | "notChecked">;
+type ExplorationCounts = Omit<ExplorationResult, "verdicts" | "notChecked">;
 
 /** A verdict without the property's name and meaning. */
 type Outcome = Omit<Verdict, "name" | "meaning">;
@@ -31,30 +31,33 @@ export const noProperty = "(no property)";
 
 /** Gives each property of the model exactly one verdict, or else lists it as switched off. */
 export function verdictsOf(
-  ended: EndedExploration,
-  counted: Counted,
+  endedExploration: EndedExploration,
+  counted: ExplorationCounts,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { distinct, depth, audited } = counted;
   const states = `${formatCount(distinct)} states`;
   const deep = `up to ${plural(Math.max(0, depth - 1), "step")} deep`;
   const bounds = `${states}, ${deep}; ${describeBounds(counted)}; audited ${formatCount(audited)} of ${states}`;
 
-  const { verdicts, notChecked } = checkProperties(ended, counted, bounds);
+  const { verdicts, notChecked } = checkProperties(endedExploration, counted, bounds);
   // The brief form of a verdict is the same text with shorter bounds.
-  const brief = checkProperties(ended, counted, states).verdicts;
+  const brief = checkProperties(endedExploration, counted, states).verdicts;
   return {
-    verdicts: verdicts.map((verdict, at) => ({ ...verdict, brief: verdict.brief ?? brief[at]!.detail })),
+    verdicts: verdicts.map((verdict, index) => ({
+      ...verdict,
+      brief: verdict.brief ?? brief[index]!.detail,
+    })),
     notChecked,
   };
 }
 
 /** `bounds` says in the verdicts what was examined. */
 function checkProperties(
-  ended: EndedExploration,
-  counted: Counted,
+  endedExploration: EndedExploration,
+  counted: ExplorationCounts,
   bounds: string,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
-  const { model, knowledge, predicates } = ended.program;
+  const { model, knowledge, predicates } = endedExploration.program;
   const {
     invariants = [],
     witnesses = [],
@@ -62,7 +65,7 @@ function checkProperties(
     recoverable = [],
     temporalProperties = [],
   } = model;
-  const rules = new VerdictRules(ended, counted, bounds);
+  const rules = new VerdictRules(endedExploration, counted, bounds);
 
   const verdicts: Verdict[] = [];
   const notChecked: { name: string; reason: string }[] = [];
@@ -73,7 +76,7 @@ function checkProperties(
     const isExercised = knowledge.flag(exercisedFlag);
     add(property, rules.forSafety(property.name, { isExercised, reads: predicates.readBy(property.name) }));
   };
-  const addUnchecked = (property: Property, unchecked: Unchecked): void => {
+  const addUnchecked = (property: Property, unchecked: WhyUnchecked): void => {
     if (unchecked.why === "switched off")
       notChecked.push({ name: property.name, reason: `switched off; --${unchecked.option} checks it` });
     else if (unchecked.why === "incomplete") add(property, rules.forIncomplete({ wasEvaluated: false }));
@@ -86,14 +89,15 @@ function checkProperties(
   for (const [index, property] of invariants.entries()) addSafety(property, index);
   for (const [index, property] of stepProperties.entries())
     addSafety(property, firstStepFlag + stepFlags * index);
-  if (ended.deadlock) add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
+  if (endedExploration.deadlock)
+    add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
   for (const [index, property] of recoverable.entries()) {
-    const result = ended.recoveries[index]!;
+    const result = endedExploration.recoveries[index]!;
     if ("why" in result) addUnchecked(property, result);
     else add(property, rules.forRecoverable(result));
   }
   for (const [index, property] of temporalProperties.entries()) {
-    const result = ended.temporalResults[index]!;
+    const result = endedExploration.temporalResults[index]!;
     if ("why" in result) addUnchecked(property, result);
     else add(property, rules.forTemporal(result));
   }
@@ -117,14 +121,14 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
 
 /** Decides the verdict for each kind of property. */
 class VerdictRules {
-  readonly #ended: EndedExploration;
-  readonly #counted: Counted;
+  readonly #exploration: EndedExploration;
+  readonly #counts: ExplorationCounts;
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
   readonly #bounds: string;
 
-  constructor(ended: EndedExploration, counted: Counted, bounds: string) {
-    this.#ended = ended;
-    this.#counted = counted;
+  constructor(endedExploration: EndedExploration, counted: ExplorationCounts, bounds: string) {
+    this.#exploration = endedExploration;
+    this.#counts = counted;
     this.#bounds = bounds;
   }
 
@@ -133,7 +137,7 @@ class VerdictRules {
     name: string,
     { isExercised, reads }: { isExercised: boolean; reads: readonly number[] },
   ): Outcome {
-    const { counterexample, ending } = this.#counted;
+    const { counterexample, ending } = this.#counts;
     if (counterexample?.property === name) {
       const steps = counterexample.length - 1;
       const brief = `broken by a path of ${plural(steps, "step")}`;
@@ -150,7 +154,7 @@ class VerdictRules {
    * search reached.
    */
   forIncomplete({ wasEvaluated }: { wasEvaluated: boolean }): Outcome {
-    const { ending, walks } = this.#counted;
+    const { ending, walks } = this.#counts;
     // The state that broke another property may break this one, too.
     if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);
     if (walks === undefined) {
@@ -166,7 +170,7 @@ class VerdictRules {
     );
   }
 
-  forRecoverable({ name, required, cutOff, reads, trap }: Recovery): Outcome {
+  forRecoverable({ name, requiredStates, cutOff, reads, trap }: Recovery): Outcome {
     const hidden = this.#unknownIfHidden(reads);
     if (hidden !== undefined) return hidden;
     if (trap !== undefined) {
@@ -177,14 +181,21 @@ class VerdictRules {
       return unknown(
         `these bounds are too small to tell: from ${formatCount(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`,
       );
-    if (required === 0) return this.#vacuous("never required");
+    if (requiredStates === 0) return this.#vacuous("never required");
     return holds(
-      `always possible, from each of the ${formatCount(required)} states that require it; ${this.#bounds}`,
+      `always possible, from each of the ${formatCount(requiredStates)} states that require it; ${this.#bounds}`,
     );
   }
 
-  forTemporal({ name, triggered, leaving, cutOff, broken, statesUnmerged }: TemporalResult): Outcome {
-    const { counterexample } = this.#counted;
+  forTemporal({
+    name,
+    triggeredStates,
+    leaving,
+    cutOff,
+    counterexample: broken,
+    statesUnmerged,
+  }: TemporalResult): Outcome {
+    const { counterexample } = this.#counts;
     const where = this.#temporalBounds(statesUnmerged);
     if (broken !== undefined) {
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
@@ -197,7 +208,7 @@ class VerdictRules {
       );
     }
 
-    if (triggered === 0) return this.#vacuous("its premise is false", where);
+    if (triggeredStates === 0) return this.#vacuous("its premise is false", where);
     if (cutOff > 0)
       return unknown(
         `these bounds are too small to tell: the model's state constraint cuts off all paths from ${plural(cutOff, "state")} before the property is fulfilled; widen the constraint; ${where}`,
@@ -212,15 +223,15 @@ class VerdictRules {
   #temporalBounds(statesUnmerged: number | undefined): string {
     if (statesUnmerged === undefined) return this.#bounds;
     const reductions: string[] = [];
-    if (this.#counted.symmetry) reductions.push("symmetry");
-    if (this.#counted.view.length > 0) reductions.push("a view");
+    if (this.#counts.symmetry) reductions.push("symmetry");
+    if (this.#counts.view.length > 0) reductions.push("a view");
     return `${this.#bounds}; checked without ${reductions.join(" and ")}, on ${formatCount(statesUnmerged)} states`;
   }
 
   /** Turns `holds` into `unknown` if there was nothing to explore. */
   unlessEmpty(outcome: Outcome): Outcome {
     const reason =
-      outcome.verdict === "holds" ? whyEmpty(this.#ended.program.model, this.#counted) : undefined;
+      outcome.verdict === "holds" ? whyEmpty(this.#exploration.program.model, this.#counts) : undefined;
     return reason === undefined ? outcome : unknown(`nothing was tested: ${reason}`);
   }
 
@@ -232,7 +243,7 @@ class VerdictRules {
    * A view keeps only the first value that a ghost has in each state, so it says nothing about the others.
    */
   #unknownIfHidden(reads: readonly number[]): Outcome | undefined {
-    const { components } = this.#ended.program.layout;
+    const { components } = this.#exploration.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
     return (
       ghost &&
@@ -243,7 +254,7 @@ class VerdictRules {
 
 function whyEmpty(
   { initial, constraint, actions }: Model<unknown>,
-  { generated, distinct }: Counted,
+  { generated, distinct }: ExplorationCounts,
 ): string | undefined {
   if (actions.every(({ parameters }) => typeof parameters !== "function" && parameters.length === 0))
     return "no action has a parameter list (an action without parameters needs [[]])";

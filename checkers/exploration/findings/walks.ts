@@ -33,15 +33,15 @@ export function walksOf(
   const candidates = new Set(drawn.values());
   const covered = new Set<string>();
   const layout = layoutOf(model);
-  const kept: Counterexample[] = [];
-  while (kept.length < count && candidates.size > 0) {
+  const keptCounterexamples: Counterexample[] = [];
+  while (keptCounterexamples.length < count && candidates.size > 0) {
     const countNewPairs = ({ pairs }: Walk): number => pairs.filter((pair) => !covered.has(pair)).length;
     const best = [...candidates].reduce((a, b) => (countNewPairs(b) > countNewPairs(a) ? b : a));
     candidates.delete(best);
     for (const pair of best.pairs) covered.add(pair);
-    kept.push(buildCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
+    keptCounterexamples.push(buildCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
   }
-  return kept;
+  return keptCounterexamples;
 }
 
 interface Walk {
@@ -64,7 +64,7 @@ function drawWalk(model: Model<unknown>, random: Random, depthMax: number): Walk
     const { action: name, parameters, state: after } = next[random.below(next.length)]!;
     pairs.add(`${steps.at(-1)?.action.name ?? ""} ${name}`);
     steps.push({
-      action: model.actions.find((each) => each.name === name)!,
+      action: model.actions.find((action) => action.name === name)!,
       parameters: parameters as Value[],
       state: after,
     });

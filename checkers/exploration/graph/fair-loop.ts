@@ -144,8 +144,8 @@ class LoopBuilder {
     graph.throwIfStopped();
     if (waypoint.hasState(start)) return [];
 
-    const reached = new BitSet(graph.states);
-    reached.add(start);
+    const reachedSet = new BitSet(graph.states);
+    reachedSet.add(start);
     this.#tree.addRoot(start);
 
     const queue = [start];
@@ -154,9 +154,9 @@ class LoopBuilder {
         const target = graph.targetOf(step);
         if (target === outside || !this.#component.has(target)) continue;
         if (waypoint.hasStep?.(step) === true) return [...this.#tree.pathTo(state).steps, step];
-        if (reached.has(target)) continue;
+        if (reachedSet.has(target)) continue;
 
-        reached.add(target);
+        reachedSet.add(target);
         this.#tree.addChild(state, step, target);
         if (waypoint.hasState(target)) return this.#tree.pathTo(target).steps;
         queue.push(target);

@@ -6,7 +6,7 @@ import type { StateGraph } from "./state-graph.ts";
 export interface Recovery {
   readonly name: string;
   /** The number of states from which the goal must be reachable. */
-  readonly required: number;
+  readonly requiredStates: number;
   /** The number of those from which it can be reached at best through states outside of the constraint. */
   readonly cutOff: number;
   /** The components that its conditions have read. */
@@ -38,7 +38,7 @@ export function checkRecoverable(graph: StateGraph, { name, from, to }: Recovera
   const firstTrap = failingStates.find((state) => !canLeave.has(state));
 
   graph.audit();
-  const result = { name, required: requiredStates.size, cutOff, reads: [...graph.readBy.get(name)!] };
+  const result = { name, requiredStates: requiredStates.size, cutOff, reads: [...graph.readBy.get(name)!] };
   if (firstTrap === undefined) return { ...result, trap: undefined };
   return {
     ...result,

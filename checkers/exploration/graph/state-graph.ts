@@ -11,7 +11,7 @@ import { Firsts } from "../steps/firsts.ts";
 import { missing, Trie } from "../steps/trie.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import { linkInts, ParentLinks } from "../storage/parent-links.ts";
-import type { Visited } from "../storage/visited.ts";
+import type { VisitedSet } from "../storage/visited.ts";
 import { outside, StepGraph } from "./step-graph.ts";
 
 /** Thrown if properties of the graph cannot be checked. The message is the reason. */
@@ -42,7 +42,7 @@ export class StateGraph {
   /** For each property: the components that its conditions have read. */
   readonly readBy: Map<string, Set<number>> = new Map();
 
-  readonly #visited: Visited;
+  readonly #visited: VisitedSet;
   readonly #bytesMax: number;
   readonly #finder: StepFinder;
   readonly #trie: Trie = new Trie();
@@ -54,7 +54,7 @@ export class StateGraph {
   #successorRow: Row;
 
   /** Throws Uncheckable if the graph needs more memory than allowed, and what `throwIfStopped` throws. */
-  constructor(program: Program, visited: Visited, bytesMax: number, throwIfStopped: () => void) {
+  constructor(program: Program, visited: VisitedSet, bytesMax: number, throwIfStopped: () => void) {
     this.program = program;
     this.#visited = visited;
     this.#bytesMax = bytesMax;
@@ -65,9 +65,9 @@ export class StateGraph {
 
     // Each state has a row, a link to its parent, and the number of its first step.
     const { distinct, slotsMax } = visited;
-    const intsPerState = this.#packing.words + linkInts + 1;
+    const intsPerState = this.#packing.wordCount + linkInts + 1;
     this.requireMemory(intBytes * (slotsMax + distinct * intsPerState));
-    this.#rows = new Int32Array(distinct * this.#packing.words);
+    this.#rows = new Int32Array(distinct * this.#packing.wordCount);
     this.parents = new ParentLinks(new Int32Array(distinct * linkInts));
     this.steps = new StepGraph(distinct, throwIfStopped);
 
@@ -132,10 +132,10 @@ export class StateGraph {
 
   /** Loads a state into `#currentRow`, and finds its steps. */
   #findSteps(state: number): Steps {
-    const { words } = this.#packing;
+    const { wordCount } = this.#packing;
     const row = this.#currentRow;
-    row.set(this.#rows.subarray(state * words, (state + 1) * words));
-    this.program.fingerprints.write(this.program.idsOf(row), row, words);
+    row.set(this.#rows.subarray(state * wordCount, (state + 1) * wordCount));
+    this.program.fingerprints.write(this.program.idsOf(row), row, wordCount);
 
     try {
       return this.#finder.find(oneRow(row));
@@ -151,13 +151,13 @@ export class StateGraph {
 
   /** The number of a state, which is added if it is new; `outside` if the exploration has not stored it. */
   #numberOf(row: Row, stateBySlot: Int32Array): number {
-    const { words } = this.#packing;
-    const { lo, hi } = leastFingerprint(row, words, this.program.fingerprints.width);
+    const { wordCount } = this.#packing;
+    const { lo, hi } = leastFingerprint(row, wordCount, this.program.fingerprints.width);
     const slot = this.#visited.slot(lo, hi);
     if (slot === undefined) return outside;
 
     if (stateBySlot[slot] === notNumbered) {
-      this.#rows.set(row.subarray(0, words), this.states * words);
+      this.#rows.set(row.subarray(0, wordCount), this.states * wordCount);
       stateBySlot[slot] = this.states++;
     }
     return stateBySlot[slot]!;
@@ -169,13 +169,13 @@ export class StateGraph {
     const { packing, stride } = this.program;
     if (packing === oldPacking) return;
 
-    const length = this.#visited.distinct * packing.words;
+    const length = this.#visited.distinct * packing.wordCount;
     this.requireMemory(this.bytes + intBytes * length);
     const rows = new Int32Array(length);
     const ids = new Int32Array(packing.componentCount);
     for (let state = 0; state < this.states; state++) {
-      oldPacking.unpack(this.#rows, state * oldPacking.words, ids);
-      packing.pack(ids, rows, state * packing.words);
+      oldPacking.unpack(this.#rows, state * oldPacking.wordCount, ids);
+      packing.pack(ids, rows, state * packing.wordCount);
     }
 
     this.#rows = rows;
@@ -203,7 +203,7 @@ export class StateGraph {
     this.readBy.set(name, readComponents);
 
     return (state) => {
-      const ids = this.program.idsOf(this.#rows, state * this.#packing.words);
+      const ids = this.program.idsOf(this.#rows, state * this.#packing.wordCount);
       const cachedResult = outcomes.find(ids);
       if (cachedResult !== missing) return cachedResult === outcome.true;
 
@@ -222,8 +222,8 @@ export class StateGraph {
   audit(): void {
     this.program.auditor.revisit({
       rows: this.#rows,
-      first: 0,
-      stride: this.#packing.words,
+      firstOffset: 0,
+      stride: this.#packing.wordCount,
       count: this.states,
     });
   }

@@ -86,20 +86,20 @@ export class StepGraph {
 
   /** The given states, and all that can be reached from them. */
   descendantsOf(starts: ArrayLike<number>): BitSet {
-    const reached = new BitSet(this.states);
+    const reachedSet = new BitSet(this.states);
     const stack = Array.from(starts);
-    for (const state of stack) reached.add(state);
+    for (const state of stack) reachedSet.add(state);
 
     while (stack.length > 0) {
       const state = stack.pop()!;
       for (let step = this.firstStep(state); step < this.endStep(state); step++) {
         const target = this.targetOf(step);
-        if (target === outside || reached.has(target)) continue;
-        reached.add(target);
+        if (target === outside || reachedSet.has(target)) continue;
+        reachedSet.add(target);
         stack.push(target);
       }
     }
-    return reached;
+    return reachedSet;
   }
 
   /** The given states, and all that can reach one of them. */

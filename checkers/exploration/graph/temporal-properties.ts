@@ -24,7 +24,7 @@ import { outside } from "./step-graph.ts";
 export interface TemporalOutcome {
   readonly name: string;
   /** The number of states in which the temporal property was triggered. */
-  readonly triggered: number;
+  readonly triggeredStates: number;
   /** The number of states in which it is pending and from which a step leads out of the model's bounds. */
   readonly leaving: number;
   /**
@@ -32,7 +32,7 @@ export interface TemporalOutcome {
    * not checked at all.
    */
   readonly cutOff: number;
-  readonly broken: Lasso | undefined;
+  readonly counterexample: Lasso | undefined;
 }
 
 /**
@@ -59,14 +59,16 @@ export function checkTemporalProperty(
   const fairness = new GraphFairness(graph.steps, conditions);
   const results = property.parameters.map((list) => checkForParameters(graph, fairness, property, list));
 
-  const broken = results.flatMap((result) => (result.broken === undefined ? [] : [result.broken]));
+  const broken = results.flatMap((result) =>
+    result.counterexample === undefined ? [] : [result.counterexample],
+  );
   const lengthOf = ({ path }: Lasso): number => path.instances.length;
   return {
     name: property.name,
-    triggered: results.reduce((sum, { triggered }) => sum + triggered, 0),
+    triggeredStates: results.reduce((sum, { triggeredStates }) => sum + triggeredStates, 0),
     leaving: Math.max(0, ...results.map(({ leaving }) => leaving)),
     cutOff: Math.max(0, ...results.map(({ cutOff }) => cutOff)),
-    broken: broken.toSorted((a, b) => lengthOf(a) - lengthOf(b))[0],
+    counterexample: broken.toSorted((a, b) => lengthOf(a) - lengthOf(b))[0],
   };
 }
 
@@ -79,19 +81,19 @@ function checkForParameters(
   const isFulfilled = graph.predicate(property.name, property.to, parameters);
   const mustStayTrue = property.operator === "eventually always";
   const triggers = findTriggers(graph, property, parameters);
-  const pending = new PendingRegion(graph, triggers, (state) => mustStayTrue || !isFulfilled(state));
+  const pendingRegion = new PendingRegion(graph, triggers, (state) => mustStayTrue || !isFulfilled(state));
 
   // A loop breaks `<>[]P` only if it passes one of these states.
   const acceptingStates = mustStayTrue ? graph.statesWhere((state) => !isFulfilled(state)) : undefined;
   const query = { graph: graph.steps, fairness, acceptingStates };
-  const components = fairComponents(query, pending.states);
-  const loop = shortestFairLoop(query, components, (state) => pending.distanceOf(state));
+  const components = fairComponents(query, pendingRegion.states);
+  const loop = shortestFairLoop(query, components, (state) => pendingRegion.distanceOf(state));
 
-  const exits = pending.states.toArray().filter((state) => graph.steps.hasStepOutside(state));
-  const counts = { triggered: triggers.size, leaving: exits.length };
+  const exits = pendingRegion.states.toArray().filter((state) => graph.steps.hasStepOutside(state));
+  const counts = { triggeredStates: triggers.size, leaving: exits.length };
   if (loop === undefined)
-    return { ...counts, cutOff: countCutOff(graph, fairness, exits), broken: undefined };
-  return { ...counts, cutOff: 0, broken: { ...pending.lassoWith(loop), parameters } };
+    return { ...counts, cutOff: countCutOff(graph, fairness, exits), counterexample: undefined };
+  return { ...counts, cutOff: 0, counterexample: { ...pendingRegion.lassoWith(loop), parameters } };
 }
 
 function findTriggers(

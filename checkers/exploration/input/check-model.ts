@@ -201,7 +201,7 @@ function refuse(what: string): never {
 }
 
 function duplicateIn(names: readonly string[]): string | undefined {
-  return names.find((name, at) => names.indexOf(name) < at);
+  return names.find((name, index) => names.indexOf(name) < index);
 }
 
 function checkFields(what: string, declared: unknown, expected: object): void {

@@ -11,12 +11,12 @@ import type {
  */
 export function completeParameters(
   definition: ModelDefinition,
-  given: Parameters,
+  givenParameters: Parameters,
   variant?: string,
 ): Parameters {
   const declared = definition.parameters;
   const variantDefaults = variant === undefined ? undefined : definition.variants?.[variant]?.parameters;
-  for (const name of Object.keys(given)) {
+  for (const name of Object.keys(givenParameters)) {
     if (declared[name] === undefined) {
       const known = Object.keys(declared).join(", ") || "none";
       throw new InputError(`the model ${definition.name} has no parameter '${name}'`, `it has: ${known}`);
@@ -24,7 +24,7 @@ export function completeParameters(
   }
   return Object.fromEntries(
     Object.entries(declared).map(([name, declaration]) => {
-      const value = given[name] ?? variantDefaults?.[name] ?? declaration.default;
+      const value = givenParameters[name] ?? variantDefaults?.[name] ?? declaration.default;
       const expected = mismatch(declaration, value);
       if (expected !== undefined) {
         throw new InputError(

@@ -77,12 +77,12 @@ export class Projections {
   }
 
   /** Fills `#lo` and `#hi`. The constants only scramble bits; the multipliers are those of MurmurHash3. */
-  #hashRows({ rows, first, stride }: NewStates["target"], rowIndices: Int32Array, count: number): void {
+  #hashRows({ rows, firstOffset, stride }: NewStates["target"], rowIndices: Int32Array, count: number): void {
     const words = this.#words;
     const masks = this.#masks;
 
     for (let i = 0; i < count; i++) {
-      const rowStart = first + rowIndices[i]! * stride;
+      const rowStart = firstOffset + rowIndices[i]! * stride;
       let lo = this.#seed;
       let hi = this.#seed ^ 0x297a2d39;
       for (let w = 0; w < words.length; w++) {

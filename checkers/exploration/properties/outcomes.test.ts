@@ -6,7 +6,7 @@ import { Recorder } from "../steps/read-recorder.ts";
 import { Trie } from "../steps/trie.ts";
 import { Outcomes } from "./outcomes.ts";
 
-const store = new ValueStore(makeValueLog(), 1, false, { added() {}, reordered() {} });
+const store = new ValueStore(makeValueLog(), 1, false, { onAdded() {}, onReordered() {} });
 const recorder = new Recorder(layoutOf({ initial: [{ a: 0, b: 0 }] } as never), store, () => {});
 const readsBoth = (): boolean => recorder.readId(0) + recorder.readId(1) >= 0;
 

@@ -78,7 +78,7 @@ export class Outcomes {
   #noteReads(ids: readonly number[]): void {
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;
-    this.#isDirect = this.#novelty.take() >= directShare * this.#lookups;
+    this.#isDirect = this.#novelty.takeNewCount() >= directShare * this.#lookups;
     this.#lookups = 0;
     this.#nextChoice *= 2;
   }

@@ -155,7 +155,9 @@ export class Predicates {
 
     // The search claims that the invariant is not false. If it was never true either, it must be vacuous.
     if (!this.#wasEverTrue(first)) return vacuous;
-    return forAll(predicates, (each) => (this.#outcome(each, ids) === outcome.vacuous ? vacuous : true));
+    return forAll(predicates, (predicate) =>
+      this.#outcome(predicate, ids) === outcome.vacuous ? vacuous : true,
+    );
   }
 
   /**
@@ -168,13 +170,16 @@ export class Predicates {
 
   /** Like `check`, for the state after an effect. The state before must have been checked. */
   checkAfter(record: number, ids: Ids): Predicate | undefined {
-    const affected = this.effectLists.get(record) ?? this.effectLists.set(record, this.#findAffected(record));
-    return this.#findViolated(affected, ids);
+    const affectedPredicates =
+      this.effectLists.get(record) ?? this.effectLists.set(record, this.#findAffected(record));
+    return this.#findViolated(affectedPredicates, ids);
   }
 
   /** True if a state violates the invariant with this name. */
   breaks(name: string, ids: Ids): boolean {
-    const invariants = this.#properties.filter((each) => each.kind === "invariant" && each.name === name);
+    const invariants = this.#properties.filter(
+      (predicate) => predicate.kind === "invariant" && predicate.name === name,
+    );
     return invariants.some((invariant) => this.#outcome(invariant, ids) === outcome.false);
   }
 
@@ -207,15 +212,15 @@ export class Predicates {
   }
 
   #findViolated(predicates: readonly CachedPredicate[], ids: Ids): Predicate | undefined {
-    let violated: Predicate | undefined;
+    let violatedPredicate: Predicate | undefined;
     for (const predicate of predicates) {
       if (this.#isSeenWitness(predicate)) continue;
-      if (violated !== undefined && predicate.kind !== "witness") continue;
+      if (violatedPredicate !== undefined && predicate.kind !== "witness") continue;
 
       const result = this.#outcome(predicate, ids);
-      if (predicate.kind === "invariant" && result === outcome.false) violated = predicate;
+      if (predicate.kind === "invariant" && result === outcome.false) violatedPredicate = predicate;
     }
-    return violated;
+    return violatedPredicate;
   }
 
   /** True for a witness that was seen: there is no need to look for it again. */
@@ -261,14 +266,14 @@ export class Predicates {
     this.catchUp();
 
     const writeSet = effects.writeSetOf(record);
-    let affected = this.#affectedPredicates.get(writeSet);
-    if (affected === undefined) {
-      affected = this.#properties.filter(({ index }) =>
+    let affectedPredicates = this.#affectedPredicates.get(writeSet);
+    if (affectedPredicates === undefined) {
+      affectedPredicates = this.#properties.filter(({ index }) =>
         writeSet.components.some((component) => knowledge.reads(index, component)),
       );
-      this.#affectedPredicates.set(writeSet, affected);
+      this.#affectedPredicates.set(writeSet, affectedPredicates);
     }
-    return affected;
+    return affectedPredicates;
   }
 }
 

@@ -76,7 +76,7 @@ export class StepProperties {
   /** Like `#stepIds`, with only the ids that an effect has read and written. The others are `unknownId`. */
   readonly #effectIds: Int32Array;
   /** The action of that step, as a property gets it. Looking at it counts as a read. */
-  readonly #taken: Taken;
+  readonly #takenAction: Taken;
 
   #packing: Packing;
   /** The version of `Knowledge` at the last `catchUp`. */
@@ -93,7 +93,7 @@ export class StepProperties {
     const positionCount = this.#instancePosition + 1;
     this.#stepIds = new Int32Array(positionCount);
     this.#effectIds = new Int32Array(positionCount);
-    this.#taken = trackedTaken(() => {
+    this.#takenAction = trackedTaken(() => {
       const { action, parameters } = transitions.instances[recorder.readId(this.#instancePosition)]!;
       return { action: action.name, parameters };
     });
@@ -147,12 +147,12 @@ export class StepProperties {
   /** Decides what the effect's own reads and writes can decide, and returns the rest. */
   #findPendingLookups(record: number, rows: Row, rowStart: number): PendingLookup[] {
     this.catchUp();
-    const affected = this.#findAffected(this.#effects.writeSetOf(record));
-    if (affected.length === 0) return [];
+    const affectedPredicates = this.#findAffected(this.#effects.writeSetOf(record));
+    if (affectedPredicates.length === 0) return [];
 
     this.#loadEffectIds(record);
     const lookups: PendingLookup[] = [];
-    for (const predicate of affected) {
+    for (const predicate of affectedPredicates) {
       const reference = this.#followEffectIds(predicate, record, rows, rowStart);
       if (reference === outcome.true) this.#noteExercised(predicate);
       else if (reference !== outcome.vacuous) lookups.push({ predicate, reference });
@@ -162,12 +162,12 @@ export class StepProperties {
 
   /** The predicates that must be checked in steps that write these components. */
   #findAffected(writeSet: WriteSet): readonly CachedPredicate[] {
-    let affected = this.#affectedPredicates.get(writeSet);
-    if (affected === undefined) {
-      affected = this.#predicates.filter((predicate) => this.#isAffected(predicate, writeSet));
-      this.#affectedPredicates.set(writeSet, affected);
+    let affectedPredicates = this.#affectedPredicates.get(writeSet);
+    if (affectedPredicates === undefined) {
+      affectedPredicates = this.#predicates.filter((predicate) => this.#isAffected(predicate, writeSet));
+      this.#affectedPredicates.set(writeSet, affectedPredicates);
     }
-    return affected;
+    return affectedPredicates;
   }
 
   #isAffected({ index, needsAllSteps, flags }: StepPredicate, { components }: WriteSet): boolean {
@@ -245,7 +245,7 @@ export class StepProperties {
     const seesGhosts = true;
     const result = attempt(name, author, () =>
       outcomes.learn(recorder, this.#stepIds, seesGhosts, (before) =>
-        evaluate(before, recorder.trackState(this.#componentCount), this.#taken),
+        evaluate(before, recorder.trackState(this.#componentCount), this.#takenAction),
       ),
     );
     this.#publishReads(predicate, record, result);

@@ -2,7 +2,7 @@ import { OperationError } from "../../../model/errors.ts";
 import { Random } from "../../../model/random.ts";
 import { ModelError, nameOf, type Action, type Model, type Now } from "../../../model/specification/index.ts";
 import { Audit, type AuditBlame, type AuditFinding } from "../audit/audit.ts";
-import { AuditBudget, type Account } from "../audit/budget.ts";
+import { AuditBudget, type AuditReason } from "../audit/budget.ts";
 import {
   aboutCondition,
   aboutSteps,
@@ -31,7 +31,7 @@ import { Revisits } from "./revisits.ts";
 export type AuditScope = "sample" | "all" | "none";
 
 /** The parts of a `Program` whose claims are audited. */
-export interface Audited {
+export interface AuditedProgram {
   readonly model: Model<unknown>;
   readonly layout: Layout;
   readonly packing: Packing;
@@ -79,7 +79,7 @@ export class Auditor {
   row = 0;
   /** The work (see `PlainRun.work`) that whole states have taken. */
   stateWork = 0;
-  readonly #program: Audited;
+  readonly #program: AuditedProgram;
   readonly #scope: AuditScope;
   readonly #audit: Audit;
   readonly #budget: AuditBudget = new AuditBudget();
@@ -93,7 +93,10 @@ export class Auditor {
   readonly #orderSensitivePairs: Map<number, { pair: FieldPair; question: AuditQuestion }> = new Map();
 
   /** `firstFlag`: where its `orderFlags` begin in `Knowledge`, the memory in which workers share facts. */
-  constructor(program: Audited, options: { scope: AuditScope; hasSymmetry: boolean; firstFlag: number }) {
+  constructor(
+    program: AuditedProgram,
+    options: { scope: AuditScope; hasSymmetry: boolean; firstFlag: number },
+  ) {
     this.#program = program;
     this.#scope = options.scope;
     this.#audit = new Audit(program.model, options.hasSymmetry, tableDepthsOf(program.model));
@@ -105,7 +108,7 @@ export class Auditor {
    * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must
    * find all their steps. Only states that are expanded for the first time are audited as a whole.
    */
-  expanded(rows: Rows, steps: () => Steps, { areNew }: { areNew: boolean }): number {
+  auditExpanded(rows: Rows, steps: () => Steps, { areNew }: { areNew: boolean }): number {
     const count = areNew ? this.#auditWholeStates(rows, steps) : 0;
     this.revisit(rows, steps);
     // The other audits may run functions for the first time, so the suspects come last.
@@ -210,7 +213,7 @@ export class Auditor {
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
-  #tryAudit(account: Exclude<Account, "wide">, audit: () => void, work: number = 0): boolean {
+  #tryAudit(account: Exclude<AuditReason, "wide">, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
     // If everything must be audited, the account "first" pays, because it has no limit.
     const payingAccount = this.#scope === "all" ? "first" : account;
@@ -224,13 +227,13 @@ export class Auditor {
     return true;
   }
 
-  #deservesWideCheck(account: Account): boolean {
+  #deservesWideCheck(account: AuditReason): boolean {
     if (account === "new") return this.#scope === "all";
     return account === "first" || account === "near";
   }
 
   /** Runs an audit at an account's expense. Returns false if the account is used up. */
-  #charge(account: Account, audit: () => void, extraWork: number = 0): boolean {
+  #charge(account: AuditReason, audit: () => void, extraWork: number = 0): boolean {
     return this.#budget.spend(account, () => {
       const before = this.#audit.work;
       audit();
@@ -244,7 +247,7 @@ export class Auditor {
 
   /** Audits a row's fingerprint, and either the steps of one action or all steps and conditions. */
   #auditRow(
-    { rows, first, stride }: Rows,
+    { rows, firstOffset, stride }: Rows,
     row: number,
     findSteps: () => Steps,
     target: Action<unknown> | "whole state",
@@ -256,7 +259,7 @@ export class Auditor {
     this.row = row;
     this.#program.transitions.suspects.row = row;
 
-    const rowStart = first + row * stride;
+    const rowStart = firstOffset + row * stride;
     const ownRow = rows.subarray(rowStart, rowStart + stride);
     const claimedSteps: ClaimedStep[] = [];
     for (let step = 0; step < steps.count; step++) {
@@ -277,7 +280,7 @@ export class Auditor {
   #checkFingerprint(ids: Ids, row: Int32Array): void {
     const { model, packing, fingerprints } = this.#program;
     const recomputedRow = row.slice();
-    fingerprints.write(ids, recomputedRow, packing.words);
+    fingerprints.write(ids, recomputedRow, packing.wordCount);
     if (recomputedRow.some((int, i) => int !== row[i])) {
       throw engineError(model, "a state has the wrong fingerprint");
     }
@@ -301,8 +304,8 @@ export class Auditor {
     return { action, parameters, after, breaks, isWithinBounds: predicates.constraint(ids) };
   }
 
-  #idsOfRow({ rows, first, stride }: Rows, row: number): Ids {
-    return this.#idsOf(rows, first + row * stride);
+  #idsOfRow({ rows, firstOffset, stride }: Rows, row: number): Ids {
+    return this.#idsOf(rows, firstOffset + row * stride);
   }
 
   #idsOf(rows: Int32Array, rowStart: number = 0): Ids {

@@ -10,7 +10,7 @@ import { ControlBlock, type SearchPauseReason, type SearchStopReason } from "../
 import { removeDuplicates, spillTable, type SpillState } from "../storage/delayed-duplicates.ts";
 import { linkBytes, parentLinksIn } from "../storage/parent-links.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
-import { Visited } from "../storage/visited.ts";
+import { VisitedSet } from "../storage/visited.ts";
 
 export interface SearchOptions {
   readonly deadlock: boolean;
@@ -47,7 +47,7 @@ const workerBytes = 2 ** 25;
 export class BreadthFirst {
   readonly program: Program;
   readonly control: ControlBlock;
-  readonly visited: Visited;
+  readonly visited: VisitedSet;
   readonly frontier: Frontier;
   readonly coverage: Coverage;
   readonly findings: ViolatingStep[] = [];
@@ -56,7 +56,7 @@ export class BreadthFirst {
   readonly #memory: SharedMemory;
   readonly #heaps: Heaps;
   /** The number of expanded states. */
-  #expanded = 0;
+  #expandedCount = 0;
 
   constructor(program: Program, memory: SharedMemory, options: SearchOptions) {
     this.program = program;
@@ -64,7 +64,7 @@ export class BreadthFirst {
     this.#memory = memory;
     this.control = new ControlBlock(memory.control);
     this.#heaps = new Heaps(this.control, options);
-    this.visited = new Visited(this.control, memory.visited, options);
+    this.visited = new VisitedSet(this.control, memory.visited, options);
 
     const { spill, memoryBytesMax } = options;
     this.frontier = new Frontier(memory, {
@@ -136,7 +136,7 @@ export class BreadthFirst {
   #step(): void {
     if (this.control.pauseReason !== "none") return this.#synchronize();
 
-    const chunk = this.control.isStopped ? undefined : this.frontier.take();
+    const chunk = this.control.isStopped ? undefined : this.frontier.takeChunk();
     if (chunk === undefined) {
       this.#expansion.finish();
       return this.#synchronize();
@@ -153,11 +153,11 @@ export class BreadthFirst {
   /** Returns false if there is no memory. */
   #expand(chunk: number): boolean {
     // Now and then, the engine chooses again which actions it caches and which it runs directly.
-    if (this.#expanded >= this.program.transitions.nextChoice) {
+    if (this.#expandedCount >= this.program.transitions.nextChoice) {
       this.#publishCoverage();
-      this.program.transitions.reconsider(this.#expanded);
+      this.program.transitions.reconsider(this.#expandedCount);
     }
-    this.#expanded += this.frontier.pool.headers.get(chunk).rowCount;
+    this.#expandedCount += this.frontier.pool.headers.get(chunk).rowCount;
 
     try {
       return this.#expansion.expand(chunk);
@@ -287,7 +287,7 @@ export class BreadthFirst {
 
   /** The number of states that were found but not explored yet. */
   get waiting(): number {
-    return this.frontier.unexpanded;
+    return this.frontier.unexpandedCount;
   }
 
   get parentBytes(): number {

@@ -4,7 +4,7 @@ import { StepFinder, type Steps } from "../steps/step-finder.ts";
 import { SuccessorBatch, type NewStates } from "../steps/step-loops.ts";
 import type { ControlBlock } from "../storage/control.ts";
 import type { Frontier } from "../storage/frontier.ts";
-import type { Visited } from "../storage/visited.ts";
+import type { VisitedSet } from "../storage/visited.ts";
 import { InstanceCounts } from "./instance-counts.ts";
 import { NextLevel, type NumberedRows } from "./next-level.ts";
 import type { Program } from "./program.ts";
@@ -25,7 +25,7 @@ export interface ViolatingStep {
 /** What an expansion needs from the search. */
 interface SearchContext {
   readonly control: ControlBlock;
-  readonly visited: Visited;
+  readonly visited: VisitedSet;
   readonly frontier: Frontier;
   readonly parents: SharedArrayBuffer;
   readonly checksDeadlock: boolean;
@@ -85,21 +85,22 @@ export class Expansion {
 
     const ids = this.#program.idsOf(row);
     const isWithinBounds = predicates.constraint(ids);
-    const violated = predicates.check(ids);
+    const violatedPredicate = predicates.check(ids);
 
     if (isWithinBounds) {
-      const { lo, hi } = leastFingerprint(row, packing.words, fingerprints.width);
+      const { lo, hi } = leastFingerprint(row, packing.wordCount, fingerprints.width);
       const isNew = this.#search.visited.add(lo, hi);
       if (!isNew) return true;
 
       const target = this.#nextLevel.reserveRows(1);
       if (target === undefined) return false;
-      target.rows.set(row, target.first);
+      target.rows.set(row, target.firstOffset);
       this.#nextLevel.parents.setInitial(target.firstNumber, index);
       this.#countNewStates(1);
     }
 
-    if (violated !== undefined) this.#report("invariant", violated.name, { kind: "initial state", index });
+    if (violatedPredicate !== undefined)
+      this.#report("invariant", violatedPredicate.name, { kind: "initial state", index });
     return true;
   }
 
@@ -150,14 +151,20 @@ export class Expansion {
     const { packings, packing, stride } = this.#program;
     const header = pool.headers.get(chunkNumber);
     const { firstNumber, rowCount: count } = header;
-    const storedRows = { rows: pool.rows, first: pool.offsetOf(chunkNumber), stride, count, firstNumber };
+    const storedRows = {
+      rows: pool.rows,
+      firstOffset: pool.offsetOf(chunkNumber),
+      stride,
+      count,
+      firstNumber,
+    };
 
     const storedPacking = packings[header.packing] ?? packing;
     if (storedPacking === packing) return storedRows;
 
     if (this.#convertedRows.length < count * stride) this.#convertedRows = new Int32Array(count * stride);
     this.#program.convert(storedRows, storedPacking, this.#convertedRows);
-    return { rows: this.#convertedRows, first: 0, stride, count, firstNumber };
+    return { rows: this.#convertedRows, firstOffset: 0, stride, count, firstNumber };
   }
 
   #countSteps(steps: Steps): void {
@@ -171,7 +178,7 @@ export class Expansion {
   #findDeadlocks({ source, steps }: ChunkSteps): void {
     const offsetsWithSteps = new Set(steps.offsets.subarray(0, steps.count));
     for (let row = 0; row < source.count; row++) {
-      if (offsetsWithSteps.has(source.first + row * source.stride)) continue;
+      if (offsetsWithSteps.has(source.firstOffset + row * source.stride)) continue;
       this.#report("deadlock", "Deadlock", { kind: "state", state: source.firstNumber + row });
     }
   }
@@ -194,7 +201,7 @@ export class Expansion {
   #audit({ source, steps }: ChunkSteps): void {
     const { auditor } = this.#program;
     try {
-      const auditedStates = auditor.expanded(source, () => steps, { areNew: true });
+      const auditedStates = auditor.auditExpanded(source, () => steps, { areNew: true });
       this.#search.control.auditedStates.add(auditedStates);
     } finally {
       this.currentState = source.firstNumber + auditor.row;
@@ -237,8 +244,9 @@ export class Expansion {
     const ids = this.#program.idsOf(successor);
     if (predicates.constraint(ids)) return true;
 
-    const violated = predicates.checkAfter(record, ids);
-    if (violated !== undefined) this.#report("invariant", violated.name, this.#stepFromCurrentState(record));
+    const violatedPredicate = predicates.checkAfter(record, ids);
+    if (violatedPredicate !== undefined)
+      this.#report("invariant", violatedPredicate.name, this.#stepFromCurrentState(record));
     return false;
   }
 
@@ -293,16 +301,16 @@ export class Expansion {
 
   #checkNewState({ target, steps, stepOfRow }: NewStates, row: number, firstNumber: number): void {
     const record = steps.effects[stepOfRow[row]!]!;
-    const ids = this.#program.idsOf(target.rows, target.first + row * target.stride);
+    const ids = this.#program.idsOf(target.rows, target.firstOffset + row * target.stride);
     this.currentState = firstNumber + row;
-    const violated = this.#program.predicates.checkAfter(record, ids);
-    if (violated === undefined) return;
+    const violatedPredicate = this.#program.predicates.checkAfter(record, ids);
+    if (violatedPredicate === undefined) return;
 
     // Removing duplicates may still renumber the new state, so the path is given by its last step.
     const { parents } = this.#nextLevel;
     const parent = parents.parentOf(this.currentState);
     const instance = parents.instanceOf(this.currentState);
-    this.#report("invariant", violated.name, { kind: "step", parent, instance });
+    this.#report("invariant", violatedPredicate.name, { kind: "step", parent, instance });
   }
 
   #stepFromCurrentState(record: number): ViolatingStep["pathEnd"] {
@@ -316,6 +324,6 @@ export class Expansion {
 }
 
 /** The number of the state whose row begins at an offset. */
-function stateAt({ first, firstNumber, stride }: NumberedRows, offset: number): number {
-  return firstNumber + (offset - first) / stride;
+function stateAt({ firstOffset, firstNumber, stride }: NumberedRows, offset: number): number {
+  return firstNumber + (offset - firstOffset) / stride;
 }

@@ -45,8 +45,8 @@ export class NextLevel {
     const count = Math.min(countMax, rowsMax - rowCount);
     openChunk.rowCount += count;
 
-    const first = pool.offsetOf(chunk) + rowCount * stride;
-    return { rows: pool.rows, first, stride, count, firstNumber: firstNumber + rowCount };
+    const firstOffset = pool.offsetOf(chunk) + rowCount * stride;
+    return { rows: pool.rows, firstOffset, stride, count, firstNumber: firstNumber + rowCount };
   }
 
   /** Hands over the open chunk to the frontier. */

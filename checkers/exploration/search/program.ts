@@ -18,7 +18,7 @@ import {
   fieldBitsMax,
   firstPacking,
   Packing,
-  widened,
+  widenFields,
   widestPacking,
   type Ids,
   type Row,
@@ -78,7 +78,7 @@ export class Program {
   readonly #instanceKind: number;
   readonly #packingKind: number;
   /** Packings that were read from the log but are not used yet. */
-  #announced: Packing[] = [];
+  #pendingPackings: Packing[] = [];
   readonly #ids: Ids;
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
@@ -93,11 +93,11 @@ export class Program {
 
     this.#instanceKind = layout.variables.length;
     this.#packingKind = this.#instanceKind + 1;
-    const reordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
-    const listener = { added: this.#onValueAdded.bind(this), reordered };
+    const onReordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
+    const listener = { onAdded: this.#onValueAdded.bind(this), onReordered };
     const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
     this.store = store;
-    const recorder = new Recorder(layout, store, reordered);
+    const recorder = new Recorder(layout, store, onReordered);
     this.recorder = recorder;
     // The recorder would notice this by itself, but not if the model catches the error.
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
@@ -132,7 +132,7 @@ export class Program {
   #adoptFirstPacking(first: Packing, isUnpacked: boolean): void {
     if (isUnpacked) this.packings.push(first);
     this.store.catchUp();
-    if (!isUnpacked && this.#announced.length === 0) this.#publishPacking([...first.bits]);
+    if (!isUnpacked && this.#pendingPackings.length === 0) this.#publishPacking([...first.bits]);
     this.#adoptPackings();
   }
 
@@ -147,7 +147,7 @@ export class Program {
 
   /** The number of ints in a row: its packed ids and its fingerprints. */
   get stride(): number {
-    return this.packing.words + this.fingerprints.width;
+    return this.packing.wordCount + this.fingerprints.width;
   }
 
   /**
@@ -156,7 +156,9 @@ export class Program {
    */
   allStrides(): readonly number[] {
     this.store.catchUp();
-    return [...this.packings, ...this.#announced].map(({ words }) => words + this.fingerprints.width);
+    return [...this.packings, ...this.#pendingPackings].map(
+      ({ wordCount }) => wordCount + this.fingerprints.width,
+    );
   }
 
   /** The largest number of ints that a row can have. */
@@ -206,7 +208,7 @@ export class Program {
   repack(): void {
     const counts = this.layout.variables.map(({ index }) => this.store.count(index));
     const before = this.packing;
-    this.#publishPacking(widened(before.bits, counts));
+    this.#publishPacking(widenFields(before.bits, counts));
     this.catchUp();
     if (this.packing === before) {
       throw new ModelError(`one variable has more than ${2 ** fieldBitsMax} values, which is the limit`);
@@ -225,7 +227,7 @@ export class Program {
 
     const row = new Int32Array(this.stride);
     this.packing.pack(this.#ids, row);
-    this.fingerprints.write(this.#ids, row, this.packing.words);
+    this.fingerprints.write(this.#ids, row, this.packing.wordCount);
     return row;
   }
 
@@ -244,20 +246,20 @@ export class Program {
   }
 
   /** Converts rows from an earlier packing to the present one. */
-  convert({ rows, first, count }: Omit<Rows, "stride">, oldPacking: Packing, target: Row): void {
+  convert({ rows, firstOffset, count }: Omit<Rows, "stride">, oldPacking: Packing, target: Row): void {
     const { width } = this.fingerprints;
     const { packing, stride } = this;
-    const oldStride = oldPacking.words + width;
+    const oldStride = oldPacking.wordCount + width;
 
     for (let row = 0; row < count; row++) {
-      const oldStart = first + row * oldStride;
+      const oldStart = firstOffset + row * oldStride;
       const newStart = row * stride;
       oldPacking.unpack(rows, oldStart, this.#ids);
       packing.pack(this.#ids, target, newStart);
 
       // Fingerprints do not depend on the packing.
-      const oldPrints = oldStart + oldPacking.words;
-      const newPrints = newStart + packing.words;
+      const oldPrints = oldStart + oldPacking.wordCount;
+      const newPrints = newStart + packing.wordCount;
       for (let i = 0; i < width; i++) target[newPrints + i] = rows[oldPrints + i]!;
     }
   }
@@ -275,16 +277,16 @@ export class Program {
 
   #announce(announced: readonly number[]): void {
     // Two workers can widen different fields at the same time. No field may get narrower.
-    const before = (this.#announced.at(-1) ?? this.packings.at(-1))?.bits ?? [];
+    const before = (this.#pendingPackings.at(-1) ?? this.packings.at(-1))?.bits ?? [];
     const bits = announced.map((width, variable) => Math.max(width, before[variable] ?? 0));
-    this.#announced.push(new Packing(this.layout, bits));
+    this.#pendingPackings.push(new Packing(this.layout, bits));
   }
 
   /** Starts to use the packings that were announced. New rows have the last one. */
   #adoptPackings(): void {
-    if (this.#announced.length === 0) return;
-    this.packings.push(...this.#announced);
-    this.#announced = [];
+    if (this.#pendingPackings.length === 0) return;
+    this.packings.push(...this.#pendingPackings);
+    this.#pendingPackings = [];
     this.transitions.repack(this.packing);
   }
 }

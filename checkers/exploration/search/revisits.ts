@@ -48,13 +48,13 @@ export class Revisits<Target> {
    * finds.
    */
   search(
-    { rows, first, stride, count }: Rows,
+    { rows, firstOffset, stride, count }: Rows,
     packing: Packing,
     attempt: (search: () => void) => boolean,
     visit: (target: Target, row: number) => void,
   ): void {
     const searchFor = ({ target, reads, ids, others, seen }: Call<Target>): void => {
-      for (let row = 0, at = first; row < count && seen.size <= visitsMax; row++, at += stride) {
+      for (let row = 0, at = firstOffset; row < count && seen.size <= visitsMax; row++, at += stride) {
         let same = 0;
         while (same < reads.length && packing.idAt(reads[same]!, rows, at) === ids[same]) same++;
         if (same < reads.length) continue;

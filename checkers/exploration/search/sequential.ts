@@ -8,7 +8,7 @@ import type { Program } from "./program.ts";
 import { ControlBlock, type SearchStopReason } from "../storage/control.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { Instance } from "../steps/transitions.ts";
-import { Visited } from "../storage/visited.ts";
+import { VisitedSet } from "../storage/visited.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import type { Row } from "../states/packing.ts";
 
@@ -38,16 +38,17 @@ export interface PathNode {
 /**
  * Takes and checks the steps of one path at a time. The subclass `Simulation` chooses them.
  *
- * A path begins with `initial`. `enabled` lists the possible steps of a node, and `step` takes one. These
- * three check the properties: the first violation is stored in `finding`, and stops the search. `add` and
- * `count` keep the statistics, and `audit` compares the engine's steps with a plain execution of the model.
+ * A path begins with `initial`. `enabledEffects` lists the possible steps of a node, and `step` takes one.
+ * These three check the properties: the first violation is stored in `finding`, and stops the search. `add`
+ * and `count` keep the statistics, and `audit` compares the engine's steps with a plain execution of the
+ * model.
  *
  * An *instance* is an action with its parameters. Its *effect* is what it writes in a certain state, and
  * `record` is the position of that effect in `transitions.effects`. A *row* is a packed state.
  */
 export abstract class Sequential {
   readonly control: ControlBlock;
-  readonly visited: Visited;
+  readonly visited: VisitedSet;
   readonly heaps: Heaps;
   readonly program: Program;
   readonly options: SequentialOptions;
@@ -63,7 +64,7 @@ export abstract class Sequential {
     this.options = options;
     this.control = new ControlBlock(memory.control);
     this.heaps = new Heaps(this.control, { worker: 0 });
-    this.visited = new Visited(this.control, memory.visited, { workers: 1 });
+    this.visited = new VisitedSet(this.control, memory.visited, { workers: 1 });
     this.#coverage = new Coverage(memory.coverage);
     this.#finder = new StepFinder(program.transitions);
   }
@@ -91,8 +92,8 @@ export abstract class Sequential {
 
     const { predicates } = this.program;
     const ids = this.program.idsOf(row);
-    const broken = this.locateError(node, () => predicates.check(ids));
-    if (broken !== undefined) this.#reportViolation("invariant", broken.name, node);
+    const brokenPredicate = this.locateError(node, () => predicates.check(ids));
+    if (brokenPredicate !== undefined) this.#reportViolation("invariant", brokenPredicate.name, node);
     return this.locateError(node, () => predicates.constraint(ids)) ? node : undefined;
   }
 
@@ -100,7 +101,7 @@ export abstract class Sequential {
    * The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next
    * call.
    */
-  protected enabled(node: PathNode): Int32Array {
+  protected enabledEffects(node: PathNode): Int32Array {
     const { effects, count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
     if (count === 0 && this.options.deadlock) this.#reportViolation("deadlock", "Deadlock", node);
     return effects.subarray(0, count);
@@ -114,7 +115,9 @@ export abstract class Sequential {
     const findSteps = (): Steps => (steps ??= this.#finder.find(rows));
 
     const { auditor } = this.program;
-    const auditedStates = this.locateError(node, () => auditor.expanded(rows, findSteps, { areNew: isNew }));
+    const auditedStates = this.locateError(node, () =>
+      auditor.auditExpanded(rows, findSteps, { areNew: isNew }),
+    );
     this.control.auditedStates.add(auditedStates);
   }
 
@@ -158,7 +161,7 @@ export abstract class Sequential {
     this.#makeRoom();
     if (this.stopped) return false;
 
-    const { lo, hi } = leastFingerprint(node.row, program.packing.words, program.fingerprints.width);
+    const { lo, hi } = leastFingerprint(node.row, program.packing.wordCount, program.fingerprints.width);
     if (!visited.add(lo, hi)) return false;
 
     this.control.distinctStates.add(1);

@@ -25,7 +25,7 @@ export class Simulation extends Sequential {
       const { row } = node;
       const effect = this.locateError(node, () => drawStep(this.program.transitions, row, weights, random));
       // This reports a deadlock, unless a fault that the walk leaves out is enabled.
-      if (effect === undefined && this.options.deadlock) this.enabled(node);
+      if (effect === undefined && this.options.deadlock) this.enabledEffects(node);
       const next = effect === undefined ? undefined : this.step(node, effect);
       this.audit(node, isNew);
       if (effect === undefined) return;

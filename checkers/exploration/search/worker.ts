@@ -70,11 +70,11 @@ async function find({
   variant,
   properties,
 }: ModelReference): Promise<Model<unknown>> {
-  const known: readonly ModelDefinition[] =
+  const knownDefinitions: readonly ModelDefinition[] =
     module === null
       ? (await import("../../../model/registry.ts")).models
       : definitionsOf(await import(module));
-  const definition = known.find((each) => each.name === name);
+  const definition = knownDefinitions.find((definition) => definition.name === name);
   if (definition === undefined) throw new ModelError(`a worker could not find the model ${name}`);
   return selectProperties(definition.build(parameters, variant ?? undefined), properties);
 }

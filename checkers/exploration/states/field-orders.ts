@@ -20,7 +20,7 @@ export function numberOfPair(pair: FieldPair): number {
 }
 
 export function pairsOf(keys: readonly string[]): FieldPair[] {
-  return keys.flatMap((key, at) => keys.slice(at + 1).map((later): FieldPair => [key, later]));
+  return keys.flatMap((key, index) => keys.slice(index + 1).map((later): FieldPair => [key, later]));
 }
 
 /** The pairs of fields that come in different orders in two equal values. */
@@ -28,7 +28,7 @@ export function swappedFields(one: Value, other: Value): FieldPair[] {
   if (typeof one !== "object" || one === null || fieldOrderOf(one) === fieldOrderOf(other)) return [];
   if (Array.isArray(one) || one instanceof FiniteSet || one instanceof Map) {
     const others = partsOf(other as Value & object);
-    return partsOf(one).flatMap((part, at) => swappedFields(part, others[at]!));
+    return partsOf(one).flatMap((part, index) => swappedFields(part, others[index]!));
   }
   const [fields, others] = [one, other] as Record<string, Value>[];
   const keys = Object.keys(one);
@@ -40,6 +40,6 @@ export function swappedFields(one: Value, other: Value): FieldPair[] {
 
 /** The pairs of keys that come in different orders in two lists of the same keys. */
 export function swappedKeys(keys: readonly string[], others: readonly string[]): FieldPair[] {
-  if (keys.every((key, at) => key === others[at])) return [];
+  if (keys.every((key, index) => key === others[index])) return [];
   return pairsOf(keys).filter(([first, second]) => others.indexOf(first) > others.indexOf(second));
 }

@@ -60,7 +60,7 @@ export class Fingerprints {
     if (this.#layout.variables[variable]!.isHidden) return;
 
     const hasSymmetry = this.permutations.length > 1;
-    const valueHashes = hasSymmetry ? [valueHash, ...this.#permutedHashes.of(value())] : [valueHash];
+    const valueHashes = hasSymmetry ? [valueHash, ...this.#permutedHashes.hashesOf(value())] : [valueHash];
     for (const { index } of components) this.#storeHashes(index, id, valueHashes);
   }
 

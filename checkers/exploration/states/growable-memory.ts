@@ -48,22 +48,22 @@ export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
 }
 
 /** The states of a lock's word (Drepper, "Futexes Are Tricky", 2011). */
-const free = 0;
-const held = 1;
-const awaited = 2;
+const unlocked = 0;
+const locked = 1;
+const contended = 2;
 /** Most sections are so short that trying again is cheaper than sleeping. */
 const spinsMax = 200;
 
 /** Enters a critical section that one word guards; 0 means free. Keep the section short. */
 export function lock(words: Int32Array, index: number): void {
   for (let spin = 0; spin < spinsMax; spin++) {
-    if (Atomics.compareExchange(words, index, free, held) === free) return;
+    if (Atomics.compareExchange(words, index, unlocked, locked) === unlocked) return;
   }
-  while (Atomics.exchange(words, index, awaited) !== free) Atomics.wait(words, index, awaited);
+  while (Atomics.exchange(words, index, contended) !== unlocked) Atomics.wait(words, index, contended);
 }
 
 export function unlock(words: Int32Array, index: number): void {
-  if (Atomics.exchange(words, index, free) === awaited) Atomics.notify(words, index, 1);
+  if (Atomics.exchange(words, index, unlocked) === contended) Atomics.notify(words, index, 1);
 }
 
 /**

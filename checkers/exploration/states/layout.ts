@@ -132,7 +132,9 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   });
   if (variables.length === 0) throw new ModelError("the model's state has no variables");
   const values = Object.values(first) as Value[];
-  const entries = new Map(variables.map((each, at) => [each.name, shapeOf(each, [], at, values[at]!)]));
+  const entries = new Map(
+    variables.map((variable, index) => [variable.name, shapeOf(variable, [], index, values[index]!)]),
+  );
   const shape = {
     kind: "table",
     name: "",

@@ -36,18 +36,18 @@ export class Packing {
    * For each component: its word, how far the field is shifted in that word, and the field's mask before the
    * shift.
    */
-  readonly word: Int32Array;
+  readonly wordIndex: Int32Array;
   readonly shift: Int32Array;
   readonly mask: Int32Array;
   /** The number of words in a row, without fingerprints. */
-  readonly words: number;
+  readonly wordCount: number;
   /** For each variable: the number of bits in its fields. */
   readonly bits: readonly number[];
 
   constructor(layout: Layout, bits: readonly number[]) {
     const { components } = layout;
     this.bits = bits;
-    this.word = new Int32Array(components.length);
+    this.wordIndex = new Int32Array(components.length);
     this.shift = new Int32Array(components.length);
     this.mask = new Int32Array(components.length);
 
@@ -61,17 +61,17 @@ export class Packing {
           wordCount++;
           freeBits = wordBits;
         }
-        this.word[component.index] = wordCount - 1;
+        this.wordIndex[component.index] = wordCount - 1;
         this.shift[component.index] = wordBits - freeBits;
         this.mask[component.index] = 2 ** width - 1;
         freeBits -= width;
       }
     }
-    this.words = wordCount;
+    this.wordCount = wordCount;
   }
 
   get componentCount(): number {
-    return this.word.length;
+    return this.wordIndex.length;
   }
 
   /** True if an id fits into a component's field. */
@@ -81,7 +81,7 @@ export class Packing {
 
   /** Which word of a row has a component's field. */
   wordOf(component: number): number {
-    return this.word[component]!;
+    return this.wordIndex[component]!;
   }
 
   /** An id, shifted into a component's field. */
@@ -111,7 +111,7 @@ export class Packing {
   }
 
   pack(ids: Ids, rows: Row, rowStart: number = 0): void {
-    rows.fill(0, rowStart, rowStart + this.words);
+    rows.fill(0, rowStart, rowStart + this.wordCount);
     for (let component = 0; component < this.componentCount; component++) {
       rows[rowStart + this.wordOf(component)]! |= this.fieldBits(component, ids[component]!);
     }
@@ -136,7 +136,7 @@ export function widestPacking(layout: Layout): Packing {
  * present values, because a new packing loses everything that was learnt with the old one. Variables that
  * still have few values keep their size: they may never grow.
  */
-export function widened(bits: readonly number[], valueCounts: readonly number[]): number[] {
+export function widenFields(bits: readonly number[], valueCounts: readonly number[]): number[] {
   return bits.map((width, variable) => {
     const count = valueCounts[variable]!;
     if (count <= 2 ** firstBits) return width;

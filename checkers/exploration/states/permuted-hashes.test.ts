@@ -13,7 +13,7 @@ it("gives the hashes of the permuted values", () => {
   const hashes = new PermutedHashes(permutations);
   fc.assert(
     fc.property(valuesOf([0, "0", "<s1>", "<s2>", "<s3>", "/lock/<s1>"], ["x", "<s1>", "<s2>"]), (value) => {
-      expect(hashes.of(value)).toEqual(permutations.map((each) => hashOf(permute(value, each))));
+      expect(hashes.hashesOf(value)).toEqual(permutations.map((each) => hashOf(permute(value, each))));
     }),
     { numRuns: 500 },
   );

@@ -28,8 +28,9 @@ export class PermutedHashes {
   }
 
   /** `hashOf(permute(value, permutation))` for each permutation. */
-  of(value: Value): readonly Hash[] {
-    if (!(value instanceof FiniteSet)) return this.#permutations.map((each) => hashOf(permute(value, each)));
+  hashesOf(value: Value): readonly Hash[] {
+    if (!(value instanceof FiniteSet))
+      return this.#permutations.map((permutation) => hashOf(permute(value, permutation)));
     const elements = Array.from(value, (element) => this.#ofElement(element));
     return this.#permutations.map((_, p) => {
       let lo = 0;
@@ -44,9 +45,9 @@ export class PermutedHashes {
 
   #ofElement(element: Value): readonly Hash[] {
     const key = canonical(element);
-    const known = this.#ofElements.get(key);
-    if (known !== undefined) return known;
-    const hashes = this.of(element);
+    const knownHashes = this.#ofElements.get(key);
+    if (knownHashes !== undefined) return knownHashes;
+    const hashes = this.hashesOf(element);
     if (this.#ofElements.size * hashes.length < rememberedMax) this.#ofElements.set(key, hashes);
     return hashes;
   }

@@ -6,7 +6,7 @@ import { IdTable } from "./id-table.ts";
 import { makeValueLog } from "./value-log.ts";
 import { ValueStore } from "./value-store.ts";
 
-const deaf = { added() {}, reordered() {} };
+const deaf = { onAdded() {}, onReordered() {} };
 
 const value = valuesOf(
   [...awkwardAtoms, true, false, -1, 2 ** 28 - 1, 2 ** 28, -(2 ** 28) - 1, 2 ** 40, "", "0", "\ud800", "🦓"],
@@ -68,8 +68,8 @@ it.each(["the same worker", "another worker"])(
   "says when %s merges values whose fields have different orders",
   (who) => {
     const log = makeValueLog();
-    const reordered = vi.fn();
-    const one = new ValueStore(log, 1, true, { ...deaf, reordered });
+    const onReordered = vi.fn();
+    const one = new ValueStore(log, 1, true, { ...deaf, onReordered });
     const first = who === "the same worker" ? one : new ValueStore(log, 1, true, deaf);
     const [ab, ba] = [
       { a: 0, b: 0 },
@@ -78,9 +78,9 @@ it.each(["the same worker", "another worker"])(
     first.id(0, [setOf([ab, ba])]);
     one.id(0, [setOf([{ ...ab }, { ...ba }])]);
     one.id(0, [ba]);
-    expect(reordered).not.toHaveBeenCalled();
+    expect(onReordered).not.toHaveBeenCalled();
     one.id(0, [setOf([ba, ab])]);
-    expect(reordered).toHaveBeenCalledWith([
+    expect(onReordered).toHaveBeenCalledWith([
       ["b", "a"],
       ["a", "b"],
     ]);

@@ -7,9 +7,9 @@ import { ValueLog } from "./value-log.ts";
 /** Learns what happens in a store. */
 export interface StoreListener {
   /** Called with each new id, including those from other workers. */
-  added(kind: number, id: number, hash: Hash): void;
+  onAdded(kind: number, id: number, hash: Hash): void;
   /** Called if a value is replaced by an equal one whose records have these fields in another order. */
-  reordered(pairs: readonly FieldPair[]): void;
+  onReordered(pairs: readonly FieldPair[]): void;
 }
 
 /** The values of one kind. */
@@ -90,7 +90,7 @@ export class ValueStore {
     const fieldOrder = fieldOrderOf(value);
     const hasFieldOrder = fieldOrder !== 0;
     if (hasFieldOrder && fieldOrder !== fieldOrderOf(this.value(kind, id))) {
-      this.#listener.reordered(swappedFields(value, this.value(kind, id)));
+      this.#listener.onReordered(swappedFields(value, this.value(kind, id)));
     }
     return id;
   }
@@ -123,7 +123,7 @@ export class ValueStore {
     const { ids, values } = this.#tables[kind]!;
     const id = ids.add(hash);
     values.push(value);
-    if (kind !== this.#atomKind) this.#listener.added(kind, id, hash);
+    if (kind !== this.#atomKind) this.#listener.onAdded(kind, id, hash);
     return id;
   }
 

@@ -4,7 +4,7 @@ import { ModelError, type Value } from "../../../model/specification/index.ts";
 import { PackingOutgrown } from "../states/packing.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
-import { enter, leave } from "../../running-calls.ts";
+import { enterCall, leaveCall } from "../../running-calls.ts";
 import { placeOfError, placeOfFunction } from "./source-place.ts";
 import { TrieConflict } from "./trie.ts";
 
@@ -17,13 +17,13 @@ export const changesInPlace = "changes a value of the state in place: make a new
  * function as the user wrote it. It only serves to find a file and a line for the message.
  */
 export function attempt<T>(name: string, author: unknown, run: () => T, parameters?: readonly Value[]): T {
-  enter(name);
+  enterCall(name);
   try {
     return run();
   } catch (error) {
     throw failureOf(error, name, author, parameters);
   } finally {
-    leave();
+    leaveCall();
   }
 }
 

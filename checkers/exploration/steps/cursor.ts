@@ -50,7 +50,7 @@ export class Cursor {
 
   constructor(packing: Packing, roots: readonly number[]) {
     this.ids = new Int32Array(packing.componentCount);
-    this.#words = new Int32Array(packing.words);
+    this.#words = new Int32Array(packing.wordCount);
     this.#packing = packing;
     this.#componentByBit = mapBitsToComponents(packing);
 
@@ -132,7 +132,7 @@ export class Cursor {
 
 /** For each bit of a packed state: the component whose field contains it. */
 function mapBitsToComponents(packing: Packing): Int32Array {
-  const componentByBit = new Int32Array(wordBits * packing.words);
+  const componentByBit = new Int32Array(wordBits * packing.wordCount);
   for (let component = 0; component < packing.componentCount; component++) {
     for (let bits = packing.fieldMask(component); bits !== 0; bits = withoutLowestBit(bits)) {
       componentByBit[wordBits * packing.wordOf(component) + lowestBit(bits)] = component;

@@ -4,10 +4,10 @@ import { EffectRecords } from "./effect-record.ts";
 import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
 
 /** What one evaluation of an action read and wrote, as components and ids. */
-export interface Evaluated {
+export interface EffectAccesses {
   readonly reads: readonly number[];
   readonly ids: readonly number[];
-  readonly written: readonly number[];
+  readonly writes: readonly number[];
   readonly writtenIds: readonly number[];
 }
 
@@ -68,15 +68,15 @@ export class Effects {
    * Adds an effect and returns its number. Throws PackingOutgrown if an id does not fit into its field;
    * nothing is added then.
    */
-  add(instance: number, { reads, ids, written, writtenIds }: Evaluated): number {
-    for (let i = 0; i < written.length; i++) {
-      if (!this.#packing.fits(written[i]!, writtenIds[i]!)) throw new PackingOutgrown();
+  add(instance: number, { reads, ids, writes, writtenIds }: EffectAccesses): number {
+    for (let i = 0; i < writes.length; i++) {
+      if (!this.#packing.fits(writes[i]!, writtenIds[i]!)) throw new PackingOutgrown();
     }
 
     const effect = this.count;
     this.#reads.append(reads, ids);
-    this.#writes.append(written, writtenIds);
-    this.#writeSets.push(written.reduce(extendWriteSet, this.#emptyWriteSet));
+    this.#writes.append(writes, writtenIds);
+    this.#writeSets.push(writes.reduce(extendWriteSet, this.#emptyWriteSet));
     this.#recordByEffect.push(this.#appendRecord(effect, instance));
     return effect;
   }
@@ -168,7 +168,7 @@ export class Effects {
   /** Replays an effect on a row in place, including the fingerprints. */
   replay(record: number, row: Row): void {
     const { records } = this;
-    const prints = this.#packing.words;
+    const prints = this.#packing.wordCount;
     const change = records.fingerprintChangeStart(record);
     for (let i = 0; i < this.#fingerprints.width; i++) row[prints + i]! ^= records.ints[change + i]!;
 

@@ -1,10 +1,10 @@
-import type { Account } from "../audit/budget.ts";
+import type { AuditReason } from "../audit/budget.ts";
 
 /**
  * How much a call of a model's function deserves an audit. It has done something for the `first` time, may
  * have `caught` an error, is `near` after a first, or has only read `new` values.
  */
-export type Urgency = Exclude<Account, "state" | "wide"> | "none";
+export type Urgency = Exclude<AuditReason, "state" | "wide"> | "none";
 
 /** This many calls after a function has done something for the first time are `near`. */
 const nearCalls = 32;
@@ -46,13 +46,13 @@ export class Firsts {
    * as firsts, too.
    */
   note(
-    { reads, written }: { readonly reads: readonly number[]; readonly written: readonly number[] },
+    { reads, writes }: { readonly reads: readonly number[]; readonly writes: readonly number[] },
     result: number,
   ): Urgency {
     this.#callCount++;
     const resultCount = ++this.#countByResult[result]!;
     const hasNewRead = markAll(this.#wasRead, reads);
-    const hasNewWrite = markAll(this.#wasWritten, written);
+    const hasNewWrite = markAll(this.#wasWritten, writes);
 
     if (resultCount === 1 || hasNewRead || hasNewWrite) {
       this.#lastNovelCall = this.#callCount;
@@ -89,15 +89,15 @@ export interface Suspect {
 export class Suspects {
   /** The position of the row that is being worked on. */
   row = 0;
-  readonly #all: Suspect[] = [];
+  readonly #suspects: Suspect[] = [];
 
   add(action: number, urgency: Urgency, reads: readonly number[]): void {
     if (urgency !== "none")
-      this.#all.push({ row: this.row, action, urgency, reads: urgency === "first" ? [...reads] : [] });
+      this.#suspects.push({ row: this.row, action, urgency, reads: urgency === "first" ? [...reads] : [] });
   }
 
   /** Hands out the suspects, also those that are added meanwhile, and forgets them. */
   *drain(): Generator<Suspect> {
-    while (this.#all.length > 0) yield* this.#all.splice(0);
+    while (this.#suspects.length > 0) yield* this.#suspects.splice(0);
   }
 }

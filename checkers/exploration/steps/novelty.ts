@@ -13,7 +13,7 @@ const samplesMax = 2 ** 18;
  */
 export class Novelty {
   readonly #samples: Set<number> = new Set();
-  #fresh = 0;
+  #newCombinations = 0;
 
   /** Notes the ids that a function has read. `owner` identifies the function and its parameters. */
   noteReads(owner: number, ids: readonly number[]): void {
@@ -24,13 +24,13 @@ export class Novelty {
     }
     if ((hash & (sampling - 1)) !== 0 || this.#samples.has(hash)) return;
     if (this.#samples.size < samplesMax) this.#samples.add(hash);
-    this.#fresh += sampling;
+    this.#newCombinations += sampling;
   }
 
   /** The number of new combinations since the last call. */
-  take(): number {
-    const fresh = this.#fresh;
-    this.#fresh = 0;
+  takeNewCount(): number {
+    const fresh = this.#newCombinations;
+    this.#newCombinations = 0;
     return fresh;
   }
 }
@@ -81,8 +81,8 @@ export class ActionNovelty {
     const callsPerState = this.#fixed + this.#sources * (1 + listsPerSource);
     const calls = Math.max(1, states * callsPerState);
     const steps = this.#steps;
-    const newSteps = this.#ofSteps.take();
-    const newOthers = this.#ofOtherCalls.take();
+    const newSteps = this.#ofSteps.takeNewCount();
+    const newOthers = this.#ofOtherCalls.takeNewCount();
     this.#steps = 0;
     if (newSteps + newOthers >= directShare * calls) return true;
     // Disabled calls often read the same values, so steps are counted separately.

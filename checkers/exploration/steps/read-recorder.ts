@@ -8,14 +8,14 @@ import {
 import { entriesOf, forEachTable, type Layout } from "../states/layout.ts";
 import type { Ids } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
-import { Tracked, type Tracker } from "./tracked-state.ts";
+import { TrackedObject, type Tracker } from "./tracked-state.ts";
 
 /**
  * Runs a model's functions on states and records which components (variables, or entries of tables) they read
- * and write. A state is given as the ids of its components' values. The function gets `Tracked` objects,
- * which call the methods of `Tracker`. The four lists hold the result until the next call.
+ * and write. A state is given as the ids of its components' values. The function gets `TrackedObject`
+ * objects, which call the methods of `Tracker`. The four lists hold the result until the next call.
  *
- * For `next.epoch[s1] = now.epoch[s2] + 1`, `reads` has the component epoch[s2], and `written` has epoch[s1].
+ * For `next.epoch[s1] = now.epoch[s2] + 1`, `reads` has the component epoch[s2], and `writes` has epoch[s1].
  * The engine can reuse that result in every state that has the same id for epoch[s2].
  *
  * The recorder also *refuses* two things, with a ModelError:
@@ -31,7 +31,7 @@ export class Recorder implements Tracker {
   readonly reads: number[] = [];
   readonly ids: number[] = [];
   /** The components that the last action wrote, and the ids of their new values. */
-  readonly written: number[] = [];
+  readonly writes: number[] = [];
   readonly writtenIds: number[] = [];
   /** Rises before and after each call, so that a tracked object notices if it outlives its call. */
   call = 0;
@@ -73,7 +73,7 @@ export class Recorder implements Tracker {
     this.#readableGhost = seesGhosts ? "all" : "none";
     this.#refusal = undefined;
     this.call++;
-    for (const list of [this.reads, this.ids, this.written, this.writtenIds]) empty(list);
+    for (const list of [this.reads, this.ids, this.writes, this.writtenIds]) empty(list);
 
     try {
       const result = run(this.trackState());
@@ -93,13 +93,13 @@ export class Recorder implements Tracker {
   }
 
   /**
-   * Evaluates an effect, and returns what it returns. Afterwards `written` and `writtenIds` say what it
+   * Evaluates an effect, and returns what it returns. Afterwards `writes` and `writtenIds` say what it
    * changed.
    */
-  take(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
+  evaluateEffect(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
     const seesGhosts = false;
     return this.evaluate(state, seesGhosts, (now) => {
-      const next = new Tracked(this.#layout.shape, this, "draft");
+      const next = new TrackedObject(this.#layout.shape, this, "draft");
       const result: unknown = action.effect(now, next.object, ...parameters);
       empty(this.#tables);
       // An action that takes a step returns nothing.
@@ -135,7 +135,7 @@ export class Recorder implements Tracker {
 
   /** One more state for the running call. Its ids begin at `offset`. */
   trackState(offset: number = 0): Now<unknown> {
-    return new Tracked(this.#layout.shape, this, "read-only", offset).object;
+    return new TrackedObject(this.#layout.shape, this, "read-only", offset).object;
   }
 
   /** The id at a position, which counts as read. */
@@ -156,7 +156,7 @@ export class Recorder implements Tracker {
   }
 
   write(component: number, value: Value): void {
-    this.written.push(component);
+    this.writes.push(component);
     this.writtenIds.push(this.idOf(component, value));
   }
 

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
  */
 
 /** A place in a file, as editors and terminals understand it: "models/lock.js:14:5". */
-export interface Place {
+export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -103,7 +103,7 @@ function locationOf(author: unknown): {
 const maps: Map<string, SourceMap | undefined> = new Map();
 
 /** Maps a place in a module that may have been bundled to its source file. Lines and columns count from 1. */
-function originalPlace(url: string, line: number, column: number): Place {
+function originalPlace(url: string, line: number, column: number): SourceLocation {
   if (!maps.has(url)) maps.set(url, inlineMapOf(url));
   const entry = maps.get(url)?.findEntry(line - 1, column - 1);
   return entry !== undefined && "originalSource" in entry

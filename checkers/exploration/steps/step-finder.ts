@@ -6,7 +6,7 @@ import type { Transitions } from "./transitions.ts";
 export interface Rows {
   readonly rows: Row;
   /** Where the first row begins, and the number of ints in a row. */
-  readonly first: number;
+  readonly firstOffset: number;
   readonly stride: number;
   readonly count: number;
 }
@@ -20,7 +20,7 @@ export interface Steps {
 
 /** One row, as `Rows`. */
 export function oneRow(row: Row): Rows {
-  return { rows: row, first: 0, stride: row.length, count: 1 };
+  return { rows: row, firstOffset: 0, stride: row.length, count: 1 };
 }
 
 /** Finds the enabled steps of rows. */
@@ -47,10 +47,10 @@ export class StepFinder implements Steps {
     return this;
   }
 
-  #findSteps({ rows, first, stride, count }: Rows, actions: "remembered" | "direct"): void {
+  #findSteps({ rows, firstOffset, stride, count }: Rows, actions: "remembered" | "direct"): void {
     const transitions = this.#transitions;
     for (let row = 0; row < count; row++) {
-      this.#rowStart = first + row * stride;
+      this.#rowStart = firstOffset + row * stride;
       transitions.suspects.row = row;
       if (actions === "direct") transitions.forEachDirectEffect(rows, this.#rowStart, this.#add);
       else transitions.forEachRememberedEffect(rows, this.#rowStart, this.#add);

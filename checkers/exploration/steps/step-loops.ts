@@ -62,7 +62,7 @@ export class SuccessorBatch {
     for (let step = 0; step < count; step++) {
       const record = effects[step]!;
       const rowStart = offsets[step]!;
-      const oldPrints = rowStart + packing.words;
+      const oldPrints = rowStart + packing.wordCount;
       const newPrints = step * width;
       const change = records.fingerprintChangeStart(record);
       for (let i = 0; i < width; i++) prints[newPrints + i] = rows[oldPrints + i]! ^ ints[change + i]!;
@@ -103,7 +103,7 @@ export class SuccessorBatch {
 
   /** Builds the rows of new states. Their steps must be those of the last `computeFingerprints`. */
   writeRows(parentRows: Row, { target, steps, stepOfRow }: NewStates): void {
-    const { rows, first, stride, count } = target;
+    const { rows, firstOffset, stride, count } = target;
     const { effects, offsets } = steps;
     const { width } = this.#fingerprints;
     const records = this.#records;
@@ -113,7 +113,7 @@ export class SuccessorBatch {
     for (let row = 0; row < count; row++) {
       const step = stepOfRow[row]!;
       const parentStart = offsets[step]!;
-      const rowStart = first + row * stride;
+      const rowStart = firstOffset + row * stride;
 
       for (let i = 0; i < words; i++) rows[rowStart + i] = parentRows[parentStart + i]!;
       records.applyPatches(effects[step]!, rows, rowStart);

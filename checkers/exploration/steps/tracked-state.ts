@@ -46,7 +46,7 @@ export interface Tracker {
   refuse(message: string): never;
 }
 
-/** The key under which a tracked object returns its `Tracked`. */
+/** The key under which a tracked object returns its `TrackedObject`. */
 const self: unique symbol = Symbol("tracked");
 
 /** Names that JavaScript itself looks up: when it awaits a value, and when it converts one to JSON. */
@@ -66,7 +66,7 @@ const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
  *
  * A shape says which keys a table has. The whole state is treated as a table, too.
  */
-export class Tracked {
+export class TrackedObject {
   readonly object: Record<string, Value>;
   readonly #shape: TableShape;
   readonly #tracker: Tracker;
@@ -88,11 +88,11 @@ export class Tracked {
     this.#offset = offset;
     this.#access = access;
 
-    const proxy = new Proxy(this, Tracked.#handler) as unknown as Record<string, Value>;
+    const proxy = new Proxy(this, TrackedObject.#handler) as unknown as Record<string, Value>;
     this.object = tracker.isClonable ? withAccessors(proxy, shape) : proxy;
   }
 
-  static readonly #handler: ProxyHandler<Tracked> = {
+  static readonly #handler: ProxyHandler<TrackedObject> = {
     get: (target, key) => target.#get(key),
     set: (target, key, value: Value) => target.#set(key, value),
     has: (target, key) => target.#has(key),
@@ -171,7 +171,7 @@ export class Tracked {
     }
 
     if (shape.kind === "entry") return this.#tracker.read(shape.component, this.#offset);
-    const table = new Tracked(shape, this.#tracker, this.#access, this.#offset);
+    const table = new TrackedObject(shape, this.#tracker, this.#access, this.#offset);
     return this.#keep(shape, table.object);
   }
 
@@ -272,8 +272,8 @@ function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): R
   return object;
 }
 
-function trackedOf(value: Value): Tracked | undefined {
-  return (value as { readonly [self]?: Tracked } | null)?.[self];
+function trackedOf(value: Value): TrackedObject | undefined {
+  return (value as { readonly [self]?: TrackedObject } | null)?.[self];
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   type ParametersOf,
   type Value,
 } from "../../../model/specification/index.ts";
-import { enter, leave } from "../../running-calls.ts";
+import { enterCall, leaveCall } from "../../running-calls.ts";
 import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing, Row } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
@@ -42,7 +42,7 @@ interface ParameterSource {
 interface ComputedLists {
   readonly reads: readonly number[];
   /** Always empty. `Firsts.note` expects it, because it also takes the calls of actions. */
-  readonly written: readonly number[];
+  readonly writes: readonly number[];
   readonly ids: readonly number[];
   readonly lists: readonly (readonly Value[])[];
 }
@@ -307,9 +307,9 @@ export class Transitions {
   #run(instance: number, mode: "remembered" | "direct"): number {
     const { action, actionIndex, parameters } = this.instances[instance]!;
     const recorder = this.#recorder;
-    enter(action.name);
+    enterCall(action.name);
     try {
-      const taken = isTaken(recorder.take(this.#ids, action, parameters));
+      const taken = isTaken(recorder.evaluateEffect(this.#ids, action, parameters));
       const leaf = taken ? encodeLeaf(this.effects.add(instance, recorder)) : disabledLeaf;
       if (mode === "remembered")
         this.#roots[instance] = this.#trie.insert(this.#roots[instance]!, recorder.reads, recorder.ids, leaf);
@@ -319,7 +319,7 @@ export class Transitions {
     } catch (error) {
       throw failureOf(error, action.name, action.effect, parameters);
     } finally {
-      leave();
+      leaveCall();
     }
   }
 
@@ -394,7 +394,7 @@ export class Transitions {
     const lists = recorder.evaluate(this.#ids, seesGhosts, (now) => untracked(listsOf(compute(now))));
     const result = {
       reads: recorder.reads.slice(),
-      written: none,
+      writes: none,
       ids: recorder.ids.slice(),
       lists: lists as ComputedLists["lists"],
     };

@@ -30,7 +30,7 @@ export class Coverage {
     this.#counts[start + 1]! += distinct;
   }
 
-  of(instance: number): StepCounts {
+  countsOf(instance: number): StepCounts {
     const start = countsPerInstance * instance;
     this.#ensureLength(start + countsPerInstance);
     return { generated: this.#counts[start]!, distinct: this.#counts[start + 1]! };

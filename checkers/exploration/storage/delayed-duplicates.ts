@@ -5,7 +5,7 @@ import type { Coverage } from "./coverage.ts";
 import type { Frontier } from "./frontier.ts";
 import type { ParentLinks } from "./parent-links.ts";
 import { RunReader, runFile, RunWriter } from "./spill.ts";
-import type { Visited } from "./visited.ts";
+import type { VisitedSet } from "./visited.ts";
 
 /*
  * Delayed duplicate detection (Stern & Dill 1998). If the table of visited states outgrows the memory, its
@@ -19,7 +19,7 @@ import type { Visited } from "./visited.ts";
 /** The parts of a search that know of a state. */
 export interface SpillState {
   readonly control: ControlBlock;
-  readonly visited: Visited;
+  readonly visited: VisitedSet;
   readonly frontier: Frontier;
   readonly coverage: Coverage;
   readonly parents: ParentLinks;

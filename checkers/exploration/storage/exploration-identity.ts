@@ -101,15 +101,15 @@ const internalFields: { readonly [field: string]: string } = {
 };
 
 /**
- * Throws InputError if the checkpoint in a directory, whose identity is `stored`, belongs to another
+ * Throws InputError if the checkpoint in a directory, whose identity is `storedIdentity`, belongs to another
  * exploration.
  */
 export function checkIdentity(
   directory: string,
-  stored: ExplorationIdentity,
+  storedIdentity: ExplorationIdentity,
   identity: ExplorationIdentity,
 ): void {
-  const before = stored as unknown as Record<string, unknown>;
+  const before = storedIdentity as unknown as Record<string, unknown>;
   for (const [field, value] of Object.entries(identity)) {
     if (isDeepStrictEqual(before[field], value)) continue;
     const what = internalFields[field] ?? field;

@@ -31,7 +31,7 @@ it("gives a worker its own chunks first, then the last of the others, each once"
   const chunks = [fill(one, 3), fill(other, 3), fill(one, 3), fill(other, 3), fill(one, 3)];
   expect(one.advance()).toBe(15);
   const order = [other, other, other, one, one, one, other];
-  expect(order.map((frontier) => frontier.take())).toEqual([
+  expect(order.map((frontier) => frontier.takeChunk())).toEqual([
     chunks[1],
     chunks[3],
     chunks[4],
@@ -47,11 +47,11 @@ it("counts the states that wait", () => {
   const first = fill(one, 3);
   fill(other, 4);
   one.advance();
-  expect(other.unexpanded).toBe(7);
-  expect(one.take()).toBe(first);
-  expect(other.unexpanded).toBe(4);
+  expect(other.unexpandedCount).toBe(7);
+  expect(one.takeChunk()).toBe(first);
+  expect(other.unexpandedCount).toBe(4);
   fill(one, 5);
-  expect(other.unexpanded).toBe(9);
+  expect(other.unexpandedCount).toBe(9);
 });
 
 it("divides a small level into chunks for all, and no others", () => {

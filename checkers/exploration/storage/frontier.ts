@@ -47,7 +47,7 @@ export interface FrontierOptions {
  *
  * A state is a *row* of ints. Its format is a *packing*, and its length a *stride*. A *chunk* is a block of
  * rows with one packing. A worker calls `allocate`, fills the chunk, and calls `publish`. In the next level,
- * some worker calls `take`, expands the chunk, and releases it to the `pool`.
+ * some worker calls `takeChunk`, expands the chunk, and releases it to the `pool`.
  *
  * A worker first takes the chunks that it filled itself. Then it takes the last ones of others (as in work
  * stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states, for which it
@@ -150,7 +150,7 @@ export class Frontier {
   }
 
   /** Takes the next chunk of the current level; undefined if all are taken. */
-  take(): number | undefined {
+  takeChunk(): number | undefined {
     const list = this.#currentList();
     const location = this.#control.withLock(() => this.#claimNext(list));
     return location === undefined ? undefined : this.#load(list, location);
@@ -232,7 +232,7 @@ export class Frontier {
   }
 
   /** The number of states that were found but not expanded. */
-  get unexpanded(): number {
+  get unexpandedCount(): number {
     const list = this.#currentList();
     let states = this.#control.nextLevelStates.value;
     for (let position = 0; position < list.length; position++) {

@@ -32,7 +32,7 @@ interface FingerprintBatch {
  * capacity: 0x80000000 is at home in the middle, whatever the size. So the table is nearly sorted. When it
  * grows, every home moves up, so the entries can be moved in place, from the end.
  */
-export class Visited {
+export class VisitedSet {
   /** Nobody needs this value. Storing it keeps V8 from removing the reads of `prefetch`. */
   prefetchSink = 0;
   readonly #control: ControlBlock;

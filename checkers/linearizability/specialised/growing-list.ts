@@ -30,7 +30,7 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
   let before: number | undefined;
   for (const read of reads) {
     const shown = shownBy(read).map((element) => JSON.stringify(element));
-    if (list.some((element, at) => element !== shown[at]))
+    if (list.some((element, index) => element !== shown[index]))
       return { verdict: "violated", involved: before === undefined ? [read] : [before, read] };
     for (const element of [...shown.slice(list.length), null])
       dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result: element, read });

@@ -119,7 +119,7 @@ test("the least number at or after a rank matches a linear scan", () => {
       added.push({ rank, number });
     }
     const from = draw(50);
-    expect(tree.least(from)).toBe(
+    expect(tree.minimumFrom(from)).toBe(
       Math.min(Infinity, ...added.filter((one) => one.rank >= from).map((one) => one.number)),
     );
   }

@@ -62,7 +62,7 @@ function assign(
  * An order of the values' operations, or operations that rule out every order; undefined if this can't be
  * decided.
  */
-export type Arranged =
+export type Arrangement =
   | { readonly order: readonly number[] }
   | { readonly involved: readonly number[] }
   | undefined;
@@ -79,7 +79,7 @@ export interface ContainerKind {
     values: readonly ValueLifetime[],
     empties: readonly number[],
     operations: readonly TimedOperation[],
-  ): Arranged;
+  ): Arrangement;
   deadlines(container: Container, operations: readonly TimedOperation[], kind: DeadlineKind): Deadlines;
 }
 
@@ -143,7 +143,7 @@ function decideWithOpenTakes(
   return withLikelyTakes?.verdict === "holds" ? withLikelyTakes : undefined;
 }
 
-function toDecision(arranged: Arranged): SpecialisedDecision | undefined {
+function toDecision(arranged: Arrangement): SpecialisedDecision | undefined {
   if (arranged === undefined) return undefined;
   return "order" in arranged ? { verdict: "holds", ...arranged } : { verdict: "violated", ...arranged };
 }
@@ -176,5 +176,5 @@ export function emptinessDeadlines(
     returns.add(kind === "likely" ? returned : call, returned);
   }
   // The deadline is the earliest return among the empty takes that come after the put.
-  return ({ putUntil }) => (putUntil === Infinity ? Infinity : returns.least(putUntil + 1));
+  return ({ putUntil }) => (putUntil === Infinity ? Infinity : returns.minimumFrom(putUntil + 1));
 }

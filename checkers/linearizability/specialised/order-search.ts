@@ -9,7 +9,7 @@ export interface Ordering<Step> {
   /** What may come next, the most promising first. */
   steps(): readonly Step[];
   /** Takes a step. Returns false and changes nothing if the step turns out to be impossible. */
-  take(step: Step): boolean;
+  tryStep(step: Step): boolean;
   /** Undoes the last step. */
   undo(): void;
   /** The steps taken, as a linearization that includes the operations whose order does not matter. */
@@ -72,7 +72,7 @@ function completeOrder<Step>(
         deadEnds.add(last.key);
         path.pop();
         if (path.length > 0) ordering.undo();
-      } else if (ordering.take(last.steps[last.next++] as Step)) {
+      } else if (ordering.tryStep(last.steps[last.next++] as Step)) {
         if (deadEnds.has(ordering.key)) ordering.undo();
         else path.push(node());
       }
@@ -86,6 +86,6 @@ function completeOrder<Step>(
 /** The same steps, with some moved by a place or two. */
 function shuffleSlightly<Step>(steps: readonly Step[], random: Random): readonly Step[] {
   if (steps.length < 2) return steps;
-  const places = new Map(steps.map((step, at) => [step, at + shuffleDistance * random.fraction()]));
+  const places = new Map(steps.map((step, index) => [step, index + shuffleDistance * random.fraction()]));
   return steps.toSorted((a, b) => places.get(a)! - places.get(b)!);
 }

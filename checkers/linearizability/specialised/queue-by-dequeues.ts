@@ -59,7 +59,7 @@ interface Step extends Choice {
  *     dequeue: b                    |---|
  *
  * This step puts `enqueue b` at rank 1 and the dequeue at rank 4. `enqueue a` must follow, and it can,
- * because its deadline is 2. Had it returned before `enqueue b` was called, `take` would refuse the step.
+ * because its deadline is 2. Had it returned before `enqueue b` was called, `tryStep` would refuse the step.
  */
 export class DequeueOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
@@ -146,13 +146,13 @@ export class DequeueOrder implements Ordering<Choice> {
   }
 
   /** Returns false, and changes nothing, if a remaining operation would miss its deadline. */
-  take(choice: Choice): boolean {
+  tryStep(choice: Choice): boolean {
     const step = this.#scheduleEarliest(choice);
     if (step.dequeueRank > this.#dequeues.deadline) return false;
 
     this.#path.push(step);
-    this.#poolOf(step.dequeue).take(step.dequeue);
-    if (step.enqueue !== undefined) this.#enqueues.take(step.enqueue);
+    this.#poolOf(step.dequeue).markDone(step.dequeue);
+    if (step.enqueue !== undefined) this.#enqueues.markDone(step.enqueue);
     if (step.enqueueRank <= this.#enqueues.deadline) return true;
 
     this.undo();

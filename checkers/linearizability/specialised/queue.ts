@@ -4,7 +4,7 @@ import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { Cuts } from "./cuts.ts";
 import {
-  type Arranged,
+  type Arrangement,
   type ContainerKind,
   decideContainer,
   type Deadlines,
@@ -53,11 +53,11 @@ const queue: ContainerKind = { put: "enqueue", take: "dequeue", arrange: arrange
  * An order of the values, or operations that rule out every order; undefined if this algorithm can't decide.
  */
 function arrangeQueue(
-  all: readonly ValueLifetime[],
+  allLifetimes: readonly ValueLifetime[],
   empties: readonly number[],
   operations: readonly TimedOperation[],
-): Arranged {
-  const values = withoutBlockedTakes(all, operations);
+): Arrangement {
+  const values = withoutBlockedTakes(allLifetimes, operations);
   const involved = findFifoViolation(values);
   if (involved !== undefined) return { involved };
   const cuts = emptyCuts(values, empties, operations);
@@ -81,7 +81,7 @@ function deadlines(
   }
 
   const emptinessDeadlineOf = emptinessDeadlines(empties, operations, kind);
-  return (value) => Math.min(takeEndsByPutStart.least(value.putUntil + 1), emptinessDeadlineOf(value));
+  return (value) => Math.min(takeEndsByPutStart.minimumFrom(value.putUntil + 1), emptinessDeadlineOf(value));
 }
 
 /** An unanswered take can't have removed a value that is behind one that stays. */

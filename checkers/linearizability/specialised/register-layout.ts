@@ -88,28 +88,33 @@ function splitIntoLevels(
   history: readonly TimedOperation[],
 ): RegisterLevel[] | undefined {
   const levels: RegisterLevel[] = [];
-  const open: RegisterOperation[] = [];
+  const openOperations: RegisterOperation[] = [];
   const freeBits = Array.from({ length: 32 }, (_, position) => 1 << position).reverse();
 
   const endLevel = (calledCount: number): void => {
-    const completing = open[0]!;
-    levels.push({ completing, open: open.slice(), casBits: casBitsOf(open), calledCount });
-    open.shift();
+    const completing = openOperations[0]!;
+    levels.push({
+      completing,
+      open: openOperations.slice(),
+      casBits: casBitsOf(openOperations),
+      calledCount,
+    });
+    openOperations.shift();
     freeBits.push(completing.bit);
   };
 
   for (const operation of operations) {
     const { call } = history[operation.index]!;
-    while (open.length > 0 && open[0]!.return < call) endLevel(operation.index);
+    while (openOperations.length > 0 && openOperations[0]!.return < call) endLevel(operation.index);
     if (!isAnswered(operation)) continue;
 
     const bit = freeBits.pop();
     if (bit === undefined) return undefined;
     operation.bit = bit;
-    insertByReturn(open, operation);
+    insertByReturn(openOperations, operation);
   }
 
-  while (open.length > 0) endLevel(operations.length);
+  while (openOperations.length > 0) endLevel(operations.length);
   return levels;
 }
 

@@ -33,7 +33,9 @@ export function usefulMoves(
 
   const addWriteOf = (value: number): void => {
     // An open write is preferred, because an unanswered one can still be used later.
-    const openWrite = level.open.find((each) => isUsableWrite(from, each) && each.newValue === value);
+    const openWrite = level.open.find(
+      (operation) => isUsableWrite(from, operation) && operation.newValue === value,
+    );
     const write = openWrite ?? uses.findWrite(from.used, level, value);
     if (write !== undefined) moves.push(write);
   };

@@ -150,8 +150,8 @@ export class RegisterSearch {
     };
   }
 
-  #visit(reached: RegisterConfiguration, parent: number, move: number): void {
-    const configuration = this.#passCompletions(reached);
+  #visit(reachedConfiguration: RegisterConfiguration, parent: number, move: number): void {
+    const configuration = this.#passCompletions(reachedConfiguration);
     if (!this.#isDominated(configuration)) this.#visited.add(configuration, parent, move);
   }
 

@@ -82,9 +82,9 @@ export class Uses {
   #findUnused(
     chain: number,
     level: RegisterLevel,
-    wanted: OperationClass | undefined,
+    wantedClass: OperationClass | undefined,
   ): RegisterOperation | undefined {
-    const nextMember = wanted?.members[this.#countUses(chain, wanted)];
+    const nextMember = wantedClass?.members[this.#countUses(chain, wantedClass)];
     const isCalled = nextMember !== undefined && nextMember.index < level.calledCount;
     return isCalled ? nextMember : undefined;
   }

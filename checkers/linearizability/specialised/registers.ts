@@ -75,8 +75,8 @@ function decideRegister(
   return orderClusters(clusters, stages);
 }
 
-function violation(involved: readonly RegisterAccess[]): SpecialisedDecision {
-  return { verdict: "violated", involved: involved.map(({ index }) => index) };
+function violation(involvedAccess: readonly RegisterAccess[]): SpecialisedDecision {
+  return { verdict: "violated", involved: involvedAccess.map(({ index }) => index) };
 }
 
 /** Two cas operations that have found the same value. It was written once, so only one of them can have. */
@@ -119,8 +119,8 @@ function findInversion(order: readonly RegisterAccess[]): RegisterAccess[] | und
 }
 
 function clusterOf(order: readonly RegisterAccess[], { isInitial }: { isInitial: boolean }): Cluster {
-  const firstReturning = order.reduce((first, each) => (each.return < first.return ? each : first));
-  const lastCalled = order.reduce((last, each) => (each.call > last.call ? each : last));
+  const firstReturning = order.reduce((first, access) => (access.return < first.return ? access : first));
+  const lastCalled = order.reduce((last, access) => (access.call > last.call ? access : last));
   const firstReturn = isInitial ? rankBeforeAll : firstReturning.return;
   return { order, firstReturning, lastCalled, firstReturn, lastCall: lastCalled.call };
 }

@@ -136,7 +136,7 @@ export class Remaining {
     return candidates;
   }
 
-  take(operation: number): void {
+  markDone(operation: number): void {
     const item = this.#itemsByIndex[operation]!;
     item.isTaken = true;
     this.#takenPositions.add(item.positionByReturn);

@@ -176,6 +176,6 @@ function precedes(first: Access, second: Access): boolean {
   return first.return < second.call;
 }
 
-function violation(...involved: Access[]): SpecialisedDecision {
-  return { verdict: "violated", involved: involved.map(({ index }) => index) };
+function violation(...involvedAccess: Access[]): SpecialisedDecision {
+  return { verdict: "violated", involved: involvedAccess.map(({ index }) => index) };
 }

@@ -3,23 +3,23 @@
  * 1994). Such a tree answers questions about prefixes, so the ranks are stored in reverse.
  */
 export class SuffixMinimum {
-  readonly #least: Float64Array;
+  readonly #minimums: Float64Array;
 
   /** For ranks below `end`. */
   constructor(end: number) {
-    this.#least = new Float64Array(end + 1).fill(Infinity);
+    this.#minimums = new Float64Array(end + 1).fill(Infinity);
   }
 
   add(rank: number, number: number): void {
-    for (let at = this.#least.length - 1 - rank; at < this.#least.length; at += at & -at)
-      this.#least[at] = Math.min(this.#least[at]!, number);
+    for (let at = this.#minimums.length - 1 - rank; at < this.#minimums.length; at += at & -at)
+      this.#minimums[at] = Math.min(this.#minimums[at]!, number);
   }
 
   /** The least number at or after this rank; Infinity if there is none. */
-  least(rank: number): number {
+  minimumFrom(rank: number): number {
     let least = Infinity;
-    for (let at = this.#least.length - 1 - rank; at > 0; at -= at & -at)
-      least = Math.min(least, this.#least[at]!);
+    for (let at = this.#minimums.length - 1 - rank; at > 0; at -= at & -at)
+      least = Math.min(least, this.#minimums[at]!);
     return least;
   }
 }

@@ -117,7 +117,7 @@ export class ElectionRecorder {
     if (!isWrite(request)) return this.#server.respond(request as never, session);
     const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
     const response = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
-    this.#leader.applied(this.#zxid);
+    this.#leader.onApplied(this.#zxid);
     return response;
   }
 }

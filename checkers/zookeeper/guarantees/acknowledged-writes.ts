@@ -26,21 +26,24 @@ const unknownServer = "";
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later responses. */
-export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonly LostWrite[]): Verdict {
-  const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
+export function checkAcknowledgedWrites(
+  history: ZookeeperHistory,
+  lostWrites: readonly LostWrite[],
+): Verdict {
+  const writes = history.writesWithZxid.filter(({ outcome }) => outcome === "ok").length;
   const common = {
     name: "acknowledged-writes",
     meaning: "A write that was acknowledged, or that somebody has read, is never lost.",
-    findings: lost.map((loss) => toFinding(reportLoss(loss, history))),
+    findings: lostWrites.map((loss) => toFinding(reportLoss(loss, history))),
     coverage: { examined: writes, skipped: 0 },
   };
 
-  const everywhere = lost.filter((loss) => isLostEverywhere(loss, history));
-  const counts = { checked: writes, violations: lost.length, "lost everywhere": everywhere.length };
-  if (writes === 0 && lost.length === 0)
+  const everywhere = lostWrites.filter((loss) => isLostEverywhere(loss, history));
+  const counts = { checked: writes, violations: lostWrites.length, "lost everywhere": everywhere.length };
+  if (writes === 0 && lostWrites.length === 0)
     return { ...common, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   // The sentence is about the writes that are lost everywhere, if there are any.
-  const gravest = everywhere.length > 0 ? everywhere : lost;
+  const gravest = everywhere.length > 0 ? everywhere : lostWrites;
   const [first] = gravest;
   if (first === undefined) {
     const detail = `no acknowledged write was lost: ${plural(writes, "write")}`;
@@ -48,10 +51,10 @@ export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonl
   }
 
   const others = gravest.slice(1).map((loss) => lossDetails(loss, history));
-  const detail = describeLosses(lossDetails(first, history), others, lost.length - gravest.length);
-  const evidence: Json = lost.slice(0, evidenceMax).map((loss) => ({
+  const detail = describeLosses(lossDetails(first, history), others, lostWrites.length - gravest.length);
+  const evidence: Json = lostWrites.slice(0, evidenceMax).map((loss) => ({
     write: describeWrite(loss.write),
-    zxid: loss.write.exact ? hexZxid(loss.write.zxid) : null,
+    zxid: loss.write.isZxidExact ? hexZxid(loss.write.zxid) : null,
     events: [loss.write.step.invokedAt, loss.write.knownAt],
     missingFrom: loss.first.completedAt,
     missingOn: [...loss.missing.keys()],
@@ -67,8 +70,8 @@ export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonl
   };
 }
 
-function lossDetails(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
-  const { write, first, missing, isReplaced } = lost;
+function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss {
+  const { write, first, missing, isReplaced } = lostWrite;
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   return {
     write: { kind: write.kind, path: write.path, data: write.data },
@@ -76,8 +79,10 @@ function lossDetails(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
     isAcknowledged: write.step.isAnswered,
     sentNs: history.events.timeAt(write.step.invokedAt),
     knownNs: history.events.timeAt(write.knownAt),
-    missingNs: history.events.timeAt(missingSince(lost).completedAt),
-    missingOn: isLostEverywhere(lost, history) ? "all" : servers.filter((server) => server !== unknownServer),
+    missingNs: history.events.timeAt(missingSince(lostWrite).completedAt),
+    missingOn: isLostEverywhere(lostWrite, history)
+      ? "all"
+      : servers.filter((server) => server !== unknownServer),
     isHealed: missing.size === 0 && !isReplaced,
   };
 }
@@ -104,17 +109,17 @@ function missingSince({ first, missing }: LostWrite): Step {
  * The evidence is the write, the response that acknowledges it, and the first response of each server that
  * lacks it.
  */
-function reportLoss(lost: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
-  const { write, first, missing, lacking } = lost;
-  const isGone = isLostEverywhere(lost, history);
+function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
+  const { write, first, missing, lacking } = lostWrite;
+  const isGone = isLostEverywhere(lostWrite, history);
   const known = new EventReference(history.events, write.knownAt);
   const responses = [first, ...missing.values()].flatMap((step) => [step.invocation, step.reply]);
   const common = {
-    details: lossDetails(lost, history),
+    details: lossDetails(lostWrite, history),
     at: first.reply,
     with: [write.step.invocation, write.step.completion, known, ...responses],
     path: write.path,
-    zxid: write.exact ? write.zxid : undefined,
+    zxid: write.isZxidExact ? write.zxid : undefined,
   };
   if (!write.step.isAnswered) {
     const blame = blameOneOf([first.server, ...lacking, known.read().server]);

@@ -25,10 +25,10 @@ export class ClientOrderCheck {
   readonly #last = new Map<string, Step>();
   /** The acknowledged writes of sessions in which an unanswered write took effect. */
   readonly #bySession: ReadonlyMap<string, Step[]>;
-  readonly #happened: readonly AppliedWrite[];
+  readonly #appliedWrites: readonly AppliedWrite[];
 
   constructor(happened: readonly AppliedWrite[]) {
-    this.#happened = happened;
+    this.#appliedWrites = happened;
     this.#bySession = new Map(happened.map(({ candidate }) => [candidate.step.session, []]));
   }
 
@@ -53,7 +53,7 @@ export class ClientOrderCheck {
   /** Call it after all steps have been seen. */
   checkUnanswered(): void {
     const byOwner = new Map<string, LaterWrites>();
-    for (const { candidate, zxid } of this.#happened) {
+    for (const { candidate, zxid } of this.#appliedWrites) {
       const { session, invokedAt } = candidate.step;
       this.guarantee.checked();
       let writes = byOwner.get(session);

@@ -18,9 +18,9 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     "After all faults and writes have ended, all servers return the same data.",
   );
   for (const readByServer of groupFinalReads(history.steps)) {
-    const [first, ...others] = readByServer.values();
+    const [first, ...otherSteps] = readByServer.values();
     if (first === undefined) continue;
-    for (const other of others) {
+    for (const other of otherSteps) {
       guarantee.checked();
       const difference = compareReads(first, other);
       if (difference === undefined) continue;

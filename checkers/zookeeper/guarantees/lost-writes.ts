@@ -102,7 +102,7 @@ class LostWritesSearch {
     this.#history = history;
     this.#replay = replay;
     this.#writes = writes;
-    this.#placedSteps = new Set(replay.happened.map(({ candidate }) => candidate.step));
+    this.#placedSteps = new Set(replay.inferredWrites.map(({ candidate }) => candidate.step));
     for (const { step, path } of replay.contradictions) {
       this.#suspectPaths.add(path);
       if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
@@ -162,7 +162,7 @@ class LostWritesSearch {
     while (position >= 0) {
       const write = writes[position]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
-      const effect = write.exact ? effectIn(stat, write) : "unknown";
+      const effect = write.isZxidExact ? effectIn(stat, write) : "unknown";
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
       if (effect === "replaced") this.#markMissing(write, step).isReplaced = true;
@@ -224,7 +224,7 @@ class LostWritesSearch {
   #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, afterZxid: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
     return candidates.some(
-      (candidate) => !this.#placedSteps.has(candidate.step) && candidate.below > afterZxid,
+      (candidate) => !this.#placedSteps.has(candidate.step) && candidate.nextWriteZxid > afterZxid,
     );
   }
 

@@ -34,7 +34,7 @@ export class FutureCheck {
     const newestBefore = newestReplies.reads.cursor();
     this.visit = (step) => {
       if (!step.isAnswered || step.zxid <= 0) return;
-      if (step.hasPosition) {
+      if (step.hasOwnZxid) {
         const reader = newestBefore(step.invokedAt);
         guarantee.checked();
         if (reader !== undefined && reader.zxid >= step.zxid) {

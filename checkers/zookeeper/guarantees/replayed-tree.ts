@@ -103,8 +103,8 @@ export function countCases(
   { reads, writes, multi, ephemerals }: TreeGuarantees,
 ): void {
   if (step.readsTree && step.isAnswered) countRead(step, floor, reads);
-  if (step.op === "multi" && step.hasPosition) multi.checked();
-  if (step.hasPosition && !isPredictable(step)) writes.notChecked("a quota or a setting has refused them");
+  if (step.op === "multi" && step.hasOwnZxid) multi.checked();
+  if (step.hasOwnZxid && !isPredictable(step)) writes.notChecked("a quota or a setting has refused them");
   if (step.outcome === "ok") countEphemerals(step, ephemerals);
 }
 
@@ -146,13 +146,13 @@ export interface TreeGuarantees {
 /** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
 function observedMultiParts(
   steps: readonly Step[],
-  acknowledged: WritesByZxid,
+  acknowledgedZxid: WritesByZxid,
 ): ReadonlyMap<Zxid, ReadonlySet<string>> {
   const shownMultiParts = new Map<Zxid, Set<string>>();
   for (const step of steps) {
     if (step.isWrite || step.outcome !== "ok") continue;
     forEachStat(step, (path, stat) => {
-      if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
+      if (acknowledgedZxid.at(stat.mzxid)?.op !== "multi") return;
       getOrCreate(shownMultiParts, stat.mzxid, () => new Set()).add(path);
     });
   }
@@ -165,15 +165,16 @@ function observedMultiParts(
  */
 function selectChecks(
   { step, path, because, ephemeralOwner }: Contradiction,
-  all: TreeGuarantees,
+  allGuarantees: TreeGuarantees,
   shownMultiParts: ReadonlyMap<Zxid, ReadonlySet<string>>,
 ): GuaranteeCheck[] {
-  const broken = [step.isWrite ? all.writes : all.reads];
+  const brokenChecks = [step.isWrite ? allGuarantees.writes : allGuarantees.reads];
   // A multi is not atomic if this part of it is missing, and a read has shown another part.
   const shownParts = because?.op === "multi" ? [...(shownMultiParts.get(because.zxid) ?? [])] : [];
-  if (step.op === "multi" || shownParts.some((other) => other !== path)) broken.push(all.multi);
-  if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
-  return broken;
+  if (step.op === "multi" || shownParts.some((other) => other !== path))
+    brokenChecks.push(allGuarantees.multi);
+  if (ephemeralOwner !== undefined) brokenChecks.push(allGuarantees.ephemerals);
+  return brokenChecks;
 }
 
 function reportContradiction({ kind, step, path, expected, found, because }: Contradiction): BrokenGuarantee {

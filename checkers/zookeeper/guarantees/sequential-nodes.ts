@@ -14,7 +14,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
 /** A sequential node with its number. */
-interface Numbered {
+interface NumberedZnode {
   readonly step: Step;
   readonly path: string;
   readonly number: number;
@@ -30,7 +30,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     "sequential-nodes",
     "Each sequential znode gets a greater number than its siblings before it.",
   );
-  const byParent = new Map<string, Numbered[]>();
+  const byParent = new Map<string, NumberedZnode[]>();
   const addNode = (step: Step, requested: string, path: string): void => {
     const parent = parentPath(path);
     // A parent that was deleted and created again starts from 0 again.
@@ -55,7 +55,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
 
   history.steps.forEach((step) => {
     if (step.outcome !== "ok") return;
-    if (step.createsSequential) addNode(step, step.path, step.created);
+    if (step.createsSequential) addNode(step, step.path, step.createdPath);
     step.results?.forEach((result, i) => {
       const request = step.operations[i];
       if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
@@ -71,7 +71,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
 }
 
-function checkUnique(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+function checkUnique(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
   const first = new Map<number, Step>();
   for (const { step, path, number } of siblings) {
     const other = first.get(number);
@@ -96,7 +96,7 @@ function isLess(number: number, other: number): boolean {
 }
 
 /** The numbers grow in the order of the zxids. The creates of one multi are not compared. */
-function checkGrowingByZxid(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+function checkGrowingByZxid(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
   const byZxid = siblings.filter(({ step }) => hasZxid(step)).sort((a, b) => a.step.zxid - b.step.zxid);
   byZxid.forEach(({ step, path, number }, i) => {
     const before = byZxid[i - 1];
@@ -116,13 +116,13 @@ function checkGrowingByZxid(siblings: readonly Numbered[], guarantee: GuaranteeC
  * No create gets a lower number than the `greatest` that was acknowledged before it began. `siblings` are in
  * the order of their invocations, so one pass over the completions keeps `greatest` up to date.
  */
-function checkGrowingInTime(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+function checkGrowingInTime(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {
   const byCompletion = [...siblings].sort((a, b) => a.step.completedAt - b.step.completedAt);
-  let greatest: Numbered | undefined;
+  let greatest: NumberedZnode | undefined;
   let next = 0;
   for (const { step, path, number } of siblings) {
     for (; next < byCompletion.length; next++) {
-      const other = byCompletion[next] as Numbered;
+      const other = byCompletion[next] as NumberedZnode;
       if (other.step.completedAt > step.invokedAt) break;
       if (greatest === undefined || countFrom(greatest.number, other.number) > 0) greatest = other;
     }

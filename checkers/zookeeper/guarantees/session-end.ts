@@ -49,7 +49,7 @@ export class SessionEndCheck {
   /** The sessions that a client tried to close, with or without success. */
   readonly #askedToClose = new Set<string>();
   /** The sessions whose client was told that they had expired. */
-  readonly #expired = new Set<string>();
+  readonly #expiredSessions = new Set<string>();
   /** By session: the connections that opened it, without those that resumed it. */
   readonly #openings = new Map<string, Opening[]>();
   readonly #events: RecordedEvents;
@@ -67,13 +67,13 @@ export class SessionEndCheck {
       const { f, session } = event;
       if (f === "connect") {
         if (event.resumed) continue;
-        const known = this.#openings.get(session);
+        const knownOpenings = this.#openings.get(session);
         const opening = { index, timeoutMs: event.timeoutMs };
-        if (known === undefined) this.#openings.set(session, [opening]);
-        else known.push(opening);
+        if (knownOpenings === undefined) this.#openings.set(session, [opening]);
+        else knownOpenings.push(opening);
       } else if (f === "session-expired" && !this.#endedAt.has(session)) {
         this.#endedAt.set(session, index);
-        this.#expired.add(session);
+        this.#expiredSessions.add(session);
       }
     }
   }
@@ -111,7 +111,7 @@ export class SessionEndCheck {
     this.guarantee.checked(this.#endedAt.size + expiries.length);
     const slackNs = (options.expirySlackMs ?? expirySlackMsDefault) * nsPerMs;
     for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
-    for (const session of this.#expired)
+    for (const session of this.#expiredSessions)
       this.#checkExpiry(session, this.#endedAt.get(session) as number, slackNs);
   }
 

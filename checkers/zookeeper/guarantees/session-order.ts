@@ -34,33 +34,33 @@ export class SessionOrderCheck {
       return;
     }
     // A write has a position if its zxid is that of its own transaction.
-    if (step.isWrite && !step.hasPosition) return;
+    if (step.isWrite && !step.hasOwnZxid) return;
 
-    const newest = this.#newest.get(step.session);
-    if (newest !== undefined) this.#checkPair(newest, step);
+    const newestStep = this.#newest.get(step.session);
+    if (newestStep !== undefined) this.#checkPair(newestStep, step);
     // A stale reply does not lower the bar for the next one.
-    if (newest === undefined || !goesBack(newest, step)) this.#newest.set(step.session, step);
+    if (newestStep === undefined || !goesBack(newestStep, step)) this.#newest.set(step.session, step);
   };
 
-  #checkPair(earlier: Step, later: Step): void {
-    const areServersKnown = earlier.server !== "" && later.server !== "";
-    const hasMoved = areServersKnown && earlier.server !== later.server;
+  #checkPair(earlierStep: Step, laterStep: Step): void {
+    const areServersKnown = earlierStep.server !== "" && laterStep.server !== "";
+    const hasMoved = areServersKnown && earlierStep.server !== laterStep.server;
     const guarantee = hasMoved ? this.acrossServers : this.sameServer;
     guarantee.checked();
-    if (!goesBack(earlier, later)) return;
+    if (!goesBack(earlierStep, laterStep)) return;
     guarantee.broken({
       kind: hasMoved ? "stale-after-move" : "session-goes-back",
-      details: { session: later.session, earlier: referTo(earlier), later: referTo(later) },
-      at: later.reply,
-      with: [earlier.invocation, earlier.completion, later.invocation],
-      blame: blameFor(later),
+      details: { session: laterStep.session, earlier: referTo(earlierStep), later: referTo(laterStep) },
+      at: laterStep.reply,
+      with: [earlierStep.invocation, earlierStep.completion, laterStep.invocation],
+      blame: blameFor(laterStep),
     });
   }
 }
 
 /** A read may repeat the last zxid. A write is a new transaction, so it needs a higher one. */
-function goesBack(earlier: Step, later: Step): boolean {
-  return later.hasPosition ? later.zxid <= earlier.zxid : later.zxid < earlier.zxid;
+function goesBack(earlierStep: Step, laterStep: Step): boolean {
+  return laterStep.hasOwnZxid ? laterStep.zxid <= earlierStep.zxid : laterStep.zxid < earlierStep.zxid;
 }
 
 /**

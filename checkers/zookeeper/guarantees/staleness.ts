@@ -42,17 +42,17 @@ export class StalenessCheck {
   /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
     if (!step.readsTree || step.outcome !== "ok" || step.zxid <= 0 || step.syncedSince !== undefined) return;
-    const missed = this.#newestReplies.writes.firstAbove(step.zxid);
-    const isStale = missed !== undefined && missed.completedAt < step.invokedAt;
-    const ms = isStale ? this.#nsBetween(missed.completedAt, step.invokedAt) / nsPerMs : 0;
+    const missedStep = this.#newestReplies.writes.firstAbove(step.zxid);
+    const isStale = missedStep !== undefined && missedStep.completedAt < step.invokedAt;
+    const ms = isStale ? this.#nsBetween(missedStep.completedAt, step.invokedAt) / nsPerMs : 0;
     this.#ages.push(ms);
     this.#guarantee.checked();
     if (isStale && ms > this.#boundMs)
       this.#guarantee.broken({
         kind: "stale-read",
-        details: { read: referTo(step), missed: referTo(missed), ageMs: ms, boundMs: this.#boundMs },
+        details: { read: referTo(step), missed: referTo(missedStep), ageMs: ms, boundMs: this.#boundMs },
         at: step.reply,
-        with: [missed.reply, step.invocation],
+        with: [missedStep.reply, step.invocation],
       });
   };
 

@@ -16,18 +16,18 @@ import { referTo } from "./describe.ts";
  * own epoch. The history does not say who led, but of two servers in one epoch, one is a follower.
  */
 export function checkSyncedReads({
-  synced: reads,
+  syncedReads: reads,
   newestReplies,
-}: Pick<ZookeeperHistory, "synced" | "newestReplies">): Verdict {
+}: Pick<ZookeeperHistory, "syncedReads" | "newestReplies">): Verdict {
   const guarantee = new GuaranteeCheck(
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
   );
-  const checked = reads.filter(
+  const checkedSteps = reads.filter(
     (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
-  guarantee.checked(checked.length);
-  const stale = checked.flatMap((step): StaleRead[] => {
+  guarantee.checked(checkedSteps.length);
+  const stale = checkedSteps.flatMap((step): StaleRead[] => {
     const missed = newestReplies.writes.before(step.syncedSince!);
     return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
   });
@@ -37,9 +37,9 @@ export function checkSyncedReads({
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   return {
     ...verdict,
-    detail: verdict.verdict === "holds" ? describeLegal(checked.length, stale) : verdict.detail,
+    detail: verdict.verdict === "holds" ? describeLegal(checkedSteps.length, stale) : verdict.detail,
     findings: [...verdict.findings!, ...stale.filter(isDeposed).map(warningAbout)],
-    counts: { synced: checked.length, "stale-sync": stale.length },
+    counts: { synced: checkedSteps.length, "stale-sync": stale.length },
   };
 }
 

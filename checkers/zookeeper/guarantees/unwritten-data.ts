@@ -26,13 +26,13 @@ export interface UnwrittenData {
 export function findUnwrittenData({
   steps,
   creates,
-  positioned,
+  writesWithZxid,
   floor,
 }: ZookeeperHistory): readonly UnwrittenData[] {
   const written = new WrittenData(steps.flatMap(requestsOf));
-  const createdAt = new Map(creates.map(({ created, zxid }) => [created, zxid]));
+  const createdAt = new Map(creates.map(({ createdPath, zxid }) => [createdPath, zxid]));
   const acknowledged = groupBy(
-    positioned.filter(({ outcome }) => outcome === "ok"),
+    writesWithZxid.filter(({ outcome }) => outcome === "ok"),
     ({ zxid }) => zxid,
   );
 
@@ -48,8 +48,8 @@ export function findUnwrittenData({
   /** A server sets data and mzxid together. So if the write with that zxid is known, only its data count. */
   const hasWrittenData = ({ path, stat, dataRead }: Step): boolean => {
     const writesAtMzxid = (stat && acknowledged.get(stat.mzxid)) ?? [];
-    const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(requestsOf)).at(path);
-    const candidates = dataAtMzxid.length > 0 ? dataAtMzxid : written.at(path);
+    const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(requestsOf)).forPath(path);
+    const candidates = dataAtMzxid.length > 0 ? dataAtMzxid : written.forPath(path);
     return candidates.some((data) => data.has(dataRead ?? ""));
   };
 
@@ -60,7 +60,7 @@ export function findUnwrittenData({
     if (dataRead !== undefined) return hasWrittenData(step) ? [] : [{ step, path }];
     return children
       .map((name) => ({ step, path: childPath(path, name) }))
-      .filter((child) => written.at(child.path).length === 0);
+      .filter((child) => written.forPath(child.path).length === 0);
   });
 }
 
@@ -102,7 +102,7 @@ class WrittenData {
   }
 
   /** The data of the requests that can have written this znode. */
-  at(path: string): readonly ReadonlySet<string>[] {
+  forPath(path: string): readonly ReadonlySet<string>[] {
     const numbered = requestedNames(path).map((prefix) => this.#byPrefix.get(prefix));
     return [this.#byPath.get(path), ...numbered].filter((data) => data !== undefined);
   }

@@ -12,7 +12,7 @@ import { referTo } from "./describe.ts";
  */
 export function writeOrderVisitor(
   { newestReplies }: Pick<ZookeeperHistory, "newestReplies">,
-  acknowledged: WritesByZxid,
+  acknowledgedZxid: WritesByZxid,
   guarantee: GuaranteeCheck,
 ): StepVisitor {
   const newestBefore = newestReplies.writes.cursor();
@@ -28,9 +28,9 @@ export function writeOrderVisitor(
         blame: unknownBlame,
       });
     }
-    const other = acknowledged.at(step.zxid);
+    const other = acknowledgedZxid.at(step.zxid);
     if (other !== undefined && other !== step) {
-      // Of two writes at one zxid, `acknowledged` has the one that was answered later.
+      // Of two writes at one zxid, `acknowledgedZxid` has the one that was answered later.
       guarantee.broken({
         kind: "repeated-zxid",
         details: { write: referTo(step), other: referTo(other) },

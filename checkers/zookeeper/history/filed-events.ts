@@ -35,9 +35,9 @@ export class FiledEvents implements RecordedEvents {
     try {
       event = parseExactJson(this.#read(line)) as Event;
     } catch (error) {
-      throw this.#changed(index, error);
+      throw this.#fileChangedError(index, error);
     }
-    if (event.index !== index) throw this.#changed(index);
+    if (event.index !== index) throw this.#fileChangedError(index);
     return { ...event, time: this.timeAt(index) };
   }
 
@@ -68,7 +68,7 @@ export class FiledEvents implements RecordedEvents {
     }
   }
 
-  #changed(index: number, cause?: unknown): OperationError {
+  #fileChangedError(index: number, cause?: unknown): OperationError {
     return new OperationError(
       "changed",
       `${this.#file} was changed while it was checked: event ${index} is no longer where it was read`,

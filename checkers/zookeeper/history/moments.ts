@@ -20,15 +20,15 @@ export function* inOrderOfEvents(
   invoked: readonly Step[] = [],
 ): Generator<HistoryMoment> {
   // Sorted backwards, so that `pop` gives the next one to merge with the responses.
-  const others: HistoryMoment[] = [
+  const otherMoments: HistoryMoment[] = [
     ...invoked.map((step) => ({ index: step.invokedAt, invoked: step })),
     ...otherResponses.map((other) => ({ index: other.index, other })),
     ...watches.map((watch) => ({ index: watch.index, watch })),
     ...sessions.map(({ index, event }) => ({ index, sessionEvent: event })),
   ].sort((a, b) => b.index - a.index);
   for (const step of answered) {
-    while ((others.at(-1)?.index ?? Infinity) < step.completedAt) yield others.pop()!;
+    while ((otherMoments.at(-1)?.index ?? Infinity) < step.completedAt) yield otherMoments.pop()!;
     yield { index: step.completedAt, answered: step };
   }
-  yield* others.reverse();
+  yield* otherMoments.reverse();
 }

@@ -44,7 +44,7 @@ export class NewestReplies {
 
   /** Steps must be added in the order of their completions. */
   add(step: Step): void {
-    if (step.hasPosition) this.writes.add(step);
+    if (step.hasOwnZxid) this.writes.add(step);
     else if (!step.isWrite) this.reads.add(step);
   }
 }

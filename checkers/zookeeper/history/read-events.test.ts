@@ -60,12 +60,12 @@ describe("a step", () => {
     expect(lastOf(build().fail(0, request, { error: "BadVersion", zxid: 4 }))).toMatchObject({
       outcome: "rejected",
       error: "BadVersion",
-      hasPosition: true,
+      hasOwnZxid: true,
     });
-    expect(lastOf(build().fail(0, request, { error: "ConnectionLoss", zxid: 4 })).hasPosition).toBe(false);
+    expect(lastOf(build().fail(0, request, { error: "ConnectionLoss", zxid: 4 })).hasOwnZxid).toBe(false);
     expect(lastOf(build().fail(0, request, { error: "BadVersion" }))).toMatchObject({
       outcome: "rejected",
-      hasPosition: false,
+      hasOwnZxid: false,
     });
     for (const evidence of [{ error: "ConnectionLoss" }, { error: "no connection", zxid: 4 }, { zxid: 4 }])
       expect(lastOf(build().fail(0, request, evidence))).toMatchObject({

@@ -28,7 +28,7 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
   const reader = new StepReader(new ListedEvents(events));
   // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for
   // each element.
-  events.forEach((event) => reader.take(event));
+  events.forEach((event) => reader.addEvent(event));
   return reader.end();
 }
 
@@ -59,7 +59,7 @@ export class StepReader {
     this.#rules = new HistoryRules(locate, (event: Event) => this.#createStep(event));
   }
 
-  take(event: Event): void {
+  addEvent(event: Event): void {
     // The rules call `#createStep` for an invocation, and return that step with its completion.
     const step = this.#rules.check(event);
     if (step !== undefined) {
@@ -96,7 +96,7 @@ export class StepReader {
       steps,
       watches: this.#watches,
       sessions,
-      others: this.#otherOperationCounts,
+      otherOperationCounts: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,
       unknown: this.#firstUnknownRequest,
     });

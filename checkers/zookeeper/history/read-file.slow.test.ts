@@ -30,22 +30,33 @@ function textOf(events: readonly Event[]): string {
 
 function told(step: Step): unknown {
   const { kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt } = step;
-  const { outcome, zxid, session, server, error, created, stat, children, results } = step;
-  const { setsWatches, isFinal, hasPosition, isAnswered } = step;
+  const { outcome, zxid, session, server, error, createdPath, stat, children, results } = step;
+  const { setsWatches, isFinal, hasOwnZxid, isAnswered } = step;
   const [invocation, completion] = [step.invocation.read(), step.completion?.read()];
   const request = kind.isPlain && !step.hasAcl ? undefined : step.writeRequest;
   return [
     [kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt],
-    [outcome, zxid, session, server, error, created, stat, children, results],
-    [setsWatches, isFinal, hasPosition, isAnswered, invocation, completion, request],
+    [outcome, zxid, session, server, error, createdPath, stat, children, results],
+    [setsWatches, isFinal, hasOwnZxid, isAnswered, invocation, completion, request],
   ];
 }
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
   const { steps, watches, sessions, floor, lastAlive, deletedPaths, deletablePaths } = history;
-  const { completed, answered, determined, positioned, open, creates, closings, watching, synced } = history;
-  const lists = [completed, answered, determined, positioned, open, creates, closings, watching, synced];
+  const { completed, answered, replayable, writesWithZxid, open, creates, closings, watching, syncedReads } =
+    history;
+  const lists = [
+    completed,
+    answered,
+    replayable,
+    writesWithZxid,
+    open,
+    creates,
+    closings,
+    watching,
+    syncedReads,
+  ];
   const places = lists.map((list) => list.map((step) => step.invokedAt));
   return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, deletablePaths, places];
 }

@@ -33,7 +33,7 @@ export function readZookeeperFile(file: string): FiledHistory {
     {
       needsOffsets: true,
       take: (event) => {
-        reader.take(event);
+        reader.addEvent(event);
         events.add(event.index, event.time, lines.lineAt);
       },
     },

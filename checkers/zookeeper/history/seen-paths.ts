@@ -24,9 +24,9 @@ export class SeenPaths {
   readonly #paths = new Map<string, SeenPath>();
 
   intern(path: string): SeenPath {
-    let seen = this.#paths.get(path);
-    if (seen === undefined) this.#paths.set(path, (seen = new SeenPath(path)));
-    return seen;
+    let seenPath = this.#paths.get(path);
+    if (seenPath === undefined) this.#paths.set(path, (seenPath = new SeenPath(path)));
+    return seenPath;
   }
 }
 

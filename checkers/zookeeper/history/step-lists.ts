@@ -17,14 +17,14 @@ export interface StepLists {
    * Operations whose response the tree determines, answered at a known zxid. In the order of their
    * completions.
    */
-  readonly determined: readonly Step[];
+  readonly replayable: readonly Step[];
   /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
   readonly newestReplies: NewestReplies;
   /** By session: the greatest zxid at which a response shows it alive. */
   readonly lastAlive: ReadonlyMap<string, { readonly zxid: Zxid }>;
   /** Writes whose reply carries the zxid of their own transaction. */
-  readonly positioned: readonly Step[];
+  readonly writesWithZxid: readonly Step[];
   /** Writes that may have happened at an unknown zxid, and all other unanswered operations. */
   readonly open: readonly Step[];
   readonly creates: readonly Step[];
@@ -32,7 +32,7 @@ export interface StepLists {
   /** Operations that set or remove watches. */
   readonly watching: readonly Step[];
   /** Reads that follow a sync on their session. */
-  readonly synced: readonly Step[];
+  readonly syncedReads: readonly Step[];
   /** Paths that a client tried to delete. */
   readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
@@ -47,18 +47,18 @@ export interface StepLists {
 export class StepListsBuilder implements StepLists {
   readonly completed: Step[] = [];
   readonly answered: Step[] = [];
-  readonly determined: Step[] = [];
-  /** The least zxid among the `positioned` writes, and among all other responses. */
+  readonly replayable: Step[] = [];
+  /** The least zxid among the `writesWithZxid` writes, and among all other responses. */
   #firstWrite: Zxid = Infinity;
   #firstRead: Zxid = Infinity;
   readonly newestReplies: NewestReplies = new NewestReplies();
   readonly lastAlive: Map<string, { zxid: Zxid }> = new Map();
-  readonly positioned: Step[] = [];
+  readonly writesWithZxid: Step[] = [];
   readonly open: Step[] = [];
   readonly creates: Step[] = [];
   readonly closings: Step[] = [];
   readonly watching: Step[] = [];
-  readonly synced: Step[] = [];
+  readonly syncedReads: Step[] = [];
   readonly deletedPaths: Set<string> = new Set();
   readonly deletablePaths: Set<string> = new Set();
   readonly unreadable: UnreadablePaths = new UnreadablePaths();
@@ -76,10 +76,10 @@ export class StepListsBuilder implements StepLists {
     this.answered.push(step);
     const { zxid, op, session } = step;
     if (zxid <= 0) return;
-    if (step.hasPosition) this.#firstWrite = Math.min(this.#firstWrite, zxid);
+    if (step.hasOwnZxid) this.#firstWrite = Math.min(this.#firstWrite, zxid);
     else this.#firstRead = Math.min(this.#firstRead, zxid);
     this.newestReplies.add(step);
-    if (step.isDetermined) this.determined.push(step);
+    if (step.isDetermined) this.replayable.push(step);
     if (step.outcome === "ok" && op !== "closeSession" && !isUnknownSession(session))
       this.#noteAlive(session, zxid);
   }
@@ -93,10 +93,10 @@ export class StepListsBuilder implements StepLists {
   /** Adds a step. Call it in the order of the invocations. */
   addInvoked(step: Step): void {
     const { op } = step;
-    if (step.hasPosition) this.positioned.push(step);
+    if (step.hasOwnZxid) this.writesWithZxid.push(step);
     else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) this.open.push(step);
     if (step.setsWatches || op === "removeWatches") this.watching.push(step);
-    if (step.syncedSince !== undefined) this.synced.push(step);
+    if (step.syncedSince !== undefined) this.syncedReads.push(step);
 
     switch (op) {
       case "create":

@@ -189,7 +189,7 @@ export class Step {
   }
 
   /** True if the reply carries the zxid of this write's own transaction. */
-  get hasPosition(): boolean {
+  get hasOwnZxid(): boolean {
     return this.#hasFlag(flags.hasPosition);
   }
 
@@ -203,13 +203,13 @@ export class Step {
   }
 
   /** The path that a successful create returned; "" for other steps. */
-  get created(): string {
+  get createdPath(): string {
     return this.outcome === "ok" ? this.#errorOrCreatedPath : "";
   }
 
   /** The znode that the response is about. For a sequential create, that is not the requested path. */
   get resultPath(): string {
-    return this.op === "create" ? this.created : this.path;
+    return this.op === "create" ? this.createdPath : this.path;
   }
 
   /** The names that a getChildren returned. */
@@ -237,7 +237,7 @@ export class Step {
 
   /** True if the tree determines the response. */
   get isDetermined(): boolean {
-    if (this.isWrite) return this.hasPosition;
+    if (this.isWrite) return this.hasOwnZxid;
     return this.readsTree || this.op === "getACL" || this.op === "setWatches";
   }
 

@@ -12,11 +12,13 @@ export interface ZnodeWrite {
 /** The writes that a request or the parts of a multi ask for, whatever the outcome. */
 export function writesOf(step: Step): readonly ZnodeWrite[] {
   if (!step.isWrite) return [];
-  return (step.op === "multi" ? step.operations : [step.writeRequest]).flatMap((part, at): ZnodeWrite[] => {
-    if (part.op === "delete" || part.op === "setData") return [{ op: part.op, path: part.path, mode: "" }];
-    if (part.op !== "create") return [];
-    const result = step.results?.[at];
-    const path = result?.op === "create" ? result.path : step.created || part.path;
-    return [{ op: "create", path, mode: part.mode }];
-  });
+  return (step.op === "multi" ? step.operations : [step.writeRequest]).flatMap(
+    (part, index): ZnodeWrite[] => {
+      if (part.op === "delete" || part.op === "setData") return [{ op: part.op, path: part.path, mode: "" }];
+      if (part.op !== "create") return [];
+      const result = step.results?.[index];
+      const path = result?.op === "create" ? result.path : step.createdPath || part.path;
+      return [{ op: "create", path, mode: part.mode }];
+    },
+  );
 }

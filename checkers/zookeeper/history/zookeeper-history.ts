@@ -42,7 +42,7 @@ export interface ZookeeperHistory extends StepLists {
    * The number of invocations that are not steps, by name: clients' operations above znodes, and reads that
    * no check uses.
    */
-  readonly others: ReadonlyMap<string, number>;
+  readonly otherOperationCounts: ReadonlyMap<string, number>;
   readonly otherResponses: readonly OtherResponse[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
   readonly unknown: { readonly f: string; readonly index: number; readonly place: string } | undefined;

@@ -45,29 +45,29 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
  * A write that began more than the clocks' error after a response has a greater zxid than that answer. O(n).
  */
 export function checkWritesAcrossClocks(
-  { positioned, answered, events }: ZookeeperHistory,
+  { writesWithZxid, answered, events }: ZookeeperHistory,
   errorMs: number,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
     "writes-across-servers",
     "A write follows everything that any server had answered before it began.",
   );
-  let newest: Step | undefined;
+  let newestStep: Step | undefined;
   let next = 0;
-  for (const step of positioned) {
+  for (const step of writesWithZxid) {
     const surelyBefore = events.timeAt(step.invokedAt) - nsPerMs * errorMs;
     while (next < answered.length && events.timeAt(answered[next]!.completedAt) < surelyBefore) {
-      const earlier = answered[next++]!;
-      if (earlier.zxid > (newest?.zxid ?? 0)) newest = earlier;
+      const earlierStep = answered[next++]!;
+      if (earlierStep.zxid > (newestStep?.zxid ?? 0)) newestStep = earlierStep;
     }
-    if (newest === undefined) continue;
+    if (newestStep === undefined) continue;
     guarantee.checked();
-    if (step.zxid <= newest.zxid)
+    if (step.zxid <= newestStep.zxid)
       guarantee.broken({
-        kind: newest.isWrite ? "write-against-real-time" : "write-behind-read",
-        details: { case: "write-across-clocks", write: referTo(step), earlier: referTo(newest) },
+        kind: newestStep.isWrite ? "write-against-real-time" : "write-behind-read",
+        details: { case: "write-across-clocks", write: referTo(step), earlier: referTo(newestStep) },
         at: step.reply,
-        with: [newest.reply, step.invocation],
+        with: [newestStep.reply, step.invocation],
         blame: unknownBlame,
       });
   }

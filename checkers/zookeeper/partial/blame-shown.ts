@@ -5,8 +5,8 @@ import { responseIn } from "../history/operation-kinds.ts";
 
 /** The blame for events that contradict each other. A fact from the log has no event, and is trusted. */
 export function blameShown(...shownBy: readonly (EventReference | undefined)[]): Blame {
-  const [wrong, ...others] = shownBy
+  const [wrongResponse, ...otherResponses] = shownBy
     .filter((event) => event !== undefined)
     .map((event) => responseIn(event.read()));
-  return blameFor(wrong!, ...others);
+  return blameFor(wrongResponse!, ...otherResponses);
 }

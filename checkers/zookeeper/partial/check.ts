@@ -45,11 +45,11 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   const orderVerdicts = checkOrderOfReplies(hasOneClock ? [history] : splitByServer(history));
   const verdicts = [
     coverageVerdict(history, {
-      knownTransactions: facts.known,
+      knownTransactions: facts.fullyKnownCount,
       loggedTransactions: logged.length,
       canCompareClocks: hasOneClock || clockErrorMs !== undefined,
     }),
-    checkFacts(facts, history.positioned).verdict("no fact about a znode contradicts another", "facts"),
+    checkFacts(facts, history.writesWithZxid).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
     ...orderVerdicts,
     checkResumedSessions(history).verdict(
@@ -75,14 +75,22 @@ function checkOrderOfReplies(histories: readonly ZookeeperHistory[]): readonly V
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const { events, watches, others, otherResponses, unknown } = history;
+  const { events, watches, otherOperationCounts, otherResponses, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
   return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
     const lists = new StepListsBuilder();
     for (const step of completed.get(server) ?? []) lists.addCompleted(step);
     for (const step of steps) lists.addInvoked(step);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
-    return Object.assign(lists, { events, steps, watches, sessions, others, otherResponses, unknown });
+    return Object.assign(lists, {
+      events,
+      steps,
+      watches,
+      sessions,
+      otherOperationCounts,
+      otherResponses,
+      unknown,
+    });
   });
 }
 

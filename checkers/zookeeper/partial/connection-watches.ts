@@ -123,9 +123,9 @@ export class ConnectionWatches {
     if (!unmatched.has(key)) unmatched.set(key, [...(this.received.get(key) ?? [])]);
     const zxids = unmatched.get(key)!;
     // An event without a zxid matches any change.
-    const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
-    if (at === -1) return false;
-    zxids.splice(at, 1);
+    const index = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
+    if (index === -1) return false;
+    zxids.splice(index, 1);
     return true;
   }
 }

@@ -127,21 +127,21 @@ function checkSightings(
         path,
       });
 
-    const missed = findMissedChange(sighting, pathFacts, facts);
-    if (missed !== undefined) {
-      const kind = missed === facts.endOfOwner(stat) ? "surviving-ephemeral" : "stat-lacks-change";
+    const missedChange = findMissedChange(sighting, pathFacts, facts);
+    if (missedChange !== undefined) {
+      const kind = missedChange === facts.endOfOwner(stat) ? "surviving-ephemeral" : "stat-lacks-change";
       const seen = { operation: referTo(step), path };
       report(
-        { kind, details: { case: "stat-lacks-change", seen, change: referToChange(missed) } },
-        missed.shownBy,
+        { kind, details: { case: "stat-lacks-change", seen, change: referToChange(missedChange) } },
+        missedChange.shownBy,
       );
       continue;
     }
     // A multi can show several versions with one mzxid, so `checkMulti` checks those.
     if (step.op === "multi") continue;
 
-    const skipped = findSkippedVersion(path, sighting);
-    if (skipped !== undefined) report(skipped);
+    const skippedReport = findSkippedVersion(path, sighting);
+    if (skippedReport !== undefined) report(skippedReport);
 
     if (previous?.stat.czxid === stat.czxid) {
       const conflict = compareSightings(path, previous, sighting);
@@ -182,24 +182,24 @@ function findSkippedVersion(path: string, { stat, step }: SeenStat): RuleReport 
 }
 
 /** Two Stats of one znode with equal mzxids have equal versions and data. Otherwise the version grows. */
-function compareSightings(path: string, earlier: SeenStat, later: SeenStat): RuleReport | undefined {
+function compareSightings(path: string, earlierStat: SeenStat, laterStat: SeenStat): RuleReport | undefined {
   const references = () => ({
-    seen: { operation: referTo(later.step), path },
-    earlier: referTo(earlier.step),
+    seen: { operation: referTo(laterStat.step), path },
+    earlier: referTo(earlierStat.step),
   });
-  const isSameWrite = earlier.stat.mzxid === later.stat.mzxid;
-  const increase = countFrom(earlier.stat.version, later.stat.version);
+  const isSameWrite = earlierStat.stat.mzxid === laterStat.stat.mzxid;
+  const increase = countFrom(earlierStat.stat.version, laterStat.stat.version);
   const isVersionRight = isSameWrite ? increase === 0 : increase > 0;
   if (!isVersionRight) {
     return {
       kind: "wrong-version",
-      details: { ...references(), versions: [earlier.stat.version, later.stat.version] },
+      details: { ...references(), versions: [earlierStat.stat.version, laterStat.stat.version] },
     };
   }
   if (!isSameWrite) return undefined;
 
-  const oldData = dataOf(earlier.step);
-  const newData = dataOf(later.step);
+  const oldData = dataOf(earlierStat.step);
+  const newData = dataOf(laterStat.step);
   if (oldData === undefined || newData === undefined) return undefined;
   return oldData === newData ? undefined : { kind: "data-differ", details: references() };
 }

@@ -32,7 +32,9 @@ function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly O
 export function outlastsFailover(timesNs: readonly number[], sinceNs: number, clockErrorMs = 0): boolean {
   const later = timesNs.filter((time) => time > sinceNs + nsPerMs * clockErrorMs);
   // One long silence is not enough: a frozen server answers what has queued up before it notices anything.
-  const pausesMs = later.slice(1).map((time, at) => Math.min((time - later[at]!) / nsPerMs, failoverMs / 2));
+  const pausesMs = later
+    .slice(1)
+    .map((time, index) => Math.min((time - later[index]!) / nsPerMs, failoverMs / 2));
   return pausesMs.reduce((sum, ms) => sum + ms, 0) > failoverMs;
 }
 
@@ -55,19 +57,19 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
   starts.sort((a, b) => a.index - b.index);
   for (const term of terms) {
     const last = term.at(-1)!;
-    const newer = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
-    if (newer === undefined) continue;
+    const newerResponse = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
+    if (newerResponse === undefined) continue;
     guarantee.checked();
-    if (outlastsFailover(term.map(timeOf), timeOf(newer), clockErrorMs))
+    if (outlastsFailover(term.map(timeOf), timeOf(newerResponse), clockErrorMs))
       guarantee.broken({
         kind: "two-epochs",
         details: {
-          servers: [last.server, newer.server],
-          epochs: [epochOf(last.zxid), epochOf(newer.zxid)],
-          overlapMs: Math.round((timeOf(last) - timeOf(newer)) / nsPerMs),
+          servers: [last.server, newerResponse.server],
+          epochs: [epochOf(last.zxid), epochOf(newerResponse.zxid)],
+          overlapMs: Math.round((timeOf(last) - timeOf(newerResponse)) / nsPerMs),
         },
         at: eventOf(last),
-        with: [eventOf(newer)],
+        with: [eventOf(newerResponse)],
         doubt: "unknown-settings",
       });
   }

@@ -29,7 +29,7 @@ export class EventPredictor {
 
   /** The earliest of an undated change, a dated one, and the end of the session that owns the znode. */
   firstChangeAfter(step: Step, kind: "data" | "children", facts: PathFacts): KnownChange | undefined {
-    const undated = searchFirst(facts.undated(kind), (change) => isAfterWatch(change, step));
+    const undated = searchFirst(facts.undatedChanges(kind), (change) => isAfterWatch(change, step));
     const dated = changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid);
     const sessionEnd = kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined;
     const changes = [undated, dated, sessionEnd].filter((change) => change !== undefined);
@@ -55,10 +55,10 @@ export class EventPredictor {
   #expectedOfPath(step: Step, path: string, isRecursive: boolean): readonly ExpectedEvent[] {
     const facts = this.#facts.byPath.get(path) ?? new PathFacts();
     // A recursive watch gets no NodeChildrenChanged.
-    const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")];
-    const allChanges = [...facts.changes, ...facts.undated("data"), ...childChanges];
-    const later = allChanges.filter((change) => isAfterWatch(change, step));
-    const distinct = new Map(later.map((change) => [`${change.zxid} ${change.type}`, change]));
+    const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undatedChanges("children")];
+    const allChanges = [...facts.changes, ...facts.undatedChanges("data"), ...childChanges];
+    const laterChanges = allChanges.filter((change) => isAfterWatch(change, step));
+    const distinct = new Map(laterChanges.map((change) => [`${change.zxid} ${change.type}`, change]));
 
     // Each znode that has held the path has its own ACL.
     const byZnode = groupBy(distinct.values(), (change) => facts.lifetimeAt(change).from);
@@ -82,7 +82,7 @@ export class EventPredictor {
   mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
     const { sightings } = this.#facts.byPath.get(path)!;
     const start = searchIndex(sightings, ({ step }) => step.zxid >= from && step.zxid > watch.zxid);
-    const hasAclChanged = (sightings[start]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path);
+    const hasAclChanged = (sightings[start]?.stat.aversion ?? 0) > 0 || this.#facts.hasRestrictedAcl(path);
     if (hasAclChanged) return true;
 
     // Three things show that the client may read: the watch's own read, an open ACL, or a later read.

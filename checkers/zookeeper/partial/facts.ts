@@ -38,14 +38,17 @@ export class HistoryFacts {
   readonly #sessionEnds = new Map<string, KnownChange>();
   /** The creations whose ACL is known to let everybody read, as "zxid path". */
   readonly #openlyCreated = new Set<string>();
-  /** The paths for which `hasNewAcl` is true. */
+  /** The paths for which `hasRestrictedAcl` is true. */
   readonly #withNewAcl = new Set<string>();
   /** The zxids between which the log shows every change; undefined without a log. */
   #loggedRange: { readonly from: Zxid; readonly to: Zxid } | undefined;
 
-  /** `logged` are committed transactions from a server's log. */
-  constructor({ answered, open, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
-    for (const transaction of logged) this.#addLogged(transaction);
+  /** `loggedTransactions` are committed transactions from a server's log. */
+  constructor(
+    { answered, open, watches, events }: ZookeeperHistory,
+    loggedTransactions: readonly Transaction[],
+  ) {
+    for (const transaction of loggedTransactions) this.#addLogged(transaction);
     for (const step of answered) {
       if (hasZxid(step) && !isServerManaged(step.path)) this.#addStep(step);
     }
@@ -63,7 +66,7 @@ export class HistoryFacts {
   }
 
   /** The number of transactions of which all is known. */
-  get known(): number {
+  get fullyKnownCount(): number {
     return this.#fullyKnownSorted.length;
   }
 
@@ -78,7 +81,7 @@ export class HistoryFacts {
   }
 
   /** True if a known transaction or an unanswered request restricts who may read the znode. */
-  hasNewAcl(path: string): boolean {
+  hasRestrictedAcl(path: string): boolean {
     return this.#withNewAcl.has(path);
   }
 
@@ -116,10 +119,10 @@ export class HistoryFacts {
     const isTreeWrite = ["create", "delete", "setData", "setACL", "multi"].includes(op);
     if (step.outcome === "ok" && isTreeWrite) {
       this.#addTransaction(zxid, effectsOfWrite(step), reply);
-    } else if (step.hasPosition && error !== undefined) {
+    } else if (step.hasOwnZxid && error !== undefined) {
       // A write that the leader has rejected is a transaction that changes nothing.
       this.#fullyKnown.add(zxid);
-    } else if (step.hasPosition && op === "closeSession") {
+    } else if (step.hasOwnZxid && op === "closeSession") {
       this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
     }
 

@@ -57,8 +57,10 @@ export class PathFacts {
   readonly sightings: SeenStat[] = [];
   /** The responses to getChildren. */
   readonly lists: Step[] = [];
-  /** The cached results of `undated`. */
-  #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
+  /** The cached results of `undatedChanges`. */
+  #undatedCache:
+    | { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] }
+    | undefined;
   /** The zxids of the creations and deletions. */
   #lifetimeBounds: readonly Zxid[] | undefined;
 
@@ -89,15 +91,15 @@ export class PathFacts {
   }
 
   /** The undated deletions, which fire a data watch, or the undated changes of the children. */
-  undated(kind: "data" | "children"): readonly KnownChange[] {
-    if (this.#undated !== undefined) return this.#undated[kind];
+  undatedChanges(kind: "data" | "children"): readonly KnownChange[] {
+    if (this.#undatedCache !== undefined) return this.#undatedCache[kind];
     const { presences, lists } = this;
     const deletions = this.changes.filter(({ type }) => type === "deleted");
-    this.#undated = {
+    this.#undatedCache = {
       data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
       children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),
     };
-    return this.#undated[kind];
+    return this.#undatedCache[kind];
   }
 }
 
@@ -128,8 +130,8 @@ function changesBetween(lists: readonly Step[]): KnownChange[] {
 }
 
 /** True if two responses to getChildren have the same names, in any order. */
-export function haveSameChildren(earlier: Step, { children = [] }: Step): boolean {
-  const names = new Set(earlier.children);
+export function haveSameChildren(earlierStep: Step, { children = [] }: Step): boolean {
+  const names = new Set(earlierStep.children);
   return names.size === children.length && children.every((name) => names.has(name));
 }
 

@@ -25,24 +25,29 @@ export function checkPresences(
 ): void {
   const parent = facts.byPath.get(parentPath(path));
   const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
-  const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
+  const allPresences = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
 
-  for (const [index, now] of all.entries()) {
-    const later = firstSightingAfter(sightings, now.zxid);
-    const mustExist = later !== undefined && later.stat.czxid <= now.zxid;
+  for (const [index, now] of allPresences.entries()) {
+    const laterStat = firstSightingAfter(sightings, now.zxid);
+    const mustExist = laterStat !== undefined && laterStat.stat.czxid <= now.zxid;
     if (mustExist && !now.exists) {
       guarantee.broken({
         kind: "missing-znode",
-        details: { path, now: referToPresence(now), later: referTo(later.step), created: later.stat.czxid },
-        at: now.shownBy ?? later.step.reply,
-        with: [later.step.reply],
-        blame: blameShown(now.shownBy, later.step.reply),
+        details: {
+          path,
+          now: referToPresence(now),
+          later: referTo(laterStat.step),
+          created: laterStat.stat.czxid,
+        },
+        at: now.shownBy ?? laterStat.step.reply,
+        with: [laterStat.step.reply],
+        blame: blameShown(now.shownBy, laterStat.step.reply),
         path,
       });
       continue;
     }
 
-    const before = all[index - 1];
+    const before = allPresences[index - 1];
     if (before === undefined || before.exists === now.exists) continue;
     const range = { after: before.zxid, upTo: now.zxid };
     if (hasKnownCause(changes, range) || mayHaveUnknownCause(parent, range, facts)) continue;

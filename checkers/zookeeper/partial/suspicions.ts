@@ -75,21 +75,21 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
   const createsByPath = new Map<string, Step>();
   const vanished: string[] = [];
   for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
-    const path = step.created;
-    const earlier = createsByPath.get(path);
+    const path = step.createdPath;
+    const earlierStep = createsByPath.get(path);
     createsByPath.set(path, step);
     const isPersistent = step.mode === "persistent" || step.mode === "persistent-sequential";
-    if (isPersistent && earlier === undefined && vanishesBetweenEpochs(path, facts)) vanished.push(path);
+    if (isPersistent && earlierStep === undefined && vanishesBetweenEpochs(path, facts)) vanished.push(path);
 
     if (!step.createsSequential) continue;
     guarantee.checked();
-    if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
-    if (!mayBeRecreatedBetween(earlier, step, facts))
+    if (earlierStep === undefined || epochOf(earlierStep.zxid) >= epochOf(step.zxid)) continue;
+    if (!mayBeRecreatedBetween(earlierStep, step, facts))
       guarantee.broken({
         kind: "wrong-write-result",
-        details: { case: "name-given-again", path, earlier: referTo(earlier), later: referTo(step) },
+        details: { case: "name-given-again", path, earlier: referTo(earlierStep), later: referTo(step) },
         at: step.reply,
-        with: [earlier.reply],
+        with: [earlierStep.reply],
         blame: unknownBlame,
         path,
         doubt: "unseen-deletions",
@@ -103,13 +103,13 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
 
 /** True if one epoch shows the znode, a later one lacks it, and no known deletion lies between. */
 function vanishesBetweenEpochs(path: string, facts: HistoryFacts): boolean {
-  const inferredDeletions = facts.byPath.get(path)?.undated("data") ?? [];
+  const inferredDeletions = facts.byPath.get(path)?.undatedChanges("data") ?? [];
   return inferredDeletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid));
 }
 
 /** True if, between two creates of one path, that znode or its parent changed in more than its data. */
-function mayBeRecreatedBetween(earlier: Step, later: Step, facts: HistoryFacts): boolean {
-  return [later.created, parentPath(later.created)]
+function mayBeRecreatedBetween(earlierStep: Step, laterStep: Step, facts: HistoryFacts): boolean {
+  return [laterStep.createdPath, parentPath(laterStep.createdPath)]
     .flatMap((path) => facts.byPath.get(path)?.changes ?? [])
-    .some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < later.zxid);
+    .some(({ type, zxid }) => type !== "data" && earlierStep.zxid < zxid && zxid < laterStep.zxid);
 }

@@ -50,11 +50,11 @@ export class HistoryWindow {
   forget(): void {
     const firstNewest = startOfNewest(this.events, retainedShares.newest * this.#size);
     const old = this.events.slice(0, firstNewest);
-    const newest = this.events.slice(firstNewest);
+    const newestEvents = this.events.slice(firstNewest);
 
-    this.events = this.#selectRetained(operationsNewestFirst(old, newest));
+    this.events = this.#selectRetained(operationsNewestFirst(old, newestEvents));
     this.#weight = sumBy(this.events, weightOf);
-    for (const event of newest) this.add(event);
+    for (const event of newestEvents) this.add(event);
   }
 
   /**
@@ -62,7 +62,7 @@ export class HistoryWindow {
    */
   #selectRetained(operations: Iterable<OldOperation>): Event[] {
     const seenKeys = new Set<string>();
-    const chosen: Event[] = [];
+    const chosenEvents: Event[] = [];
     let capacity = retainedShares.chosen * this.#size;
 
     for (const operation of operations) {
@@ -75,12 +75,12 @@ export class HistoryWindow {
       const { invocation, completion, watch } = operation;
       const events = completion === undefined ? [invocation] : [invocation, completion];
       for (const event of events) {
-        chosen.push(watch === "waiting" ? event : withoutWatch(event));
+        chosenEvents.push(watch === "waiting" ? event : withoutWatch(event));
         capacity -= weightOf(event);
       }
       if (watch === "untraceable") this.forgotten.watches++;
     }
-    return chosen.sort((a, b) => a.index - b.index);
+    return chosenEvents.sort((a, b) => a.index - b.index);
   }
 
   #evict({ invocation, completion, watch }: OldOperation): void {
@@ -112,10 +112,13 @@ interface OldOperation {
   readonly watch: "none" | "waiting" | "untraceable";
 }
 
-function* operationsNewestFirst(old: readonly Event[], newest: readonly Event[]): Generator<OldOperation> {
+function* operationsNewestFirst(
+  old: readonly Event[],
+  newestEvents: readonly Event[],
+): Generator<OldOperation> {
   // The first of the newest events of each process. It may complete an old invocation.
-  const later = new Map(newest.toReversed().map((event) => [event.process, event]));
-  const waiting = waitingWatches(old);
+  const later = new Map(newestEvents.toReversed().map((event) => [event.process, event]));
+  const waitingEvents = waitingWatches(old);
   const completions = new Map<Event["process"], Event>();
   for (const event of old.toReversed()) {
     if (event.type !== "invoke") {
@@ -126,7 +129,7 @@ function* operationsNewestFirst(old: readonly Event[], newest: readonly Event[])
     const completion = completions.get(event.process);
     const finalSession = (completion ?? later.get(event.process))?.session;
     const watchIfWaiting = event.session === finalSession ? "waiting" : "untraceable";
-    yield { invocation: event, completion, watch: waiting.has(event) ? watchIfWaiting : "none" };
+    yield { invocation: event, completion, watch: waitingEvents.has(event) ? watchIfWaiting : "none" };
   }
 }
 

@@ -44,7 +44,7 @@ export function effectsOfWrite(step: Step): readonly ZnodeEffect[] {
 
     // Only the response has the full name of a sequential znode.
     const result = step.results?.[index];
-    const path = result?.op === "create" ? result.path : step.created;
+    const path = result?.op === "create" ? result.path : step.createdPath;
     return [{ type: "created", path, acl: part.acl }];
   });
 }

@@ -28,7 +28,7 @@ export interface ReplayInput extends InferenceSources {
   /** The answered operations whose response the tree determines, in the order of their zxids. */
   readonly steps: readonly Step[];
   /** Transactions that nobody acknowledged, but whose zxids a response shows, such as an mzxid. In order. */
-  readonly implied: readonly ImpliedTransaction[];
+  readonly impliedTransactions: readonly ImpliedTransaction[];
   readonly acknowledged: WritesByZxid;
   /** The least zxid of the history. Older transactions happened before it. */
   readonly floor: Zxid;
@@ -52,20 +52,20 @@ export interface ReplayOptions {
 export interface AttemptResult {
   readonly contradictions: readonly Contradiction[];
   readonly unrequested: readonly UnrequestedChange[];
-  readonly happened: readonly InferredWrite[];
-  readonly expired: readonly InferredExpiry[];
+  readonly inferredWrites: readonly InferredWrite[];
+  readonly inferredExpiries: readonly InferredExpiry[];
   readonly changes: ReadonlyMap<string, readonly ZnodeChange[]>;
   readonly choices: Choices;
   readonly isExcerpt: boolean;
   /** The number of steps from the beginning that are explained. */
-  readonly replayed: number;
+  readonly explainedSteps: number;
   /** The number of steps that this attempt replayed itself, after its checkpoint. */
-  readonly spent: number;
+  readonly costInSteps: number;
   /**
    * The path at which this attempt cannot explain a response, while other attempts might. Undefined if it
    * reached the end.
    */
-  readonly stuckAt: string | undefined;
+  readonly unexplainedPath: string | undefined;
 }
 
 /** The instructions for one attempt. */
@@ -73,7 +73,7 @@ export interface Attempt {
   /** The choices that it makes first. */
   readonly prefix: readonly number[];
   /** The number of these choices that are final: no other attempt changes them. */
-  readonly settled: number;
+  readonly finalChoiceCount: number;
   /** True if final choices were made while others were still possible. */
   readonly isDoubtful: boolean;
   /** Continue to the end, even if answers remain unexplained. */
@@ -129,7 +129,7 @@ export class Replay {
   readonly #implied: SortedCursor<ImpliedTransaction>;
   /** The index of the next step to replay. */
   #stepIndex = 0;
-  #attempt: Attempt = { prefix: [], settled: 0, isDoubtful: false };
+  #attempt: Attempt = { prefix: [], finalChoiceCount: 0, isDoubtful: false };
   /** The path of the first response that the current choices cannot explain. */
   #unexplainedPath: string | undefined;
 
@@ -140,20 +140,20 @@ export class Replay {
     this.#replayer = new StepReplayer(this.#state, input, (contradiction) =>
       this.#addContradiction(contradiction),
     );
-    this.#implied = new SortedCursor(input.implied, ({ zxid }) => zxid);
+    this.#implied = new SortedCursor(input.impliedTransactions, ({ zxid }) => zxid);
     this.#addCheckpoint();
   }
 
   run(attempt: Attempt): AttemptResult {
     const { prefix } = attempt;
     // The step at which this attempt leaves the previous one.
-    const branchIndex = this.#choices.taken[prefix.length - 1]?.at;
+    const branchIndex = this.#choices.points[prefix.length - 1]?.stepIndex;
     const from = this.#restoreCheckpoint(prefix);
     this.#attempt = attempt;
 
     this.#replaySteps(branchIndex);
     // What remains was shown only by events after the last step.
-    this.#choices.at = this.#stepIndex;
+    this.#choices.stepIndex = this.#stepIndex;
     while (!this.#implied.isDone && this.#stopOrAccept() === "continue")
       this.#insertImplied(this.#implied.take());
     const isStuck = this.#stopOrAccept() === "stop";
@@ -161,14 +161,14 @@ export class Replay {
     return {
       contradictions: this.#contradictions,
       unrequested: this.#unrequested,
-      happened: this.#state.happened,
-      expired: this.#state.expired,
+      inferredWrites: this.#state.inferredWrites,
+      inferredExpiries: this.#state.inferredExpiries,
       changes: this.#state.changes,
       choices: this.#choices,
       isExcerpt: this.#state.isExcerpt,
-      replayed: this.#stepIndex,
-      spent: this.#stepIndex - from.stepIndex,
-      stuckAt: isStuck ? (this.#unexplainedPath ?? this.#state.outOfOrderPath) : undefined,
+      explainedSteps: this.#stepIndex,
+      costInSteps: this.#stepIndex - from.stepIndex,
+      unexplainedPath: isStuck ? (this.#unexplainedPath ?? this.#state.outOfOrderPath) : undefined,
     };
   }
 
@@ -177,7 +177,7 @@ export class Replay {
     const { steps } = this.#input;
     for (; this.#stepIndex < steps.length; this.#stepIndex++) {
       const step = steps[this.#stepIndex]!;
-      this.#choices.at = this.#stepIndex;
+      this.#choices.stepIndex = this.#stepIndex;
       if (this.#isCheckpointDue(branchIndex)) this.#addCheckpoint();
 
       while (this.#implied.nextKey <= step.zxid) this.#insertImplied(this.#implied.take());
@@ -191,10 +191,10 @@ export class Replay {
 
   /** Restores the last checkpoint whose choices all agree with the prefix. */
   #restoreCheckpoint(prefix: readonly number[]): Checkpoint {
-    const { taken } = this.#choices;
+    const { points } = this.#choices;
     // The last choice of the prefix is the new one, so it must be made again in any case.
     const repeatedChoices = prefix.slice(0, -1);
-    const firstDifference = repeatedChoices.findIndex((choice, index) => choice !== taken[index]?.chosen);
+    const firstDifference = repeatedChoices.findIndex((choice, index) => choice !== points[index]?.chosen);
     const sharedChoices = firstDifference === -1 ? repeatedChoices.length : firstDifference;
     // The first checkpoint has no choices, so it always stays.
     while (this.#lastCheckpoint.choices > sharedChoices) this.#checkpoints.pop();
@@ -218,7 +218,7 @@ export class Replay {
     this.#checkpoints.push({
       stepIndex: this.#stepIndex,
       impliedIndex: this.#implied.position,
-      choices: this.#choices.taken.length,
+      choices: this.#choices.points.length,
       state: this.#state.save(),
       contradictions: this.#contradictions.length,
       unrequested: this.#unrequested.length,
@@ -243,7 +243,7 @@ export class Replay {
    */
   #stopOrAccept(): "stop" | "continue" {
     if (this.#unexplainedPath === undefined && this.#state.outOfOrderPath === undefined) return "continue";
-    const hasOpenChoices = this.#choices.taken.length > this.#attempt.settled;
+    const hasOpenChoices = this.#choices.points.length > this.#attempt.finalChoiceCount;
     if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
     this.#unexplainedPath = undefined;
     this.#state.outOfOrderPath = undefined;
@@ -252,10 +252,10 @@ export class Replay {
 
   /** Inserts a transaction that causes the observed changes, or reports that no request can have. */
   #insertImplied(transaction: ImpliedTransaction): void {
-    const unexplained = insertImplied(this.#state, transaction);
-    if (unexplained === undefined) return;
-    this.#unexplainedPath ??= unexplained.path;
-    this.#unrequested.push({ change: unexplained, isDoubtful: this.#attempt.isDoubtful });
+    const unexplainedChange = insertImplied(this.#state, transaction);
+    if (unexplainedChange === undefined) return;
+    this.#unexplainedPath ??= unexplainedChange.path;
+    this.#unrequested.push({ change: unexplainedChange, isDoubtful: this.#attempt.isDoubtful });
   }
 
   #addContradiction(contradiction: Omit<Contradiction, "isDoubtful">): void {

@@ -64,7 +64,7 @@ export const ranks = {
 /** Ranks a write as the explanation of a change of `path` at or after the zxid `earliestZxid`. */
 export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, path: string): number {
   // The next write of its session has already happened by then.
-  if (candidate.below <= earliestZxid) return ranks.outOfOrder;
+  if (candidate.nextWriteZxid <= earliestZxid) return ranks.outOfOrder;
   const isConditional = candidate.requests.some(
     (part) => part.path === path && "version" in part && part.version !== anyVersion,
   );
@@ -77,7 +77,7 @@ export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, pa
  */
 export function reservedCandidates(
   transactions: readonly ImpliedTransaction[],
-  unanswered: UnansweredWrites,
+  unansweredWrites: UnansweredWrites,
 ): ReadonlyMap<UnansweredWrite, Zxid> {
   const reserved = new Map<UnansweredWrite, Zxid>();
   for (const { zxid, changes } of transactions) {
@@ -85,7 +85,7 @@ export function reservedCandidates(
       const { type, path, data, seenAt } = change;
       if (data === undefined || (type !== "created" && type !== "data")) continue;
       const kind = type === "created" ? "create" : "setData";
-      const writers = unanswered
+      const writers = unansweredWrites
         .find(kind, path, zxid, seenAt)
         .filter((candidate) => explains(candidate, change));
       const [only] = writers;

@@ -6,45 +6,45 @@ export interface ChoicePoint {
   /** The path that the choice affects. */
   readonly path: string;
   /** The step of the replay at which the choice was made. */
-  readonly at: number;
+  readonly stepIndex: number;
 }
 
 /** The choices of one attempt up to a choice point, and a different one there. */
 export interface Alternative {
   readonly chosen: readonly number[];
   /** The index of that choice point in `chosen`. */
-  readonly at: number;
+  readonly pointIndex: number;
   readonly option: number;
 }
 
 /** The prefix for an attempt that makes the different choice. */
-export function prefixOf({ chosen, at, option }: Alternative): readonly number[] {
-  return [...chosen.slice(0, at), option];
+export function prefixOf({ chosen, pointIndex, option }: Alternative): readonly number[] {
+  return [...chosen.slice(0, pointIndex), option];
 }
 
 /** The choices of one attempt: first those of a given prefix, then always the first option. */
 export class Choices {
   #prefix: readonly number[] = [];
-  readonly taken: ChoicePoint[] = [];
+  readonly points: ChoicePoint[] = [];
   /** The current step of the replay. */
-  at = 0;
+  stepIndex = 0;
 
   /** Begins another attempt. Its first `kept` choices are already made. */
   begin(prefix: readonly number[], kept: number): void {
     this.#prefix = prefix;
-    this.taken.length = kept;
+    this.points.length = kept;
   }
 
   choose(options: number, path: string): number {
     if (options <= 1) return 0;
-    const chosen = Math.min(this.#prefix[this.taken.length] ?? 0, options - 1);
-    this.taken.push({ options, chosen, path, at: this.at });
+    const chosen = Math.min(this.#prefix[this.points.length] ?? 0, options - 1);
+    this.points.push({ options, chosen, path, stepIndex: this.stepIndex });
     return chosen;
   }
 
   /** The choices so far, as a prefix for other attempts. */
   get chosen(): readonly number[] {
-    return this.taken.map((point) => point.chosen);
+    return this.points.map((point) => point.chosen);
   }
 
   /**
@@ -56,12 +56,12 @@ export class Choices {
     const onOtherPaths: Alternative[] = [];
     const onSamePath: Alternative[] = [];
     const { chosen } = this;
-    for (let at = this.#prefix.length; at < this.taken.length; at++) {
-      const point = this.taken[at] as ChoicePoint;
+    for (let pointIndex = this.#prefix.length; pointIndex < this.points.length; pointIndex++) {
+      const point = this.points[pointIndex] as ChoicePoint;
       if (!related(point.path)) continue;
       const list = point.path === path ? onSamePath : onOtherPaths;
       for (let option = point.options - 1; option >= 0; option--) {
-        if (option !== point.chosen) list.push({ chosen, at, option });
+        if (option !== point.chosen) list.push({ chosen, pointIndex, option });
       }
     }
     return [...onOtherPaths, ...onSamePath];

@@ -42,44 +42,45 @@ export type Mismatch = { readonly expected: ResponsePart; readonly found: Respon
  * True if the node agrees with a Stat, apart from its children. This is the common case, and it needs no new
  * Stat.
  */
-export function matchesNode(node: Readonly<Znode>, seen: Stat): boolean {
+export function matchesNode(node: Readonly<Znode>, seenStat: Stat): boolean {
   return (
-    node.mzxid === seen.mzxid &&
-    node.version === seen.version &&
-    node.czxid === seen.czxid &&
-    node.aversion === seen.aversion &&
-    node.dataLength === seen.dataLength &&
-    (node.ephemeralOwner === seen.ephemeralOwner || clientOwner(node.ephemeralOwner) === seen.ephemeralOwner)
+    node.mzxid === seenStat.mzxid &&
+    node.version === seenStat.version &&
+    node.czxid === seenStat.czxid &&
+    node.aversion === seenStat.aversion &&
+    node.dataLength === seenStat.dataLength &&
+    (node.ephemeralOwner === seenStat.ephemeralOwner ||
+      clientOwner(node.ephemeralOwner) === seenStat.ephemeralOwner)
   );
 }
 
 /** Like `matchesNode`, for the fields about children. */
-export function matchesChildren(node: Readonly<Znode>, seen: Stat): boolean {
+export function matchesChildren(node: Readonly<Znode>, seenStat: Stat): boolean {
   const count = node.children === undefined ? 0 : node.children.size;
   return (
-    node.pzxid === seen.pzxid &&
-    count === seen.numChildren &&
-    cversionOf(node.creates, count) === seen.cversion
+    node.pzxid === seenStat.pzxid &&
+    count === seenStat.numChildren &&
+    cversionOf(node.creates, count) === seenStat.cversion
   );
 }
 
 const nodeFields = ["czxid", "mzxid", "version", "aversion", "ephemeralOwner", "dataLength"] as const;
 const childrenFields = ["numChildren", "cversion", "pzxid"] as const;
 
-export function nodeDifference(replayed: Stat, seen: Stat): Mismatch | undefined {
-  return fieldDifference(replayed, seen, nodeFields);
+export function nodeDifference(replayed: Stat, seenStat: Stat): Mismatch | undefined {
+  return fieldDifference(replayed, seenStat, nodeFields);
 }
 
-export function childrenDifference(replayed: Stat, seen: Stat): Mismatch | undefined {
-  return fieldDifference(replayed, seen, childrenFields);
+export function childrenDifference(replayed: Stat, seenStat: Stat): Mismatch | undefined {
+  return fieldDifference(replayed, seenStat, childrenFields);
 }
 
 /**
  * Compares the counts of children, if all creates are known but some deletions may not be. The Stat may then
  * have fewer children than the node, but not more. Its cversion must fit the creates and its own count.
  */
-export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
-  const { numChildren, cversion } = seen;
+export function countsDifference(node: Readonly<Znode>, seenStat: Stat): Mismatch | undefined {
+  const { numChildren, cversion } = seenStat;
   const count = node.children?.size ?? 0;
   if (numChildren > count)
     return {
@@ -90,12 +91,16 @@ export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | 
   return expected === cversion ? undefined : fieldMismatch("cversion", expected, cversion);
 }
 
-function fieldDifference(replayed: Stat, seen: Stat, fields: readonly (keyof Stat)[]): Mismatch | undefined {
+function fieldDifference(
+  replayed: Stat,
+  seenStat: Stat,
+  fields: readonly (keyof Stat)[],
+): Mismatch | undefined {
   for (const field of fields) {
-    if (replayed[field] === seen[field]) continue;
+    if (replayed[field] === seenStat[field]) continue;
     // The replay gives a write whose zxid is unknown a fractional one, which no response can match.
     if (typeof replayed[field] === "number" && !Number.isInteger(replayed[field])) continue;
-    return fieldMismatch(field, replayed[field], seen[field]);
+    return fieldMismatch(field, replayed[field], seenStat[field]);
   }
   return undefined;
 }

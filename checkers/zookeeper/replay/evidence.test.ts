@@ -55,7 +55,7 @@ test("an unanswered write lies between what was seen before it and the next writ
   );
   const writes = new UnansweredWrites(history);
   const [create, multi] = writes.candidates;
-  expect(writes.candidates.map(({ above, below }) => [above, below])).toEqual([
+  expect(writes.candidates.map(({ lastSeenZxid, nextWriteZxid }) => [lastSeenZxid, nextWriteZxid])).toEqual([
     [0, at(1)],
     [at(2), at(4)],
   ]);
@@ -73,7 +73,7 @@ test("the number of a sequential znode puts it between its acknowledged siblings
   const bounds = new SequenceBounds(
     historyOf(create(4), create(6), create(2), create(3, "no=zxid stat=none")),
   );
-  expect([1, 3, 4, 7].map((number) => bounds.of(`/n000000000${number}`, "/n"))).toEqual([
+  expect([1, 3, 4, 7].map((number) => bounds.zxidBoundsOf(`/n000000000${number}`, "/n"))).toEqual([
     { above: 0, below: at(20) },
     { above: at(20), below: at(40) },
     { above: at(20), below: at(60) },

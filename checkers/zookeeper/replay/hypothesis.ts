@@ -1,5 +1,5 @@
 import type { SubRequest, ZnodeTree } from "../../../model/sequential/znodes/index.ts";
-import type { InferenceSources, TransactionPlace } from "./inference.ts";
+import type { InferenceSources, TransactionPosition } from "./inference.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 /** The assumption that an unanswered write has caused an observed change. */
@@ -9,7 +9,7 @@ export interface Hypothesis {
   readonly request: SubRequest;
   /** The changed node. Unlike the request's path, it includes a sequence number. */
   readonly path: string;
-  readonly place: TransactionPlace;
+  readonly position: TransactionPosition;
 }
 
 /** False if the rest of the history rules the hypothesis out. The replay then need not try it. */
@@ -23,31 +23,31 @@ export function fitsEvidence(hypothesis: Hypothesis, sources: InferenceSources, 
 
 /** True if the candidate can have got this number, at this place, for its sequential node. */
 function fitsSequenceNumber(
-  { candidate, request, path, place }: Hypothesis,
+  { candidate, request, path, position }: Hypothesis,
   sources: InferenceSources,
 ): boolean {
   if (request.op !== "create" || !request.mode.includes("sequential")) return true;
-  const { above, below } = sources.bounds.of(path, request.path);
-  if (place.exact && (place.zxid <= above || place.zxid >= below)) return false;
-  return candidate.above < below && candidate.below > above;
+  const { above, below } = sources.bounds.zxidBoundsOf(path, request.path);
+  if (position.isZxidExact && (position.zxid <= above || position.zxid >= below)) return false;
+  return candidate.lastSeenZxid < below && candidate.nextWriteZxid > above;
 }
 
 /** True if later responses allow everything that the candidate changes. */
 function fitsLaterResponses(
-  { candidate, place }: Hypothesis,
+  { candidate, position }: Hypothesis,
   { laterEvidence }: InferenceSources,
   tree: ZnodeTree,
 ): boolean {
   return candidate.requests.every((part) => {
     const node = tree.node(part.path);
     if (node === undefined) return true;
-    if (part.op === "setData") return laterEvidence.mayChangeData(part.path, node, place.zxid);
-    return part.op !== "delete" || laterEvidence.mayDelete(part.path, node, place.zxid);
+    if (part.op === "setData") return laterEvidence.mayChangeData(part.path, node, position.zxid);
+    return part.op !== "delete" || laterEvidence.mayDelete(part.path, node, position.zxid);
   });
 }
 
 /** True if the node is seen to exist and disappear as one of the candidate's session would. */
-function fitsOwner({ candidate, request, path, place }: Hypothesis, sources: InferenceSources): boolean {
+function fitsOwner({ candidate, request, path, position }: Hypothesis, sources: InferenceSources): boolean {
   if (request.op !== "create" || request.mode !== "ephemeral-sequential") return true;
-  return sources.laterEvidence.mayOwn(path, candidate.step.session, place.zxid);
+  return sources.laterEvidence.mayOwn(path, candidate.step.session, position.zxid);
 }

@@ -48,8 +48,8 @@ export class ImpliedTransactions {
   readonly #floor: Zxid;
   readonly #changes = new Map<string, ImpliedChange>();
 
-  constructor(acknowledged: WritesByZxid, floor: Zxid) {
-    this.#acknowledged = acknowledged;
+  constructor(acknowledgedZxid: WritesByZxid, floor: Zxid) {
+    this.#acknowledged = acknowledgedZxid;
     this.#floor = floor;
   }
 
@@ -61,12 +61,12 @@ export class ImpliedTransactions {
     if (this.#isExplained(mzxid) && this.#isExplained(pzxid) && this.#isExplained(czxid)) return;
 
     const seenAt = step.completedAt;
-    const created = this.#addChange(czxid, path, "created", seenAt);
-    if (created !== undefined) created.owner ??= stat.ephemeralOwner;
+    const createdChange = this.#addChange(czxid, path, "created", seenAt);
+    if (createdChange !== undefined) createdChange.owner ??= stat.ephemeralOwner;
 
     // The data comes from the last setData, or else from the create.
     const isOverwritten = mzxid > czxid;
-    const dataChange = isOverwritten ? this.#addChange(mzxid, path, "data", seenAt) : created;
+    const dataChange = isOverwritten ? this.#addChange(mzxid, path, "data", seenAt) : createdChange;
     if (dataChange !== undefined) {
       dataChange.data ??= step.dataRead;
       dataChange.dataLength ??= stat.dataLength;
@@ -103,10 +103,10 @@ export class ImpliedTransactions {
   #addChange(zxid: Zxid, path: string, type: ChangeType, seenAt: number): ImpliedChange | undefined {
     if (this.#isExplained(zxid)) return undefined;
     const key = `${zxid} ${type} ${path}`;
-    const known = this.#changes.get(key);
-    if (known !== undefined) {
-      if (seenAt < known.seenAt) known.seenAt = seenAt;
-      return known;
+    const knownChange = this.#changes.get(key);
+    if (knownChange !== undefined) {
+      if (seenAt < knownChange.seenAt) knownChange.seenAt = seenAt;
+      return knownChange;
     }
     const first: ImpliedChange = {
       zxid,

@@ -14,13 +14,13 @@ export interface InferenceSources {
   readonly bounds: SequenceBounds;
   readonly laterEvidence: LaterEvidence;
   /** Unanswered writes whose data was read at a zxid, so that they took effect there. */
-  readonly reserved: ReadonlyMap<UnansweredWrite, Zxid>;
+  readonly reservedZxids: ReadonlyMap<UnansweredWrite, Zxid>;
 }
 
-/** The position of an unseen transaction. If `exact` is false, only its order is known. */
-export interface TransactionPlace {
+/** The position of an unseen transaction. If `isZxidExact` is false, only its order is known. */
+export interface TransactionPosition {
   readonly zxid: Zxid;
-  readonly exact: boolean;
+  readonly isZxidExact: boolean;
   /** True if the zxid is a guess: the only known change of the children that has no cause yet. */
   readonly guessed?: boolean;
   /** The index of the event that shows it. */
@@ -30,22 +30,22 @@ export interface TransactionPlace {
 }
 
 /** The place right before a known zxid. */
-export function placeBefore(zxid: Zxid, seenAt: number): TransactionPlace {
-  return { zxid: halfBefore(zxid), exact: false, seenAt };
+export function placeBefore(zxid: Zxid, seenAt: number): TransactionPosition {
+  return { zxid: halfBefore(zxid), isZxidExact: false, seenAt };
 }
 
 /** The place of a transaction that the inferred transaction at the given place depends on. */
-export function prerequisitePlace({ zxid, seenAt }: TransactionPlace): TransactionPlace {
-  return { zxid: prerequisiteZxid(zxid), exact: false, seenAt };
+export function prerequisitePlace({ zxid, seenAt }: TransactionPosition): TransactionPosition {
+  return { zxid: prerequisiteZxid(zxid), isZxidExact: false, seenAt };
 }
 
 export interface InferenceListener {
   /** Called before the tree is changed. */
-  beforeApply(place: TransactionPlace): void;
-  writeApplied(candidate: UnansweredWrite, place: TransactionPlace): void;
+  beforeApply(position: TransactionPosition): void;
+  writeApplied(candidate: UnansweredWrite, position: TransactionPosition): void;
   /** Called before a session is ended. */
   beforeExpiry(session: string): void;
-  expired(session: string, place: TransactionPlace): void;
+  onExpiry(session: string, position: TransactionPosition): void;
 }
 
 /** The replay into which unseen transactions are inserted. */

@@ -18,7 +18,7 @@ import { canExpiryExplain } from "./expiry-matching.ts";
 import { type Hypothesis, fitsEvidence } from "./hypothesis.ts";
 import {
   type InferenceSources,
-  type TransactionPlace,
+  type TransactionPosition,
   type InferenceListener,
   type InferenceHost,
   headerOf,
@@ -98,17 +98,17 @@ export class InferredWrites {
   }
 
   /** Inserts a create of the path. Returns false if there is none. */
-  create(path: string, place: TransactionPlace, data?: string | null): boolean {
+  create(path: string, position: TransactionPosition, data?: string | null): boolean {
     if (this.#host.tree.node(path) !== undefined) return false;
     const fits = (request: SubRequest): boolean => mayCreate(request, path, data);
-    const options = this.#explainChildChange(path, place, (triedPlace) =>
+    const options = this.#explainChildChange(path, position, (triedPlace) =>
       this.#explainByWrites("create", path, triedPlace, fits),
     );
     return this.#applyChosen(path, options);
   }
 
   /** Inserts a setData of the path. One that expects a later version needs others before it. */
-  setData(path: string, place: TransactionPlace, data?: string | null): boolean {
+  setData(path: string, position: TransactionPosition, data?: string | null): boolean {
     const version = this.#host.tree.node(path)?.version;
     if (version === undefined) return false;
     const fits = (request: SubRequest): boolean => {
@@ -116,19 +116,19 @@ export class InferredWrites {
       if (data !== undefined && request.data !== data) return false;
       return request.version === anyVersion || countFrom(version, request.version) >= 0;
     };
-    return this.#applyChosen(path, this.#explainByWrites("setData", path, place, fits));
+    return this.#applyChosen(path, this.#explainByWrites("setData", path, position, fits));
   }
 
   /** Inserts `gap` changes of the data. */
-  fillVersions(path: string, gap: number, place: TransactionPlace): boolean {
-    const open = this.#sources.unanswered.find("setData", path, place.zxid, place.seenAt);
-    if (gap > open.filter((candidate) => !this.#usedCandidates.has(candidate)).length) return false;
-    for (let filled = 0; filled < gap; filled++) if (!this.setData(path, place)) return false;
+  fillVersions(path: string, gap: number, position: TransactionPosition): boolean {
+    const openWrites = this.#sources.unanswered.find("setData", path, position.zxid, position.seenAt);
+    if (gap > openWrites.filter((candidate) => !this.#usedCandidates.has(candidate)).length) return false;
+    for (let filled = 0; filled < gap; filled++) if (!this.setData(path, position)) return false;
     return gap > 0;
   }
 
   /** Inserts a deletion of the path: by a client, by the end of its session, or by the leader. */
-  delete(path: string, place: TransactionPlace): boolean {
+  delete(path: string, position: TransactionPosition): boolean {
     const node = this.#host.tree.node(path);
     if (node === undefined) return false;
 
@@ -136,12 +136,12 @@ export class InferredWrites {
     const { containers, ttls } = this.#host.tree;
     const isCollected = containers.has(path) || ttls.has(path);
     if (isCollected || this.#mayBeOldContainer(path, node)) {
-      const before = prerequisitePlace(place);
+      const before = prerequisitePlace(position);
       const children = [...(node.children ?? [])];
       if (!children.every((name) => this.delete(childPath(path, name), before))) return false;
     }
 
-    const options = this.#explainChildChange(path, place, (triedPlace) =>
+    const options = this.#explainChildChange(path, position, (triedPlace) =>
       this.#explainDeletion(path, node, triedPlace),
     );
     return this.#applyChosen(path, options);
@@ -153,22 +153,24 @@ export class InferredWrites {
    */
   #explainChildChange(
     path: string,
-    place: TransactionPlace,
-    explainAt: (triedPlace: TransactionPlace) => readonly Explanation[],
+    position: TransactionPosition,
+    explainAt: (triedPlace: TransactionPosition) => readonly Explanation[],
   ): readonly Explanation[] {
-    const zxid = place.exact ? undefined : this.pendingChildren.onlyChangeUpTo(parentPath(path), place.zxid);
-    if (zxid === undefined) return explainAt(place);
+    const zxid = position.isZxidExact
+      ? undefined
+      : this.pendingChildren.onlyChangeUpTo(parentPath(path), position.zxid);
+    if (zxid === undefined) return explainAt(position);
 
-    const exactOptions = explainAt({ ...place, zxid, exact: true, guessed: true });
+    const exactOptions = explainAt({ ...position, zxid, isZxidExact: true, guessed: true });
     const exactCauses = new Set(exactOptions.map(({ cause }) => cause));
-    const otherOptions = explainAt(place)
+    const otherOptions = explainAt(position)
       .filter(({ cause }) => !exactCauses.has(cause))
       .map((option) => ({ ...option, rank: option.rank + inexactPenalty }));
     return [...exactOptions, ...otherOptions];
   }
 
-  #explainDeletion(path: string, node: Readonly<Znode>, place: TransactionPlace): Explanation[] {
-    if (!this.#sources.laterEvidence.mayDelete(path, node, place.zxid)) return [];
+  #explainDeletion(path: string, node: Readonly<Znode>, position: TransactionPosition): Explanation[] {
+    if (!this.#sources.laterEvidence.mayDelete(path, node, position.zxid)) return [];
 
     // A client has deleted it.
     const isEmpty = (node.children?.size ?? 0) === 0;
@@ -176,17 +178,17 @@ export class InferredWrites {
       if (request.op !== "delete" || request.path !== path) return false;
       return request.version === anyVersion || request.version === node.version;
     };
-    const options = isEmpty ? this.#explainByWrites("delete", path, place, fits) : [];
+    const options = isEmpty ? this.#explainByWrites("delete", path, position, fits) : [];
 
     // Its session has expired.
     const owner = node.ephemeralOwner;
     const kind = ownerKind(owner);
-    if (kind === "session" && this.#mayExpire(owner, place))
-      options.push({ cause: owner, rank: ranks.ordinary, apply: () => this.#expire(owner, place) });
+    if (kind === "session" && this.#mayExpire(owner, position))
+      options.push({ cause: owner, rank: ranks.ordinary, apply: () => this.#expire(owner, position) });
 
     // The leader has removed it as an empty container or TTL node.
     if (!isEmpty) return options;
-    const apply = (): void => this.#applyTransaction(noOwner, place, { type: "deleteContainer", path });
+    const apply = (): void => this.#applyTransaction(noOwner, position, { type: "deleteContainer", path });
     if (kind === "container" || kind === "ttl") options.push({ cause: path, rank: ranks.ordinary, apply });
     else if (this.#mayBeOldContainer(path, node))
       options.push({ cause: path, rank: ranks.speculative, apply });
@@ -212,24 +214,24 @@ export class InferredWrites {
   #explainByWrites(
     kind: CandidateKind,
     path: string,
-    place: TransactionPlace,
+    position: TransactionPosition,
     fits: (request: SubRequest) => boolean,
   ): Explanation[] {
     const options: Explanation[] = [];
     // If only the order is known, it may have happened at any time since the last change.
-    const earliestZxid = place.exact ? place.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
+    const earliestZxid = position.isZxidExact ? position.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
     const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, earliestZxid, path);
     // Among equally likely candidates, the one whose range of zxids ends first is used first.
     const candidates = this.#sources.unanswered
-      .find(kind, path, place.zxid, place.seenAt)
-      .filter((candidate) => this.#isAvailable(candidate, place))
-      .sort((a, b) => rankOf(a) - rankOf(b) || a.below - b.below);
+      .find(kind, path, position.zxid, position.seenAt)
+      .filter((candidate) => this.#isAvailable(candidate, position))
+      .sort((a, b) => rankOf(a) - rankOf(b) || a.nextWriteZxid - b.nextWriteZxid);
 
     let hasSingleWrite = false;
     for (const candidate of candidates) {
       const request = candidate.requests.find((part) => part.op === kind && fits(part));
       if (request === undefined) continue;
-      const hypothesis = { candidate, request, path, place };
+      const hypothesis = { candidate, request, path, position };
       if (!fitsEvidence(hypothesis, this.#sources, this.#host.tree)) continue;
       const body = prepareCandidate(this.#host, hypothesis);
       if (body === undefined) {
@@ -247,7 +249,7 @@ export class InferredWrites {
       options.push({
         cause: candidate,
         rank: rankOf(candidate),
-        apply: () => this.#applyWrite(candidate, place, body),
+        apply: () => this.#applyWrite(candidate, position, body),
       });
       options.push(...this.#explainAfterCompetingWrite(hypothesis));
     }
@@ -260,14 +262,14 @@ export class InferredWrites {
    * A later read may show the multi's data in /b, two versions on. It is then too late to insert the setData.
    */
   #explainAfterCompetingWrite(hypothesis: Hypothesis): Explanation[] {
-    const { candidate, path, place } = hypothesis;
+    const { candidate, path, position } = hypothesis;
     if (candidate.requests.length < 2 || this.#depth >= depthMax) return [];
-    const before = prerequisitePlace(place);
+    const before = prerequisitePlace(position);
     const options: Explanation[] = [];
     for (const part of candidate.requests) {
       if (part.op !== "setData" || part.path === path) continue;
-      const others = this.#sources.unanswered.find("setData", part.path, before.zxid, place.seenAt);
-      if (!others.some((other) => other !== candidate && this.#isAvailable(other, before))) continue;
+      const otherWrites = this.#sources.unanswered.find("setData", part.path, before.zxid, position.seenAt);
+      if (!otherWrites.some((other) => other !== candidate && this.#isAvailable(other, before))) continue;
       const apply = (): void => {
         const outer = this.#waitingMulti;
         this.#waitingMulti = candidate;
@@ -284,7 +286,7 @@ export class InferredWrites {
    * What must happen before the leader would accept the candidate: nodes must exist or be gone, and versions
    * must be reached. Each function inserts the writes for one such condition, and returns false if it cannot.
    */
-  #listPrerequisites(candidate: UnansweredWrite, before: TransactionPlace): (() => boolean)[] {
+  #listPrerequisites(candidate: UnansweredWrite, before: TransactionPosition): (() => boolean)[] {
     const prerequisites: (() => boolean)[] = [];
     for (const part of candidate.requests) {
       const node = this.#host.tree.node(part.path);
@@ -305,8 +307,8 @@ export class InferredWrites {
 
   /** The candidate would be refused now, but not after other unanswered writes. */
   #explainWithPrerequisites(hypothesis: Hypothesis): Explanation[] {
-    const { candidate, place } = hypothesis;
-    const prerequisites = this.#listPrerequisites(candidate, prerequisitePlace(place));
+    const { candidate, position } = hypothesis;
+    const prerequisites = this.#listPrerequisites(candidate, prerequisitePlace(position));
     if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
 
     const apply = (): void => {
@@ -326,20 +328,21 @@ export class InferredWrites {
 
   /** Applies a candidate after its prerequisites, unless the leader would refuse it, or they have used it. */
   #applyIfAccepted(hypothesis: Hypothesis): void {
-    const { candidate, place } = hypothesis;
+    const { candidate, position } = hypothesis;
     const body = prepareCandidate(this.#host, hypothesis);
-    if (body !== undefined && !this.#usedCandidates.has(candidate)) this.#applyWrite(candidate, place, body);
+    if (body !== undefined && !this.#usedCandidates.has(candidate))
+      this.#applyWrite(candidate, position, body);
   }
 
   /** Makes a node exist: by an unanswered create, or because it is older than the history. */
-  #ensureExists(path: string, place: TransactionPlace): boolean {
-    return this.create(path, place) || this.#host.assumePreexisting(path);
+  #ensureExists(path: string, position: TransactionPosition): boolean {
+    return this.create(path, position) || this.#host.assumePreexisting(path);
   }
 
   /**
    * Explains a create as one that the parent's cversion already includes, so that it is not counted twice.
    */
-  #explainAsPrecounted({ candidate, place, path }: Hypothesis, body: TransactionBody): Explanation[] {
+  #explainAsPrecounted({ candidate, position, path }: Hypothesis, body: TransactionBody): Explanation[] {
     const parentName = parentPath(path);
     const parent = this.#host.tree.node(parentName);
     if (parent === undefined || this.pendingChildren.precountedCreates(parentName) === 0) return [];
@@ -348,31 +351,31 @@ export class InferredWrites {
 
     const apply = (): void => {
       this.pendingChildren.usePrecountedCreate(parentName);
-      this.#applyWrite(candidate, place, { ...body, parentCversion: parent.creates });
+      this.#applyWrite(candidate, position, { ...body, parentCversion: parent.creates });
     };
-    const rank = rankCandidate(candidate, place.exact ? place.zxid : initialZxid, path);
+    const rank = rankCandidate(candidate, position.isZxidExact ? position.zxid : initialZxid, path);
     return [{ cause: candidate, rank, apply }];
   }
 
   /** True if the candidate is unused, is not reserved for another zxid, and causes all that was seen here. */
-  #isAvailable(candidate: UnansweredWrite, place: TransactionPlace): boolean {
+  #isAvailable(candidate: UnansweredWrite, position: TransactionPosition): boolean {
     if (this.#usedCandidates.has(candidate) || candidate === this.#waitingMulti) return false;
 
-    const reservedZxid = this.#sources.reserved.get(candidate);
-    const isReservedForHere = place.exact && reservedZxid === place.zxid;
+    const reservedZxid = this.#sources.reservedZxids.get(candidate);
+    const isReservedForHere = position.isZxidExact && reservedZxid === position.zxid;
     if (reservedZxid !== undefined && !isReservedForHere) return false;
 
-    const { transaction } = place;
+    const { transaction } = position;
     if (transaction !== undefined) return transaction.changes.every((change) => explains(candidate, change));
     // An exact zxid is only a guess here, so it must come before the next write of the candidate's session.
-    return !place.exact || place.zxid < candidate.below;
+    return !position.isZxidExact || position.zxid < candidate.nextWriteZxid;
   }
 
-  #applyWrite(candidate: UnansweredWrite, place: TransactionPlace, body: TransactionBody): void {
+  #applyWrite(candidate: UnansweredWrite, position: TransactionPosition, body: TransactionBody): void {
     this.#host.undoLog.add(this.#usedCandidates, candidate);
     this.#countSkippedNumbers(candidate, body);
-    this.#applyTransaction(candidate.step.session, place, body);
-    this.#listener.writeApplied(candidate, place);
+    this.#applyTransaction(candidate.step.session, position, body);
+    this.#listener.writeApplied(candidate, position);
   }
 
   /** The number of a sequential node reveals how many unknown creates came before it. */
@@ -387,33 +390,34 @@ export class InferredWrites {
     this.pendingChildren.addPrecountedCreates(parentName, countFrom(creates, number));
   }
 
-  #applyTransaction(session: string, place: TransactionPlace, body: TransactionBody): void {
-    if (place.exact) this.#host.undoLog.add(this.#placedZxids, place.zxid);
-    this.#listener.beforeApply(place);
-    this.#host.tree.applyWithoutResponse(headerOf(session, place.zxid), body);
+  #applyTransaction(session: string, position: TransactionPosition, body: TransactionBody): void {
+    if (position.isZxidExact) this.#host.undoLog.add(this.#placedZxids, position.zxid);
+    this.#listener.beforeApply(position);
+    this.#host.tree.applyWithoutResponse(headerOf(session, position.zxid), body);
   }
 
   /** An expiry deletes all nodes of the session, so later responses must allow the deletion of each. */
-  #mayExpire(session: string, place: TransactionPlace): boolean {
-    if (this.#endedSessions.has(session) || !this.#sources.lives.mayEnd(session, place.zxid)) return false;
+  #mayExpire(session: string, position: TransactionPosition): boolean {
+    if (this.#endedSessions.has(session) || !this.#sources.lives.mayEnd(session, position.zxid)) return false;
     for (const path of this.#host.tree.ephemeralsOf(session)) {
       const node = this.#host.tree.node(path);
-      if (node !== undefined && !this.#sources.laterEvidence.mayDelete(path, node, place.zxid)) return false;
+      if (node !== undefined && !this.#sources.laterEvidence.mayDelete(path, node, position.zxid))
+        return false;
     }
-    if (place.transaction === undefined) return true;
+    if (position.transaction === undefined) return true;
 
     const possibleWrites = this.#sources.unanswered
       .ephemeralsOf(session)
-      .filter((candidate) => !this.#usedCandidates.has(candidate) && candidate.above < place.zxid);
-    return canExpiryExplain(this.#host, session, possibleWrites, place.transaction);
+      .filter((candidate) => !this.#usedCandidates.has(candidate) && candidate.lastSeenZxid < position.zxid);
+    return canExpiryExplain(this.#host, session, possibleWrites, position.transaction);
   }
 
   /** Ends a session. All its ephemeral nodes disappear in this one step. */
-  #expire(session: string, place: TransactionPlace): void {
+  #expire(session: string, position: TransactionPosition): void {
     this.#host.undoLog.add(this.#endedSessions, session);
     this.#listener.beforeExpiry(session);
-    const body = this.#host.preparation.closeSession(headerOf(session, place.zxid));
-    this.#applyTransaction(session, place, body);
-    this.#listener.expired(session, place);
+    const body = this.#host.preparation.closeSession(headerOf(session, position.zxid));
+    this.#applyTransaction(session, position, body);
+    this.#listener.onExpiry(session, position);
   }
 }

@@ -1,6 +1,6 @@
 import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
-import { type TransactionPlace, placeBefore } from "./inference.ts";
+import { type TransactionPosition, placeBefore } from "./inference.ts";
 import { ReplayState } from "./state.ts";
 
 /**
@@ -12,52 +12,52 @@ export function insertImplied(
   state: ReplayState,
   transaction: ImpliedTransaction,
 ): ImpliedChange | undefined {
-  const { inferred } = state;
+  const { inference } = state;
   const { zxid, changes } = transaction;
   for (const change of changes)
-    if (change.type === "children") inferred.pendingChildren.addChange(change.path, zxid);
+    if (change.type === "children") inference.pendingChildren.addChange(change.path, zxid);
   for (const change of changes) if (change.type === "data") fillVersionsBefore(state, change);
 
   // A zxid belongs to one transaction. So the first change that places a write there ends the search.
-  let unexplained: ImpliedChange | undefined;
+  let unexplainedChange: ImpliedChange | undefined;
   for (const change of changes) {
-    if (inferred.isPlaced(zxid)) break;
-    if (!explainChange(state, change, transaction)) unexplained ??= change;
+    if (inference.isPlaced(zxid)) break;
+    if (!explainChange(state, change, transaction)) unexplainedChange ??= change;
   }
-  return inferred.isPlaced(zxid) ? undefined : unexplained;
+  return inference.isPlaced(zxid) ? undefined : unexplainedChange;
 }
 
 /** If the tree has version 3 and the change makes version 6, two other writes must come before it. */
 function fillVersionsBefore(
-  { tree, inferred }: ReplayState,
+  { tree, inference }: ReplayState,
   { path, version, zxid, seenAt }: ImpliedChange,
 ): void {
-  if (inferred.isPlaced(zxid)) return;
+  if (inference.isPlaced(zxid)) return;
   const node = tree.node(path);
   if (node === undefined || version === undefined) return;
   const gap = countFrom(node.version, version) - 1;
-  inferred.fillVersions(path, gap, placeBefore(zxid, seenAt));
+  inference.fillVersions(path, gap, placeBefore(zxid, seenAt));
 }
 
 /** Inserts what causes one change. Returns false if nothing can have caused it. */
 function explainChange(state: ReplayState, change: ImpliedChange, transaction: ImpliedTransaction): boolean {
-  const { tree, inferred } = state;
+  const { tree, inference } = state;
   const { path, type, data, seenAt, zxid } = change;
-  const atZxid: TransactionPlace = { zxid, exact: true, seenAt, transaction };
+  const atZxid: TransactionPosition = { zxid, isZxidExact: true, seenAt, transaction };
   const beforeZxid = placeBefore(zxid, seenAt);
   const exists = tree.node(path) !== undefined;
 
   switch (type) {
     case "created":
-      if (exists) inferred.delete(path, beforeZxid);
-      return inferred.create(path, atZxid, data);
+      if (exists) inference.delete(path, beforeZxid);
+      return inference.create(path, atZxid, data);
     case "data":
-      if (exists) return inferred.setData(path, atZxid, data);
+      if (exists) return inference.setData(path, atZxid, data);
       // A znode that is older than the history enters the tree when a response shows it.
       if (state.mayPreexist(path)) return true;
-      return inferred.create(path, beforeZxid) && inferred.setData(path, atZxid, data);
+      return inference.create(path, beforeZxid) && inference.setData(path, atZxid, data);
     case "deleted":
-      return !exists || inferred.delete(path, atZxid);
+      return !exists || inference.delete(path, atZxid);
     case "children":
       // A pzxid does not name the child, so nothing is inserted until a response shows which one it was.
       return !exists || state.isPartial(path) || state.mayChangeChildren(path);

@@ -16,7 +16,7 @@ export interface KnownWrite {
   readonly step: Step;
   readonly zxid: Zxid;
   /** False if only its order among the observations is known. */
-  readonly exact: boolean;
+  readonly isZxidExact: boolean;
   /** The data that was written; null for a deletion. */
   readonly data: string | null;
   /** The version and czxid of the node afterwards; undefined if they are unknown. */
@@ -38,8 +38,8 @@ export class KnownWrites {
   readonly #children = new Map<string, string[]>();
 
   /** `inferred`: the writes without a response whose effect somebody has seen. */
-  constructor(acknowledged: readonly Step[], inferred: readonly InferredWrite[]) {
-    for (const step of acknowledged) if (step.outcome === "ok") this.#addAcknowledged(step);
+  constructor(acknowledgedSteps: readonly Step[], inferred: readonly InferredWrite[]) {
+    for (const step of acknowledgedSteps) if (step.outcome === "ok") this.#addAcknowledged(step);
     for (const write of inferred) this.#addInferred(write);
     for (const writes of this.#byPath.values()) writes.sort((a, b) => a.zxid - b.zxid);
   }
@@ -47,20 +47,20 @@ export class KnownWrites {
   /** A single write is added like a part of a multi, so its response is put into that form. */
   #addAcknowledged(step: Step): void {
     const { op, zxid, completedAt: knownAt } = step;
-    const common = { step, zxid, exact: true, knownAt };
+    const common = { step, zxid, isZxidExact: true, knownAt };
     if (op === "multi") {
       step.operations.forEach((request, i) => this.#add(common, request, step.results?.[i]));
     } else if (op === "create") {
-      this.#add(common, step.writeRequest as SubRequest, { op, path: step.created });
+      this.#add(common, step.writeRequest as SubRequest, { op, path: step.createdPath });
     } else if (op === "setData" || op === "delete") {
       const result = op === "setData" && step.stat !== undefined ? { op, stat: step.stat } : undefined;
       this.#add(common, step.writeRequest as SubRequest, result);
     }
   }
 
-  #addInferred({ candidate, place }: InferredWrite): void {
-    const exact = place.exact && place.guessed !== true;
-    const common = { step: candidate.step, zxid: place.zxid, exact, knownAt: place.seenAt };
+  #addInferred({ candidate, position }: InferredWrite): void {
+    const isZxidExact = position.isZxidExact && position.guessed !== true;
+    const common = { step: candidate.step, zxid: position.zxid, isZxidExact, knownAt: position.seenAt };
     for (const request of candidate.requests) {
       // The path of a sequential znode was only in the lost response.
       const isPathKnown = request.op !== "create" || !request.mode.includes("sequential");
@@ -89,7 +89,7 @@ export class KnownWrites {
   }
 
   #add(
-    common: Pick<KnownWrite, "step" | "zxid" | "exact" | "knownAt">,
+    common: Pick<KnownWrite, "step" | "zxid" | "isZxidExact" | "knownAt">,
     request: SubRequest,
     result: SubResult | undefined,
   ): void {
@@ -103,12 +103,12 @@ export class KnownWrites {
       path,
       data: "data" in request ? request.data : null,
       version: isCreate ? 0 : stat?.version,
-      czxid: isCreate && common.exact ? common.zxid : stat?.czxid,
+      czxid: isCreate && common.isZxidExact ? common.zxid : stat?.czxid,
       canExpire: isCreate && request.mode !== "persistent" && request.mode !== "persistent-sequential",
     };
-    const known = this.#byPath.get(path);
-    if (known !== undefined) {
-      known.push(write);
+    const knownWrites = this.#byPath.get(path);
+    if (knownWrites !== undefined) {
+      knownWrites.push(write);
       return;
     }
     this.#byPath.set(path, [write]);

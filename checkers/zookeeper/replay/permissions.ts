@@ -18,15 +18,15 @@ const knownSchemes: ReadonlySet<string> = new Set(["world", "digest"]);
 /** True if the history cannot say who may do what with this znode. */
 export function hasDoubtfulAcl(
   { tree }: Pick<InferenceHost, "tree">,
-  unanswered: UnansweredWrites,
+  unansweredWrites: UnansweredWrites,
   path: string,
 ): boolean {
   const node = tree.node(path);
   if (node === undefined) return false;
   const hasUnknownScheme = node.acl.some(({ scheme }) => !knownSchemes.has(scheme));
   // A czxid of 0 marks the znodes that every ensemble starts with.
-  const mayPredateHistory = node.czxid !== 0 && node.czxid < unanswered.floor;
-  return hasUnknownScheme || mayPredateHistory || unanswered.maySetAcl(path);
+  const mayPredateHistory = node.czxid !== 0 && node.czxid < unansweredWrites.floor;
+  return hasUnknownScheme || mayPredateHistory || unansweredWrites.maySetAcl(path);
 }
 
 /**
@@ -36,18 +36,18 @@ export function hasDoubtfulAcl(
  */
 export function hasDoubtfulPermission(
   host: Pick<InferenceHost, "tree">,
-  unanswered: UnansweredWrites,
+  unansweredWrites: UnansweredWrites,
   request: WriteRequest,
 ): boolean {
   if (request.op !== "multi" && !("path" in request)) return false;
   const parts = request.op === "multi" ? request.operations : [request];
   const paths = parts.flatMap(({ path }) => [path, parentPath(path)]);
   const hasChangedAcl = (path: string): boolean => (host.tree.node(path)?.aversion ?? 0) > 0;
-  return paths.some((path) => hasDoubtfulAcl(host, unanswered, path) || hasChangedAcl(path));
+  return paths.some((path) => hasDoubtfulAcl(host, unansweredWrites, path) || hasChangedAcl(path));
 }
 
 /** The identities of a step, and the permission to do anything. */
-export function unrestricted({ identities }: Step): readonly AuthId[] {
+export function withAllPermissions({ identities }: Step): readonly AuthId[] {
   return [...identities, ...superUser];
 }
 

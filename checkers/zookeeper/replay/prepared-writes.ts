@@ -10,30 +10,30 @@ import {
 import type { Zxid } from "../../../model/zxid.ts";
 import type { Hypothesis } from "./hypothesis.ts";
 import { headerOf, type InferenceHost } from "./inference.ts";
-import { hasDoubtfulPermission, unrestricted, withKnownSchemes } from "./permissions.ts";
+import { hasDoubtfulPermission, withAllPermissions, withKnownSchemes } from "./permissions.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
-type Replayed = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
+type ReplayedTree = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
 
 /**
  * The transaction of an unanswered write, if it took effect there; undefined if the leader would have refused
  * it.
  */
 export function prepareCandidate(
-  host: Replayed,
-  { candidate, request, path, place }: Hypothesis,
+  host: ReplayedTree,
+  { candidate, request, path, position }: Hypothesis,
 ): TransactionBody | undefined {
-  if (candidate.step.op !== "multi") return prepareSingleWrite(host, candidate, request, path, place.zxid);
+  if (candidate.step.op !== "multi") return prepareSingleWrite(host, candidate, request, path, position.zxid);
   // If only the order is known, the multi may have happened earlier, when its checks succeeded.
-  const operations = place.exact
+  const operations = position.isZxidExact
     ? candidate.requests
     : candidate.requests.filter((part) => part.op !== "check");
-  return prepareRequest(host, candidate, { op: "multi", operations }, place.zxid);
+  return prepareRequest(host, candidate, { op: "multi", operations }, position.zxid);
 }
 
 /** A sequential create is prepared as a plain create of the name that was observed. */
 function prepareSingleWrite(
-  host: Replayed,
+  host: ReplayedTree,
   candidate: UnansweredWrite,
   request: SubRequest,
   path: string,
@@ -55,14 +55,14 @@ function prepareSingleWrite(
 
 /** The transaction that the leader would have made; undefined if it would have refused the request. */
 function prepareRequest(
-  host: Replayed,
+  host: ReplayedTree,
   candidate: UnansweredWrite,
   request: WriteRequest,
   zxid: Zxid,
 ): TransactionBody | undefined {
   const { step } = candidate;
   const identities = hasDoubtfulPermission(host, host.unanswered, request)
-    ? unrestricted(step)
+    ? withAllPermissions(step)
     : step.identities;
   const body = host.preparation.prepare(
     headerOf(step.session, zxid),

@@ -2,7 +2,7 @@ import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 import { type ReadDifference, unknownStat } from "./differences.ts";
-import { type TransactionPlace, placeBefore } from "./inference.ts";
+import { type TransactionPosition, placeBefore } from "./inference.ts";
 import { ReplayState, noWitness } from "./state.ts";
 
 /**
@@ -16,7 +16,7 @@ export function repairRead(
   { path, kind }: ReadDifference,
   floor: Zxid,
 ): boolean {
-  if (kind === "missing") return state.inferred.delete(path, justBefore(step));
+  if (kind === "missing") return state.inference.delete(path, justBefore(step));
   if (kind === "extra") return addNode(state, step, path, floor);
   if (kind === "node") return repairStat(state, step);
   return false;
@@ -26,11 +26,11 @@ export function repairRead(
 function addNode(state: ReplayState, step: Step, path: string, floor: Zxid): boolean {
   const stat = path === step.path ? step.stat : undefined;
   if (stat === undefined)
-    return state.inferred.create(path, justBefore(step)) || state.assumeUnseenChild(path);
+    return state.inference.create(path, justBefore(step)) || state.assumeUnseenChild(path);
 
   // An older node does not come back after an acknowledged write has deleted it.
   const isDeleted = !state.mayPreexist(path) && state.witnessOf(path) === noWitness;
-  if (stat.czxid >= floor || isDeleted) return state.inferred.create(path, justBefore(step));
+  if (stat.czxid >= floor || isDeleted) return state.inference.create(path, justBefore(step));
 
   state.observe(path, stat, step.dataRead);
   state.noteWitness(path, step.completedAt);
@@ -38,7 +38,7 @@ function addNode(state: ReplayState, step: Step, path: string, floor: Zxid): boo
 }
 
 function repairStat(state: ReplayState, step: Step): boolean {
-  const { tree, inferred } = state;
+  const { tree, inference } = state;
   const { path, stat } = step;
   const node = tree.node(path);
   if (stat === undefined || node === undefined) return false;
@@ -51,11 +51,11 @@ function repairStat(state: ReplayState, step: Step): boolean {
   }
 
   // A newer czxid means that the replayed node was deleted. The next repair then creates the new one.
-  if (stat.czxid > node.czxid) return inferred.delete(path, justBefore(step));
-  return inferred.fillVersions(path, countFrom(node.version, stat.version), justBefore(step));
+  if (stat.czxid > node.czxid) return inference.delete(path, justBefore(step));
+  return inference.fillVersions(path, countFrom(node.version, stat.version), justBefore(step));
 }
 
 /** The position right before a response that shows an unseen change. */
-function justBefore(step: Step): TransactionPlace {
+function justBefore(step: Step): TransactionPosition {
   return placeBefore(step.zxid, step.completedAt);
 }

@@ -45,7 +45,7 @@ export class RelatedPaths {
       }
       // A sequential node that nothing else affects belongs to its parent's group, and so does the requested
       // path.
-      if (step.outcome === "ok" && this.#links.has(step.created)) this.#union(path, step.created);
+      if (step.outcome === "ok" && this.#links.has(step.createdPath)) this.#union(path, step.createdPath);
     }
   }
 

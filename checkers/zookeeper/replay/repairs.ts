@@ -9,7 +9,7 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import { unknownStat } from "./differences.ts";
-import { placeBefore, type TransactionPlace } from "./inference.ts";
+import { placeBefore, type TransactionPosition } from "./inference.ts";
 import type { ReplayState } from "./state.ts";
 import type { WriteDifference } from "./write-difference.ts";
 
@@ -31,21 +31,21 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
 
   // Existence comes first, because the other errors presume the node. A create needs its parent.
   const { request, predicted, actual, path } = difference;
-  const place = placeBefore(step.zxid, step.completedAt);
+  const position = placeBefore(step.zxid, step.completedAt);
   const neededNode = request.op === "create" ? parentPath(path) : path;
   const currentVersion = state.tree.node(path)?.version ?? 0;
   if (predicted === "NoNode")
-    return state.inferred.create(neededNode, place) || state.assumePreexisting(neededNode);
-  if (actual === "NoNode" && state.inferred.delete(neededNode, place)) return true;
+    return state.inference.create(neededNode, position) || state.assumePreexisting(neededNode);
+  if (actual === "NoNode" && state.inference.delete(neededNode, position)) return true;
 
-  const write = { ...difference, step, place, neededNode, currentVersion };
+  const write = { ...difference, step, position, neededNode, currentVersion };
   return predicted === undefined ? causeActualResult(state, write) : avoidPredictedError(state, write);
 }
 
 interface WriteToRepair extends WriteDifference {
   readonly step: Step;
   /** Where unseen transactions are inserted. */
-  readonly place: TransactionPlace;
+  readonly position: TransactionPosition;
   /** The path that must exist for the write to succeed. */
   readonly neededNode: string;
   /** The version of `path` in the replayed tree. */
@@ -54,43 +54,43 @@ interface WriteToRepair extends WriteDifference {
 
 /** The replay predicts an error that the server did not return. Removes the cause of that error. */
 function avoidPredictedError(state: ReplayState, write: WriteToRepair): boolean {
-  const { inferred } = state;
-  const { request, path, place, currentVersion } = write;
+  const { inference } = state;
+  const { request, path, position, currentVersion } = write;
   switch (write.predicted) {
     case "NodeExists":
-      return inferred.delete(createdPath(state, write), place);
+      return inference.delete(createdPath(state, write), position);
     case "NoChildrenForEphemerals":
       return learnOwner(state, write.neededNode);
     case "NotEmpty":
       return deleteOneChild(state, write);
     case "BadVersion":
       if (!("version" in request)) return false;
-      return inferred.fillVersions(path, countFrom(currentVersion, request.version), place);
+      return inference.fillVersions(path, countFrom(currentVersion, request.version), position);
     default:
       return false;
   }
 }
 
-function deleteOneChild({ tree, inferred }: ReplayState, { step, path, place }: WriteToRepair): boolean {
+function deleteOneChild({ tree, inference }: ReplayState, { step, path, position }: WriteToRepair): boolean {
   // A multi may delete some children itself.
   const deletedByMulti =
     step.op === "multi" ? step.operations.filter(({ op }) => op === "delete").map((part) => part.path) : [];
   const children = [...(tree.node(path)?.children ?? [])].map((name) => childPath(path, name));
   const remaining = children.find((child) => !deletedByMulti.includes(child));
-  return remaining !== undefined && inferred.delete(remaining, place);
+  return remaining !== undefined && inference.delete(remaining, position);
 }
 
 /** The replay predicts success, but the server returned an error or another version. Supplies a cause. */
 function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
-  const { inferred } = state;
-  const { actual, path, place, version, currentVersion } = write;
-  if (actual === "BadVersion") return inferred.setData(path, place);
+  const { inference } = state;
+  const { actual, path, position, version, currentVersion } = write;
+  if (actual === "BadVersion") return inference.setData(path, position);
   if (actual === "NodeExists") {
     const existing = createdPath(state, write);
-    return inferred.create(existing, place) || state.assumeUnseenChild(existing);
+    return inference.create(existing, position) || state.assumeUnseenChild(existing);
   }
   if (actual === "NotEmpty") {
-    if (state.unanswered.childrenOf(path).some((child) => inferred.create(child, place))) return true;
+    if (state.unanswered.childrenOf(path).some((child) => inference.create(child, position))) return true;
     // A made-up name stands for a child that is older than the history.
     return state.isPartial(path) && state.assumePreexisting(`${path}/unknown`);
   }
@@ -98,7 +98,9 @@ function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   if (version === undefined) return false;
   // The write itself accounts for one version.
   const unseenVersions = countFrom(currentVersion, version) - 1;
-  return state.learnRelease(currentVersion, version) || inferred.fillVersions(path, unseenVersions, place);
+  return (
+    state.learnRelease(currentVersion, version) || inference.fillVersions(path, unseenVersions, position)
+  );
 }
 
 /** Learns from a response about a node of which only its existence was known. */
@@ -152,7 +154,7 @@ function learnSequence(state: ReplayState, { request, created }: WriteDifference
   const isCountKnown = !state.isPartial(parent) && !lacksHighestBit;
   if (isCountKnown) {
     if (unseenCreates < 0 || !state.mayChangeChildren(parent)) return false;
-    state.inferred.pendingChildren.addPrecountedCreates(parent, unseenCreates);
+    state.inference.pendingChildren.addPrecountedCreates(parent, unseenCreates);
   }
   state.tree.countCreates(parent, number);
   return true;

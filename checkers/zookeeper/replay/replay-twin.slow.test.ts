@@ -30,7 +30,7 @@ interface Placed {
 function explainable(events: readonly Event[]): boolean | undefined {
   const { steps } = readEvents(events);
   const answered = steps.filter(
-    (step) => step.isAnswered && step.zxid > 0 && (!step.isWrite || step.hasPosition),
+    (step) => step.isAnswered && step.zxid > 0 && (!step.isWrite || step.hasOwnZxid),
   );
   const compared = answered.filter((step) => step.isWrite || step.op === "getData" || step.op === "exists");
   const unanswered = steps.filter((step) => step.outcome === "unknown" && step.isWrite);
@@ -54,7 +54,7 @@ function explainable(events: readonly Event[]): boolean | undefined {
 
 /** Zxids that answers show and that no answered write has. */
 function mentioned(answered: readonly Step[]): number[] {
-  const own = new Set(answered.filter((step) => step.hasPosition).map((step) => step.zxid));
+  const own = new Set(answered.filter((step) => step.hasOwnZxid).map((step) => step.zxid));
   const shown = answered.flatMap((step) => {
     const { stat } = step;
     return stat === undefined ? [] : [stat.mzxid, stat.czxid];
@@ -79,7 +79,7 @@ function fits(answered: readonly Step[], placed: readonly Placed[]): boolean {
       const hidden = step.outcome === "unknown";
       if (hidden ? body.type === "error" : writeDifference(step, request, body) !== undefined) return false;
       tree.apply(header, body);
-      preparation.applied(zxid);
+      preparation.onApplied(zxid);
     } else if (!readFits(step, tree, placed)) return false;
   }
   return true;
@@ -122,13 +122,13 @@ describe("the replay and its slow twin", () => {
         const options = { steps, losses: 40, expiries: 20, clients: 6 };
         const history = readEvents(simulatedHistory(defect === undefined ? options : { ...options, defect }));
         const [fast, slow] = [{}, { fromTheBeginning: true }].map((how) => {
-          const { contradictions, unrequested, happened, attempts } = replayHistory(history, {
+          const { contradictions, unrequested, inferredWrites, attempts } = replayHistory(history, {
             keepsChange: () => true,
             ...how,
           });
           if (attempts > 1) several++;
           const found = contradictions.map(({ step, path, expected }) => [step.invokedAt, path, expected]);
-          return [found, unrequested.length, happened.map(({ place }) => place.zxid), attempts];
+          return [found, unrequested.length, inferredWrites.map(({ position }) => position.zxid), attempts];
         });
         expect(fast).toEqual(slow);
       }),

@@ -53,7 +53,7 @@ class Search {
   readonly #attemptsMax: number;
   #relatedPaths: RelatedPaths | undefined;
   /** The number of steps that all attempts have replayed. */
-  #spent = 0;
+  #costInSteps = 0;
   attempts = 0;
 
   constructor(history: ZookeeperHistory, input: ReplayInput, options: ReplayOptions) {
@@ -73,7 +73,7 @@ class Search {
       if (this.#isBudgetSpent) {
         return this.#replay.run({
           prefix: found.chosen,
-          settled: found.chosen.length,
+          finalChoiceCount: found.chosen.length,
           isDoubtful,
           toTheEnd: true,
         });
@@ -91,13 +91,14 @@ class Search {
     let prefix = settled;
     let best: { readonly chosen: readonly number[]; readonly replayed: number } | undefined;
     for (;;) {
-      const attempt = this.#replay.run({ prefix, settled: settled.length, isDoubtful });
+      const attempt = this.#replay.run({ prefix, finalChoiceCount: settled.length, isDoubtful });
       this.attempts++;
-      this.#spent += attempt.spent;
-      const { stuckAt, choices, replayed } = attempt;
-      if (stuckAt === undefined) return { attempt };
-      if (best === undefined || replayed > best.replayed) best = { chosen: choices.chosen, replayed };
-      stack.push(...choices.alternatives(stuckAt, (path) => this.#areRelated(path, stuckAt)));
+      this.#costInSteps += attempt.costInSteps;
+      const { unexplainedPath, choices, explainedSteps } = attempt;
+      if (unexplainedPath === undefined) return { attempt };
+      if (best === undefined || explainedSteps > best.replayed)
+        best = { chosen: choices.chosen, replayed: explainedSteps };
+      stack.push(...choices.alternatives(unexplainedPath, (path) => this.#areRelated(path, unexplainedPath)));
       const next = this.#isBudgetSpent ? undefined : stack.pop();
       if (next === undefined) break;
       prefix = prefixOf(next);
@@ -106,7 +107,7 @@ class Search {
   }
 
   get #isBudgetSpent(): boolean {
-    return this.#spent > replayedMax || this.attempts >= this.#attemptsMax;
+    return this.#costInSteps > replayedMax || this.attempts >= this.#attemptsMax;
   }
 
   #areRelated(a: string, b: string): boolean {
@@ -122,11 +123,11 @@ type Furthest =
   | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly hasUntried: boolean };
 
 function prepareInput(history: ZookeeperHistory): ReplayInput {
-  const { answered, floor, positioned } = history;
-  const acknowledged = new WritesByZxid(positioned);
+  const { answered, floor, writesWithZxid } = history;
+  const acknowledged = new WritesByZxid(writesWithZxid);
   // Below the floor, any number of transactions may have happened between two reads.
-  const steps = history.determined
-    .filter(({ zxid }) => zxid >= floor || positioned.length === 0)
+  const steps = history.replayable
+    .filter(({ zxid }) => zxid >= floor || writesWithZxid.length === 0)
     .sort(inReplayOrder);
   const unanswered = new UnansweredWrites(history);
   const collector = new ImpliedTransactions(acknowledged, floor);
@@ -135,14 +136,14 @@ function prepareInput(history: ZookeeperHistory): ReplayInput {
   let facts: LaterEvidence | undefined;
   visitSteps(answered, [collector.visit]);
   collector.addWatchEvents(history.watches);
-  const implied = collector.sorted();
+  const impliedTransactions = collector.sorted();
   return {
     steps,
-    implied,
+    impliedTransactions,
     acknowledged,
     floor,
     unanswered,
-    reserved: reservedCandidates(implied, unanswered),
+    reservedZxids: reservedCandidates(impliedTransactions, unanswered),
     lives,
     // Only needed for unseen transactions.
     get bounds() {

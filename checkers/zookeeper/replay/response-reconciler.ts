@@ -80,16 +80,16 @@ export class ResponseReconciler {
    * Compares a node with a Stat. The node first takes from the Stat what the history cannot know: the version
    * of its ACL after an unanswered setACL, and an owner whose session has no name.
    */
-  #reconcileNode(path: string, node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
-    if (node.aversion !== seen.aversion && this.#state.unanswered.maySetAcl(path))
-      this.#state.amendStat(path, { aversion: seen.aversion });
+  #reconcileNode(path: string, node: Readonly<Znode>, seenStat: Stat): Mismatch | undefined {
+    if (node.aversion !== seenStat.aversion && this.#state.unanswered.maySetAcl(path))
+      this.#state.amendStat(path, { aversion: seenStat.aversion });
 
     const replayed = statOf(this.#state.tree.node(path) ?? node);
-    const { ephemeralOwner } = seen;
+    const { ephemeralOwner } = seenStat;
     const revealsOwner = isUnknownSession(replayed.ephemeralOwner) && ephemeralOwner !== noOwner;
-    if (!revealsOwner) return nodeDifference(replayed, seen);
+    if (!revealsOwner) return nodeDifference(replayed, seenStat);
     this.#state.amendStat(path, { ephemeralOwner });
-    return nodeDifference({ ...replayed, ephemeralOwner }, seen);
+    return nodeDifference({ ...replayed, ephemeralOwner }, seenStat);
   }
 
   #reconcileData({ path, dataRead: data }: Step, node: Readonly<Znode>): ReadDifference | undefined {
@@ -113,7 +113,7 @@ export class ResponseReconciler {
       if (isPartial) this.#state.learnChildren(path, children);
       const wrongList = listDifference(node, path, children);
       if (wrongList !== undefined) return wrongList;
-      this.#state.inferred.pendingChildren.clearChanges(path);
+      this.#state.inference.pendingChildren.clearChanges(path);
     }
 
     if (stat === undefined) return undefined;
@@ -196,6 +196,6 @@ export class ResponseReconciler {
 
     // The new cversion includes creates that the replay may still insert. Those must not count twice.
     const unseenCreates = countFrom(creates, tree.node(path)!.creates);
-    this.#state.inferred.pendingChildren.addPrecountedCreates(path, unseenCreates);
+    this.#state.inference.pendingChildren.addPrecountedCreates(path, unseenCreates);
   }
 }

@@ -102,17 +102,16 @@ const table = [
 for (const [seed, steps, losses, expected] of table) {
   const events = simulatedHistory({ seed: 7919 * seed, steps, losses, expiries: 40 });
   test(`the replay explains a legal history with no more work than before: seed ${seed}`, () => {
-    const { contradictions, unrequested, attempts, choices, happened, expired, spent } = replayHistory(
-      readEvents(events),
-    );
+    const { contradictions, unrequested, attempts, choices, inferredWrites, inferredExpiries, costInSteps } =
+      replayHistory(readEvents(events));
     assert.deepEqual([contradictions.length, unrequested.length], [0, 0]);
-    const inferred = [...happened, ...expired];
+    const inferred = [...inferredWrites, ...inferredExpiries];
     const figures = {
       attempts,
-      options: choices.taken.reduce((sum, { options }) => sum + options, 0),
+      options: choices.points.reduce((sum, { options }) => sum + options, 0),
       inferred: inferred.length,
-      exact: inferred.filter(({ place }) => place.exact).length,
-      spent,
+      exact: inferred.filter(({ position }) => position.isZxidExact).length,
+      spent: costInSteps,
     };
     assert.deepEqual(figures, expected);
   });
@@ -130,9 +129,9 @@ test.each([
   ];
   const wrong = "c3 exists /d -> NoNode";
   const { events } = new ScriptedHistory(["c3 create /d", ...either("/d/a"), ...either("/d/b"), wrong]);
-  const { contradictions, attempts, stuckAt } = replayHistory(readEvents(events), { attemptsMax });
+  const { contradictions, attempts, unexplainedPath } = replayHistory(readEvents(events), { attemptsMax });
   assert.deepEqual(
-    [contradictions.map((each) => each.isDoubtful), attempts, stuckAt],
+    [contradictions.map((each) => each.isDoubtful), attempts, unexplainedPath],
     [[isDoubtful], attemptsMax, undefined],
   );
 });

@@ -3,7 +3,7 @@ import { LaterWrites } from "../history/later-writes.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { halfAfter } from "./fractional-zxids.ts";
 
-type SessionSources = Pick<ZookeeperHistory, "lastAlive" | "closings" | "positioned" | "sessions">;
+type SessionSources = Pick<ZookeeperHistory, "lastAlive" | "closings" | "writesWithZxid" | "sessions">;
 
 /** When sessions were alive, according to their responses. */
 export class SessionLives {
@@ -12,7 +12,7 @@ export class SessionLives {
   /** For each ended session: a zxid above its end. */
   readonly #endedBefore = new Map<string, Zxid>();
 
-  constructor({ lastAlive, closings, positioned, sessions }: SessionSources) {
+  constructor({ lastAlive, closings, writesWithZxid, sessions }: SessionSources) {
     this.#lastAlive = lastAlive;
     for (const { outcome, session, zxid } of closings) {
       if (outcome !== "ok") continue;
@@ -22,10 +22,10 @@ export class SessionLives {
     const expiries = sessions.filter(({ event }) => event.f === "session-expired");
     if (expiries.length === 0) return;
     // A write that begins after an expiry was reported has a greater zxid than that expiry.
-    const later = new LaterWrites(positioned);
+    const laterWrites = new LaterWrites(writesWithZxid);
     for (const { index, event } of expiries) {
       const known = this.#endedBefore.get(event.session) ?? Infinity;
-      this.#endedBefore.set(event.session, Math.min(known, later.leastAfter(index)));
+      this.#endedBefore.set(event.session, Math.min(known, laterWrites.leastAfter(index)));
     }
   }
 

@@ -19,17 +19,19 @@ import { type Step, unknownOwner } from "../history/steps.ts";
 import type { Choices } from "./choices.ts";
 import { unknownData, unknownStat } from "./differences.ts";
 import type { ChangeType } from "./implied-transactions.ts";
-import type { TransactionPlace, InferenceSources } from "./inference.ts";
+import type { TransactionPosition, InferenceSources } from "./inference.ts";
 import { InferredWrites } from "./inferred-writes.ts";
 import { type UnansweredWrite, UnansweredWrites } from "./unanswered-writes.ts";
 import { UndoLog } from "./undo-log.ts";
 
-/** A change of the replayed tree that can trigger a watch. If `exact` is false, only its order is known. */
+/**
+ * A change of the replayed tree that can trigger a watch. If `isZxidExact` is false, only its order is known.
+ */
 export interface ZnodeChange {
   readonly path: string;
   readonly zxid: Zxid;
   readonly type: ChangeType;
-  readonly exact: boolean;
+  readonly isZxidExact: boolean;
   /** Increases with every change, also within a transaction. */
   readonly order: number;
   /**
@@ -45,13 +47,13 @@ export type ChangeFilter = (path: string, type: ChangeType) => boolean;
 /** An unanswered write that took effect, according to the replay. */
 export interface InferredWrite {
   readonly candidate: UnansweredWrite;
-  readonly place: TransactionPlace;
+  readonly position: TransactionPosition;
 }
 
 /** A session that ended by itself, according to the replay. */
 export interface InferredExpiry {
   readonly session: string;
-  readonly place: TransactionPlace;
+  readonly position: TransactionPosition;
 }
 
 /** A state that a replay can restore. It has its own copy of the tree. */
@@ -82,11 +84,11 @@ export class ReplayState implements TreeListener {
   tree: ZnodeTree;
   /** Turns a request into a transaction on `tree`, as a leader does. */
   preparation: RequestPreparation;
-  /** Inserts unseen transactions. Those that it has inserted are in `happened` and `expired`. */
-  readonly inferred: InferredWrites;
+  /** Inserts unseen transactions. Those that it has inserted are in `inferredWrites` and `onExpiry`. */
+  readonly inference: InferredWrites;
   readonly undoLog: UndoLog = new UndoLog();
-  readonly happened: InferredWrite[] = [];
-  readonly expired: InferredExpiry[] = [];
+  readonly inferredWrites: InferredWrite[] = [];
+  readonly inferredExpiries: InferredExpiry[] = [];
   /** By path, in order: the changes that `keepsChange` selects. */
   readonly changes: Map<string, ZnodeChange[]> = new Map();
   /** The path of an inferred write that breaks the order of its session's writes. */
@@ -126,14 +128,14 @@ export class ReplayState implements TreeListener {
     this.#keepsChange = keepsChange;
     this.tree = new ZnodeTree({ listener: this });
     this.preparation = createPreparation(this.tree, this.#features);
-    this.inferred = new InferredWrites(this, sources, choices, {
-      beforeApply: (place) => {
-        this.#currentWitness = place.seenAt;
-        this.#isCurrentZxidExact = place.exact && place.guessed !== true;
+    this.inference = new InferredWrites(this, sources, choices, {
+      beforeApply: (position) => {
+        this.#currentWitness = position.seenAt;
+        this.#isCurrentZxidExact = position.isZxidExact && position.guessed !== true;
       },
-      writeApplied: (candidate, place) => this.#recordInferredWrite(candidate, place),
+      writeApplied: (candidate, position) => this.#recordInferredWrite(candidate, position),
       beforeExpiry: (session) => this.#noteFormerOwner(session),
-      expired: (session, place) => this.undoLog.push(this.expired, { session, place }),
+      onExpiry: (session, position) => this.undoLog.push(this.inferredExpiries, { session, position }),
     });
   }
 
@@ -308,7 +310,14 @@ export class ReplayState implements TreeListener {
     const owner = createdPath === undefined ? undefined : this.tree.node(createdPath)?.ephemeralOwner;
     const canExpire = owner !== undefined && ownerKind(owner) !== "none";
     const order = this.#keptChangePaths.length;
-    appendTo(this.changes, path, { path, zxid, type, exact: this.#isCurrentZxidExact, order, canExpire });
+    appendTo(this.changes, path, {
+      path,
+      zxid,
+      type,
+      isZxidExact: this.#isCurrentZxidExact,
+      order,
+      canExpire,
+    });
     this.#keptChangePaths.push(path);
   }
 
@@ -320,10 +329,11 @@ export class ReplayState implements TreeListener {
     if (canExpire) this.undoLog.add(this.#parentsOfExpiring, parentPath(body.path));
   }
 
-  #recordInferredWrite(candidate: UnansweredWrite, place: TransactionPlace): void {
-    this.undoLog.push(this.happened, { candidate, place });
+  #recordInferredWrite(candidate: UnansweredWrite, position: TransactionPosition): void {
+    this.undoLog.push(this.inferredWrites, { candidate, position });
     // This would break the order of its session's writes, so other explanations are tried first.
-    if (place.exact && place.zxid >= candidate.below) this.outOfOrderPath ??= candidate.requests[0]?.path;
+    if (position.isZxidExact && position.zxid >= candidate.nextWriteZxid)
+      this.outOfOrderPath ??= candidate.requests[0]?.path;
   }
 
   #noteFormerOwner(session: string): void {

@@ -13,7 +13,7 @@ import { isServerManaged } from "../history/server-managed.ts";
 import { superUser, type Step, anyVersion } from "../history/steps.ts";
 import { type ReadDifference, unknownStat } from "./differences.ts";
 import { headerOf, type InferenceSources } from "./inference.ts";
-import { hasDoubtfulPermission, unrestricted, withKnownSchemes } from "./permissions.ts";
+import { hasDoubtfulPermission, withAllPermissions, withKnownSchemes } from "./permissions.ts";
 import { repairRead } from "./read-repairs.ts";
 import { repairWrite } from "./repairs.ts";
 import { type PathMismatch, ResponseReconciler } from "./response-reconciler.ts";
@@ -84,7 +84,7 @@ export class StepReplayer {
     if (step.op === "reconfig") return;
     const header = headerOf(step.session, step.zxid);
     if (step.op === "closeSession") {
-      this.#state.inferred.markEnded(step.session);
+      this.#state.inference.markEnded(step.session);
       this.#state.apply(step, header, this.#state.preparation.closeSession(header));
       return;
     }
@@ -136,12 +136,14 @@ export class StepReplayer {
     const isPermissionUnknown =
       step.identities === superUser || hasDoubtfulPermission(this.#state, this.#input.unanswered, request);
     if (!isPermissionUnknown) return body;
-    return step.error === "NoAuth" ? undefined : preparation.prepare(header, request, unrestricted(step));
+    return step.error === "NoAuth"
+      ? undefined
+      : preparation.prepare(header, request, withAllPermissions(step));
   }
 
   /** Reports a write that succeeded although its session had ended, and does not apply it. */
   #rejectIfSessionEnded(step: Step): boolean {
-    if (step.outcome !== "ok" || !this.#state.inferred.hasEnded(step.session)) return false;
+    if (step.outcome !== "ok" || !this.#state.inference.hasEnded(step.session)) return false;
     const difference = {
       path: step.path,
       expected: { isSessionOver: true },

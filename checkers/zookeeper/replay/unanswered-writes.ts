@@ -21,12 +21,12 @@ export interface UnansweredWrite {
   /** The write, or the parts of a multi. */
   readonly requests: readonly SubRequest[];
   /** The newest zxid that anyone had seen when it was sent. Its own zxid is greater. */
-  readonly above: Zxid;
+  readonly lastSeenZxid: Zxid;
   /**
    * The zxid of the next acknowledged write of its session, before which it must take effect; `afterAllZxids`
    * if there is none.
    */
-  readonly below: Zxid;
+  readonly nextWriteZxid: Zxid;
 }
 
 export type CandidateKind = "create" | "delete" | "setData";
@@ -50,17 +50,17 @@ export class UnansweredWrites {
   /** Transactions below this zxid may be older than the history. */
   readonly floor: Zxid;
 
-  constructor(history: Pick<ZookeeperHistory, "open" | "positioned" | "answered" | "floor">) {
+  constructor(history: Pick<ZookeeperHistory, "open" | "writesWithZxid" | "answered" | "floor">) {
     this.floor = history.floor;
     this.#acls = new Set(history.open.flatMap(({ op, path }) => (op === "setACL" ? [path] : [])));
-    const open = history.open.filter((step) => requestsOf(step).length > 0);
-    const lowerBounds = newestSeen(open, history.answered);
-    const upperBounds = nextWrites(open, history.positioned);
-    this.candidates = open.map((step) => ({
+    const openSteps = history.open.filter((step) => requestsOf(step).length > 0);
+    const lowerBounds = newestSeen(openSteps, history.answered);
+    const upperBounds = nextWrites(openSteps, history.writesWithZxid);
+    this.candidates = openSteps.map((step) => ({
       step,
       requests: requestsOf(step),
-      above: lowerBounds.get(step)!,
-      below: upperBounds.get(step)!,
+      lastSeenZxid: lowerBounds.get(step)!,
+      nextWriteZxid: upperBounds.get(step)!,
     }));
     for (const candidate of this.candidates)
       for (const request of candidate.requests) this.#index(candidate, request);
@@ -103,7 +103,9 @@ export class UnansweredWrites {
       for (const prefix of requestedNames(path))
         candidates = candidates.concat(this.#byPrefix.get(prefix) ?? none);
     }
-    return candidates.filter((candidate) => candidate.above < zxid && candidate.step.invokedAt < seenAt);
+    return candidates.filter(
+      (candidate) => candidate.lastSeenZxid < zxid && candidate.step.invokedAt < seenAt,
+    );
   }
 
   #index(candidate: UnansweredWrite, request: SubRequest): void {
@@ -141,14 +143,14 @@ export function requestsOf(step: Step): readonly SubRequest[] {
 }
 
 /**
- * For each open step: the newest zxid in a reply before its invocation. One pass is enough, because `open` is
- * ordered by invocation, and `answered` by completion.
+ * For each open step: the newest zxid in a reply before its invocation. One pass is enough, because
+ * `openSteps` is ordered by invocation, and `answeredSteps` by completion.
  */
-function newestSeen(open: readonly Step[], answered: readonly Step[]): ReadonlyMap<Step, Zxid> {
+function newestSeen(openSteps: readonly Step[], answeredSteps: readonly Step[]): ReadonlyMap<Step, Zxid> {
   const zxidByStep = new Map<Step, Zxid>();
-  const replies = new SortedCursor(answered, ({ completedAt }) => completedAt);
+  const replies = new SortedCursor(answeredSteps, ({ completedAt }) => completedAt);
   let newest = initialZxid;
-  for (const step of open) {
+  for (const step of openSteps) {
     while (replies.nextKey <= step.invokedAt) newest = Math.max(newest, replies.take().zxid);
     zxidByStep.set(step, newest);
   }
@@ -159,11 +161,11 @@ function newestSeen(open: readonly Step[], answered: readonly Step[]): ReadonlyM
  * For each open step: the least zxid of a later acknowledged write of its session. Both lists are ordered by
  * invocation. This walks them backwards, and keeps the least zxid so far for each session with an open step.
  */
-function nextWrites(open: readonly Step[], acknowledged: readonly Step[]): ReadonlyMap<Step, Zxid> {
+function nextWrites(openSteps: readonly Step[], acknowledgedSteps: readonly Step[]): ReadonlyMap<Step, Zxid> {
   const zxidByStep = new Map<Step, Zxid>();
-  const leastBySession = new Map(open.map(({ session }) => [session, afterAllZxids]));
-  const writes = acknowledged.filter(({ session }) => leastBySession.has(session));
-  for (const step of open.toReversed()) {
+  const leastBySession = new Map(openSteps.map(({ session }) => [session, afterAllZxids]));
+  const writes = acknowledgedSteps.filter(({ session }) => leastBySession.has(session));
+  for (const step of openSteps.toReversed()) {
     const laterWrites = writes.splice(searchIndex(writes, ({ invokedAt }) => invokedAt >= step.invokedAt));
     for (const { session, zxid } of laterWrites)
       leastBySession.set(session, Math.min(zxid, leastBySession.get(session)!));

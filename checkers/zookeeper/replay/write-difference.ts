@@ -37,7 +37,7 @@ export function writeDifference(
   if (request.op === "reconfig" || request.op === "closeSession") return undefined;
 
   const predicted = body.type === "error" ? body.error : undefined;
-  const created = step.created || undefined;
+  const created = step.createdPath || undefined;
   const write = { request, path: request.path, predicted, actual: step.error, created };
   if (predicted !== step.error)
     return { ...write, expected: { outcome: predicted ?? "ok" }, found: responseOf(step) };

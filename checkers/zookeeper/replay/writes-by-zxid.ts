@@ -22,31 +22,31 @@ export class WritesByZxid {
   constructor(writes: readonly Step[]) {
     writes.forEach(({ zxid }) => {
       const epoch = epochOf(zxid);
-      const known = this.#writesOfEpoch(epoch);
+      const knownWrites = this.#writesOfEpoch(epoch);
       const counter = zxid - epoch * countersOfEpoch;
-      if (known === undefined) this.#epochs.set(epoch, { epoch, first: counter, writes: [] });
-      else if (counter < known.first) known.first = counter;
+      if (knownWrites === undefined) this.#epochs.set(epoch, { epoch, first: counter, writes: [] });
+      else if (counter < knownWrites.first) knownWrites.first = counter;
     });
     writes.forEach((step) => {
       const epoch = epochOf(step.zxid);
-      const known = this.#writesOfEpoch(epoch) as EpochWrites;
-      const at = step.zxid - epoch * countersOfEpoch - known.first;
-      const other = known.writes[at];
-      if (other === undefined || other.completedAt < step.completedAt) known.writes[at] = step;
+      const knownWrites = this.#writesOfEpoch(epoch) as EpochWrites;
+      const at = step.zxid - epoch * countersOfEpoch - knownWrites.first;
+      const other = knownWrites.writes[at];
+      if (other === undefined || other.completedAt < step.completedAt) knownWrites.writes[at] = step;
     });
   }
 
   at(zxid: Zxid): Step | undefined {
     const epoch = epochOf(zxid);
-    const known = this.#writesOfEpoch(epoch);
-    return known?.writes[zxid - epoch * countersOfEpoch - known.first];
+    const knownWrites = this.#writesOfEpoch(epoch);
+    return knownWrites?.writes[zxid - epoch * countersOfEpoch - knownWrites.first];
   }
 
   /** Consecutive calls usually ask for the same epoch. */
   #writesOfEpoch(epoch: number): EpochWrites | undefined {
     if (this.#last?.epoch === epoch) return this.#last;
-    const known = this.#epochs.get(epoch);
-    if (known !== undefined) this.#last = known;
-    return known;
+    const knownWrites = this.#epochs.get(epoch);
+    if (knownWrites !== undefined) this.#last = knownWrites;
+    return knownWrites;
   }
 }

@@ -400,7 +400,7 @@ class Simulation {
   #append(transaction: Transaction): ZnodeResponse {
     this.log.push(transaction);
     const response = this.#leader.apply(transaction.header, transaction.body);
-    this.#preparation.applied(transaction.header.zxid);
+    this.#preparation.onApplied(transaction.header.zxid);
     return response;
   }
 

@@ -240,7 +240,7 @@ class World {
     const body = this.#preparation.prepare(header, request);
     this.#log.push({ header, body });
     const response = this.#leader.apply(header, body);
-    this.#preparation.applied(this.#zxid);
+    this.#preparation.onApplied(this.#zxid);
     return response;
   }
 

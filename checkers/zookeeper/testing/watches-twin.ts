@@ -83,7 +83,7 @@ function changesOf(steps: readonly Step[]): Change[] {
     if (op === "create" && String(mode).startsWith("ephemeral")) owners.set(path, session);
   };
   for (const step of writes) {
-    const { op, path, created, session, mode } = step;
+    const { op, path, createdPath, session, mode } = step;
     if (op === "closeSession") {
       for (const [each, owner] of owners) if (owner === session) make("delete", each, undefined, step);
     } else if (op === "multi") {
@@ -93,7 +93,7 @@ function changesOf(steps: readonly Step[]): Change[] {
         const at = result?.op === "create" ? result.path : part.path;
         make(part.op, at, "mode" in part ? part.mode : undefined, step);
       });
-    } else make(op, op === "create" ? created : path, mode, step);
+    } else make(op, op === "create" ? createdPath : path, mode, step);
   }
   return changes;
 }

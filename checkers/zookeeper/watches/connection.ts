@@ -52,14 +52,14 @@ export class Connection {
   }
 
   /** Notes a request that sets or removes watches. */
-  invoked(step: Step): void {
+  onInvocation(step: Step): void {
     // A client sets its watches again only after it has reconnected.
     if (this.#mayHaveReconnected || step.op === "setWatches") this.#assumeReconnect(step.invokedAt);
     this.#server.receive(step);
   }
 
   /** Advances the server up to a response, and checks that no newer event came before its request. */
-  answered(step: Step): void {
+  onResponse(step: Step): void {
     if (this.#mayHaveReconnected) this.#assumeReconnect(step.invokedAt);
     this.#server.executeUpTo(step);
     // A server answers addAuth outside the order of the other requests, so its zxid says nothing here.
@@ -72,7 +72,7 @@ export class Connection {
   }
 
   /** A request has no response. Requests that follow may be on another connection. */
-  lost(): void {
+  onUnansweredRequest(): void {
     this.#mayHaveReconnected = true;
   }
 
@@ -85,7 +85,7 @@ export class Connection {
   }
 
   /** Matches a watch event with a watch that can have sent it, or reports a violation. */
-  delivered(event: WatchStep): void {
+  onWatchEvent(event: WatchStep): void {
     if (hasZxid(event)) return this.#matchByZxid(event);
     if (this.#sendsZxids) return this.#matchMissedChange(event);
 
@@ -134,7 +134,7 @@ export class Connection {
 
     // The end of a session can delete several children, and a multi can repeat any change.
     const mayRepeat = isUnknown && (type === "NodeChildrenChanged" || changes.unanswered.mayRepeat);
-    if (timesSent > (timesMade ?? 1) && !mayRepeat) return violations.repeated(event);
+    if (timesSent > (timesMade ?? 1) && !mayRepeat) return violations.reportRepeated(event);
     for (const source of sources) if (source.isOneShot) this.#watches.end(source);
   }
 

@@ -15,8 +15,8 @@ export class ConnectionsWithZxids {
     for (const { index, session } of watches.filter(hasZxid)) appendTo(this.#eventIndexes, session, index);
 
     for (const { index, event } of sessions) appendTo(this.#boundaries, event.session, index);
-    const lost = open.filter(({ isAnswered }) => !isAnswered);
-    for (const { session, invokedAt } of nextRequests(lost, steps))
+    const lostSteps = open.filter(({ isAnswered }) => !isAnswered);
+    for (const { session, invokedAt } of nextRequests(lostSteps, steps))
       appendTo(this.#boundaries, session, invokedAt);
     for (const boundaries of this.#boundaries.values()) boundaries.sort((a, b) => a - b);
   }
@@ -30,9 +30,9 @@ export class ConnectionsWithZxids {
 }
 
 /** For each session: the requests that follow a lost one. They may be on another connection. */
-function nextRequests(lost: readonly Step[], steps: readonly Step[]): readonly Step[] {
+function nextRequests(lostSteps: readonly Step[], steps: readonly Step[]): readonly Step[] {
   const requests: Step[] = [];
-  const inOrder = lost.toSorted((a, b) => a.completedAt - b.completedAt);
+  const inOrder = lostSteps.toSorted((a, b) => a.completedAt - b.completedAt);
   const losses = new SortedCursor(inOrder, ({ completedAt }) => completedAt);
   const sessionsAfterLoss = new Set<string>();
   for (const step of steps) {

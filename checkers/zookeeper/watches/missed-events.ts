@@ -13,7 +13,7 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  *
  * An event is *fired* when its transaction is applied, and *consumed* when the history delivers it. A server
  * sends events and replies in the order of their zxids. So an event is *missed* if something later arrives
- * first. For example, /a is watched and changes at zxid 7, so the watch is `due` at 7:
+ * first. For example, /a is watched and changes at zxid 7, so the watch is `dueZxid` at 7:
  *
  *     the event for /a arrives     advanceTo(7) fires it, and consume() takes it
  *     a reply with zxid 6 arrives  advanceToReply(6) fires nothing
@@ -23,7 +23,7 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  */
 export class ServerWatches extends WatchTable {
   readonly #violations: WatchViolations;
-  readonly #watchesByDue = new MinHeap<Registration>(({ due }) => due);
+  readonly #watchesByDue = new MinHeap<Registration>(({ dueZxid }) => dueZxid);
   /**
    * Events that must be delivered before anything with a later zxid, each with a watch that sends it. In
    * order.
@@ -43,7 +43,7 @@ export class ServerWatches extends WatchTable {
 
   override set(watch: Registration): void {
     super.set(watch);
-    if (watch.due < Infinity) this.#watchesByDue.push(watch);
+    if (watch.dueZxid < Infinity) this.#watchesByDue.push(watch);
   }
 
   /** True if an event is due that was not delivered yet. */
@@ -53,8 +53,8 @@ export class ServerWatches extends WatchTable {
 
   /** The zxid of the next transaction that triggers a watch; Infinity if none is known. */
   get nextDue(): Zxid {
-    while (this.#watchesByDue.least?.isOver === true) this.#watchesByDue.popUntil(Infinity);
-    return this.#watchesByDue.least?.due ?? Infinity;
+    while (this.#watchesByDue.peek?.isOver === true) this.#watchesByDue.popUntil(Infinity);
+    return this.#watchesByDue.peek?.dueZxid ?? Infinity;
   }
 
   /** True if the transaction has already triggered the event. */
@@ -76,12 +76,12 @@ export class ServerWatches extends WatchTable {
       const watch = this.#watchesByDue.popUntil(zxid);
       if (watch === undefined) return;
       if (watch.isOver) continue;
-      const { due } = watch;
+      const { dueZxid } = watch;
       this.#reportMissed(seenAt);
-      this.#fire(watch, due);
-      this.#fireRemaining(due);
+      this.#fire(watch, dueZxid);
+      this.#fireRemaining(dueZxid);
       // The events of `zxid` itself may still arrive.
-      if (due < zxid) this.#reportMissed(seenAt);
+      if (dueZxid < zxid) this.#reportMissed(seenAt);
     }
   }
 
@@ -129,15 +129,15 @@ export class ServerWatches extends WatchTable {
     const { changes } = watch;
     if (this.#firedAt !== zxid) this.#firedInTransaction.clear();
     this.#firedAt = zxid;
-    while (watch.due === zxid) {
-      // Advancing `next` also moves `watch.due` to the following change.
+    while (watch.dueZxid === zxid) {
+      // Advancing `next` also moves `watch.dueZxid` to the following change.
       const change = changes[watch.next++] as ZnodeChange;
       // Several watches on a change send one event.
       if (!this.#firedInTransaction.has(change)) this.#undelivered.set(change, watch);
       this.#firedInTransaction.add(change);
       if (watch.isOneShot) return this.end(watch);
     }
-    if (watch.due < Infinity) this.#watchesByDue.push(watch);
+    if (watch.dueZxid < Infinity) this.#watchesByDue.push(watch);
   }
 
   /** Watches fire in the order of the heap, but `consume` needs the events in the order of their changes. */

@@ -14,7 +14,7 @@ import { WatchedChanges } from "./watched-changes.ts";
 /** Shared by all connections of a history. */
 export interface ConnectionContext {
   readonly changes: WatchedChanges;
-  readonly missed: ReadonlyMap<Step, readonly MissedChange[]>;
+  readonly missedChanges: ReadonlyMap<Step, readonly MissedChange[]>;
   /** True if an ACL may hide the events of this path. Then none can be demanded. */
   readonly mayHide: (path: string) => boolean;
   readonly violations: WatchViolations;
@@ -26,7 +26,7 @@ export interface ConnectionContext {
 interface PendingRequest {
   readonly step: Step;
   /** Paths of events that may come from a watch that the request set. */
-  doubtful: readonly string[];
+  doubtfulPaths: readonly string[];
 }
 
 const noPaths: readonly string[] = [];
@@ -57,7 +57,7 @@ export class ServerSide {
   }
 
   receive(step: Step): void {
-    this.#pending.push({ step, doubtful: noPaths });
+    this.#pending.push({ step, doubtfulPaths: noPaths });
   }
 
   /** The client may have reconnected, so every watch that it has or has asked for is only possible. */
@@ -94,7 +94,7 @@ export class ServerSide {
    */
   markRequestsDoubtful(event: WatchStep): boolean {
     const requests = this.#pending.filter(({ step }) => mayCauseEvent(step, event));
-    for (const request of requests) request.doubtful = [...request.doubtful, event.path];
+    for (const request of requests) request.doubtfulPaths = [...request.doubtfulPaths, event.path];
 
     const setWatches = this.#setWatches;
     const mayBeMissedChange = setWatches !== undefined && mayCauseEvent(setWatches.step, event);
@@ -127,20 +127,20 @@ export class ServerSide {
    */
   executeNext(seenAt: number): void {
     this.finishSetWatches(seenAt);
-    const pending = this.#pending.shift()!;
-    const { step } = pending;
+    const pendingRequest = this.#pending.shift()!;
+    const { step } = pendingRequest;
     if (!hasReplyZxid(step)) return this.#executeAtUnknownZxid(step);
 
     this.advanceToReply(step, seenAt);
     if (step.op === "removeWatches") {
       if (step.outcome === "ok") this.watches.remove(step, "certain");
     } else if (step.op === "setWatches" && step.outcome === "ok") {
-      const { missed, changes, mayHide } = this.#context;
-      this.#setWatches = new AnsweredSetWatches(step, missed.get(step), changes, mayHide);
-      for (const path of pending.doubtful) this.#setWatches.markDoubtful(path);
+      const { missedChanges, changes, mayHide } = this.#context;
+      this.#setWatches = new AnsweredSetWatches(step, missedChanges.get(step), changes, mayHide);
+      for (const path of pendingRequest.doubtfulPaths) this.#setWatches.markDoubtful(path);
     } else if (confirmsWatches(step)) {
       for (const { kind, path } of singleWatchesOf(step)) {
-        this.watches.register(kind, path, step, certaintyAfter(pending.doubtful, kind, path));
+        this.watches.register(kind, path, step, certaintyAfter(pendingRequest.doubtfulPaths, kind, path));
       }
     }
   }
@@ -163,7 +163,8 @@ export class ServerSide {
     for (const { kind, path, list } of singleWatchesOf(setWatches.step)) {
       const fate = list === undefined ? "set" : setWatches.fateOf(list, path);
       if (fate === "fired") continue;
-      const certainty = fate === "unknown" ? "possible" : certaintyAfter(setWatches.doubtful, kind, path);
+      const certainty =
+        fate === "unknown" ? "possible" : certaintyAfter(setWatches.doubtfulPaths, kind, path);
       this.watches.register(kind, path, setWatches.step, certainty);
     }
   }

@@ -30,20 +30,23 @@ export class AnsweredSetWatches {
   readonly #reportsByPath = new Map<string, ExpectedReport[]>();
   readonly #deliveredPaths = new Set<string>();
   /** Paths of events that may be one of these reports, or may come from a watch that exists by now. */
-  readonly doubtful: string[] = [];
+  readonly doubtfulPaths: string[] = [];
 
-  /** `missed` is undefined if the tree at that time is unknown. If ACLs may hide events, none is demanded. */
+  /**
+   * `missedChanges` is undefined if the tree at that time is unknown. If ACLs may hide events, none is
+   * demanded.
+   */
   constructor(
     step: Step,
-    missed: readonly MissedChange[] | undefined,
+    missedChanges: readonly MissedChange[] | undefined,
     changes: WatchedChanges,
     mayHide: (path: string) => boolean,
   ) {
     this.step = step;
     const isPredictable = (path: string): boolean =>
-      missed !== undefined && !changes.isUncertain(path) && !mayHide(path);
+      missedChanges !== undefined && !changes.isUncertain(path) && !mayHide(path);
     // Where the replay knows all changes of a path, it says exactly what the server reports.
-    for (const change of missed ?? []) {
+    for (const change of missedChanges ?? []) {
       const { list, path } = change;
       if (!isPredictable(path)) continue;
       this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
@@ -58,8 +61,8 @@ export class AnsweredSetWatches {
     }
   }
 
-  #add(missed: ExpectedReport): void {
-    appendTo(this.#reportsByPath, missed.path, missed);
+  #add(missedReport: ExpectedReport): void {
+    appendTo(this.#reportsByPath, missedReport.path, missedReport);
   }
 
   #reportsFor(path: string): readonly ExpectedReport[] {
@@ -81,21 +84,23 @@ export class AnsweredSetWatches {
   /** Missed changes that must still be reported. */
   undelivered(): readonly ExpectedReport[] {
     const requiredReports = [...this.#reportsByPath.values()].flat().filter(({ isRequired }) => isRequired);
-    return requiredReports.filter(({ isDelivered, path }) => !isDelivered && !this.doubtful.includes(path));
+    return requiredReports.filter(
+      ({ isDelivered, path }) => !isDelivered && !this.doubtfulPaths.includes(path),
+    );
   }
 
   markDoubtful(path: string): void {
-    this.doubtful.push(path);
+    this.doubtfulPaths.push(path);
   }
 
   /** Whether the server has set a watch again, or has used it up to report a missed change. */
   fateOf(list: WatchList, path: string): "set" | "fired" | "unknown" {
-    if (this.doubtful.includes(path)) return "unknown";
-    const missed = this.#reportsFor(path).find((change) => change.list === list);
-    if (missed === undefined) return "set";
+    if (this.doubtfulPaths.includes(path)) return "unknown";
+    const missedReport = this.#reportsFor(path).find((change) => change.list === list);
+    if (missedReport === undefined) return "set";
 
-    const hasFired = missed.isDelivered || missed.isRequired;
-    if (hasFired) return this.#isOneOfSeveral(missed) ? "unknown" : "fired";
+    const hasFired = missedReport.isDelivered || missedReport.isRequired;
+    if (hasFired) return this.#isOneOfSeveral(missedReport) ? "unknown" : "fired";
     // Its report was optional, but an event that was matched with another watch may have been that report.
     return this.#deliveredPaths.has(path) ? "unknown" : "set";
   }

@@ -9,8 +9,8 @@ export class UnansweredChanges {
   readonly #prefixes = new Set<string>();
   #mayRepeat = false;
 
-  constructor(open: readonly Step[]) {
-    for (const step of open) {
+  constructor(openSteps: readonly Step[]) {
+    for (const step of openSteps) {
       this.#mayRepeat ||= step.op === "multi";
       for (const part of requestsOf(step)) {
         this.#paths.add(part.path).add(parentPath(part.path));

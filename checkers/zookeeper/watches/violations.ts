@@ -109,7 +109,7 @@ export class WatchViolations {
     this.#report("watch-event-without-change", watch);
   }
 
-  repeated(watch: WatchStep): void {
+  reportRepeated(watch: WatchStep): void {
     this.#report("repeated-watch-event", watch);
   }
 

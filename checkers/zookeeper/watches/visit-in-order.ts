@@ -4,9 +4,9 @@ import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.t
 
 /** What happens to the sessions with watches, in the order of the history. */
 interface SessionVisitor {
-  invoked(step: Step): void;
-  completed(step: Step): void;
-  delivered(watch: WatchStep): void;
+  onInvocation(step: Step): void;
+  onCompletion(step: Step): void;
+  onWatchEvent(watch: WatchStep): void;
   /** A connection began or ended. */
   connectionChanged(session: string): unknown;
 }
@@ -29,8 +29,8 @@ export function visitInOrder(history: ZookeeperHistory, visitor: SessionVisitor)
   let nextIndex = leastIndex();
   const visitBefore = (index: number): void => {
     while (nextIndex < index) {
-      if (nextIndex === requests.nextKey) visitor.invoked(requests.take());
-      else if (nextIndex === watchEvents.nextKey) visitor.delivered(watchEvents.take());
+      if (nextIndex === requests.nextKey) visitor.onInvocation(requests.take());
+      else if (nextIndex === watchEvents.nextKey) visitor.onWatchEvent(watchEvents.take());
       else visitor.connectionChanged(sessionEvents.take().event.session);
       nextIndex = leastIndex();
     }
@@ -39,7 +39,7 @@ export function visitInOrder(history: ZookeeperHistory, visitor: SessionVisitor)
   history.completed.forEach((step) => {
     if (!watchingSessions.has(step.session)) return;
     visitBefore(step.completedAt);
-    visitor.completed(step);
+    visitor.onCompletion(step);
   });
   visitBefore(Infinity);
 }

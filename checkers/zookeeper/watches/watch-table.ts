@@ -28,7 +28,7 @@ export class Registration {
   }
 
   /** The zxid of the next change that it has to report; Infinity if none is known. */
-  get due(): Zxid {
+  get dueZxid(): Zxid {
     return this.changes[this.next]?.zxid ?? Infinity;
   }
 
@@ -86,14 +86,15 @@ export class WatchTable {
 
   /** Every watch that may have sent such an event. */
   matching(type: WatchEventType, path: string): readonly Registration[] {
-    const found: Registration[] = [];
+    const registrations: Registration[] = [];
     for (const kind of allKinds) {
       if (!this.#watches.has(kind)) continue;
       for (const watchedPath of kinds[kind].isRecursive ? pathsUpwards(path) : [path]) {
         const registration = this.#watches.get(kind, watchedPath);
-        if (registration !== undefined && reports(kind, watchedPath, type, path)) found.push(registration);
+        if (registration !== undefined && reports(kind, watchedPath, type, path))
+          registrations.push(registration);
       }
     }
-    return found;
+    return registrations;
   }
 }

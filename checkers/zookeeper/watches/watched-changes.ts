@@ -22,7 +22,7 @@ export interface WatchedReplay {
   /** True if the ensemble existed before the history began. */
   readonly isExcerpt: boolean;
   /** Sessions that ended by themselves, according to the replay. */
-  readonly expired: readonly InferredExpiry[];
+  readonly inferredExpiries: readonly InferredExpiry[];
   /** By setWatches. */
   readonly missed: ReadonlyMap<Step, readonly MissedChange[]>;
 }
@@ -53,13 +53,17 @@ export class WatchedChanges {
    * order.
    */
   constructor(
-    { changes, acknowledged, expired }: Pick<WatchedReplay, "changes" | "acknowledged" | "expired">,
+    {
+      changes,
+      acknowledged,
+      inferredExpiries,
+    }: Pick<WatchedReplay, "changes" | "acknowledged" | "inferredExpiries">,
     history: Pick<ZookeeperHistory, "open" | "unreadable">,
   ) {
     this.#changes = changes;
     this.#unreadable = history.unreadable;
     this.#acknowledged = acknowledged;
-    this.#expiryZxids = new Set(expired.map(({ place }) => place.zxid));
+    this.#expiryZxids = new Set(inferredExpiries.map(({ position }) => position.zxid));
     this.unanswered = new UnansweredChanges(history.open);
   }
 
@@ -74,8 +78,10 @@ export class WatchedChanges {
     const cached = this.#reportable.get(kind, path);
     if (cached !== undefined) return cached;
     const { reports, isRecursive } = kinds[kind];
-    const all = isRecursive ? this.#subtreeChanges(path) : (this.#changes.get(path) ?? []);
-    const certainChanges = all.filter((change) => change.exact && !this.#mayBeGoneBefore(change));
+    const allChanges = isRecursive ? this.#subtreeChanges(path) : (this.#changes.get(path) ?? []);
+    const certainChanges = allChanges.filter(
+      (change) => change.isZxidExact && !this.#mayBeGoneBefore(change),
+    );
     const list = certainChanges.filter(({ type }) => reports.has(type));
     this.#reportable.set(kind, path, list);
     return list;
@@ -111,7 +117,7 @@ export class WatchedChanges {
     return getOrCreate(this.#uncertain, path, () => {
       if (this.#mayBeOlder(path) || this.unanswered.mayChange(path)) return true;
       const changes = this.#changes.get(path) ?? [];
-      return changes.some(({ exact, canExpire }) => !exact || canExpire);
+      return changes.some(({ isZxidExact, canExpire }) => !isZxidExact || canExpire);
     });
   }
 

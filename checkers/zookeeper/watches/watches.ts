@@ -80,7 +80,7 @@ class WatchCheck {
       replay.isExcerpt && !this.#connectedSessions.has(session);
     this.#context = {
       changes: new WatchedChanges(replay, history),
-      missed: replay.missed,
+      missedChanges: replay.missed,
       mayHide: (path) => history.unreadable.has(path),
       violations: new WatchViolations(
         this.#guarantee,
@@ -95,9 +95,9 @@ class WatchCheck {
 
   run(): GuaranteeCheck {
     visitInOrder(this.#history, {
-      invoked: (step) => this.#connectionFor(step.session, step.invokedAt).invoked(step),
-      completed: (step) => this.#completed(step),
-      delivered: (watch) => this.#delivered(watch),
+      onInvocation: (step) => this.#connectionFor(step.session, step.invokedAt).onInvocation(step),
+      onCompletion: (step) => this.#onCompletion(step),
+      onWatchEvent: (watch) => this.#onWatchEvent(watch),
       connectionChanged: (session) => {
         this.#connectedSessions.add(session);
         this.#connections.delete(session);
@@ -106,10 +106,10 @@ class WatchCheck {
     return this.#guarantee;
   }
 
-  #completed(step: Step): void {
+  #onCompletion(step: Step): void {
     if (!step.isAnswered) {
       // A request that was sent and got no response may have ended its connection.
-      if (step.outcome === "unknown") this.#connections.get(step.session)?.lost();
+      if (step.outcome === "unknown") this.#connections.get(step.session)?.onUnansweredRequest();
       return;
     }
     if (step.op === "setWatches" && step.outcome === "ok") this.#countMissedChanges(step);
@@ -117,14 +117,14 @@ class WatchCheck {
       this.#guarantee.notChecked(
         "their znodes have ACLs that may hide them, so a missing one proves nothing",
       );
-    this.#connectionFor(step.session, step.completedAt).answered(step);
+    this.#connectionFor(step.session, step.completedAt).onResponse(step);
   }
 
-  #delivered(watch: WatchStep): void {
+  #onWatchEvent(watch: WatchStep): void {
     // Such an event confirms a removeWatches, and reports no change.
     if (watch.type.endsWith("Removed")) return;
     this.#guarantee.checked();
-    this.#connectionFor(watch.session, watch.index).delivered(watch);
+    this.#connectionFor(watch.session, watch.index).onWatchEvent(watch);
   }
 
   #connectionFor(session: string, index: number): Connection {
@@ -140,8 +140,8 @@ class WatchCheck {
    * Counts what changed while the client was away: from its last zxid (`relativeZxid`) to this setWatches.
    */
   #countMissedChanges(step: Step): void {
-    const { missed, changes, mayHide } = this.#context;
-    this.#guarantee.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
+    const { missedChanges, changes, mayHide } = this.#context;
+    this.#guarantee.checked(missedChanges.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
 
     const lastSeenZxid = step.request["relativeZxid"] as number;
     const persistentPaths = [...pathsOf(step, "persistent"), ...pathsOf(step, "persistentRecursive")];

@@ -22,14 +22,14 @@ export async function openFailpoints(
   servers: readonly ServerName[],
   ensemble: DockerEnsemble,
 ): Promise<DockerFailpoints> {
-  const wanted = sites.filter((site) => options.isWanted(site));
-  const listener = new FailpointListener(wanted, servers);
+  const wantedSites = sites.filter((site) => options.isWanted(site));
+  const listener = new FailpointListener(wantedSites, servers);
   const port = await listener.open();
   return {
     sites,
     port,
     rulesOf: (server, host) =>
-      failpointRules(servers.includes(server) ? wanted : [], server, { host, port }, options.periodMs),
+      failpointRules(servers.includes(server) ? wantedSites : [], server, { host, port }, options.periodMs),
     listen: (onHit) => {
       listener.onHit = onHit;
     },

@@ -36,14 +36,14 @@ export class FailpointListener {
       bytes = Buffer.concat([bytes, chunk]);
       if (bytes.length < lengthBytes || bytes.length < lengthBytes + bytes.readUInt16BE()) return;
       socket.off("data", read);
-      this.#take(bytes.toString("utf8", lengthBytes), socket);
+      this.#handleRequest(bytes.toString("utf8", lengthBytes), socket);
     };
     // A server may be killed while its thread waits.
     socket.on("data", read).on("error", () => {});
   }
 
   /** A request is the line "THREAD SERVER SITE", followed by the call stack. */
-  #take(request: string, socket: Socket): void {
+  #handleRequest(request: string, socket: Socket): void {
     const [header = ""] = request.split("\n", 1);
     const [thread, server = "", siteIndex] = header.split(" ");
     const site = this.#sites[Number(siteIndex)];

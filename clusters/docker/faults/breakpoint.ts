@@ -40,8 +40,8 @@ export function breakpointRules(breakpoints: readonly Breakpoint[]): string {
 }
 
 /** Whether a thread of the server has got to the breakpoint since it was set. */
-export async function hasReached(member: DockerServer, wanted: Breakpoint): Promise<boolean> {
-  return (await member.side.run(`[ -e ${folderOf(wanted)}/reached ]`)).code === 0;
+export async function hasReached(member: DockerServer, wantedBreakpoint: Breakpoint): Promise<boolean> {
+  return (await member.side.run(`[ -e ${folderOf(wantedBreakpoint)}/reached ]`)).code === 0;
 }
 
 async function runInFolders(fault: Fault, ensemble: DockerEnsemble, command: string): Promise<void> {

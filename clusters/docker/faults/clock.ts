@@ -62,11 +62,11 @@ export const wallClock: Mechanism = {
 };
 
 /** The library comes from the tools image. It does not fit an image with an older or another C library. */
-async function probeClock(place: ProbeEnvironment): Promise<string | undefined> {
-  const { engine, labels, toolsImage, images, otherImage } = place;
+async function probeClock(environment: ProbeEnvironment): Promise<string | undefined> {
+  const { engine, labels, toolsImage, images, upgradeImage } = environment;
   const files = await serverTools(engine, toolsImage);
   const script = `now=$(date +%s); later=$(LD_PRELOAD=${library} FAKETIME=+3600 date +%s) && [ $((later - now)) -ge 3590 ]`;
-  for (const image of new Set([images, otherImage ?? []].flat())) {
+  for (const image of new Set([images, upgradeImage ?? []].flat())) {
     const { code, output } = await tryOut(engine, labels, { image, script, files });
     if (code !== 0) return `libfaketime does not work in ${image}: ${oneLine(output)}`;
   }

@@ -26,7 +26,7 @@ export const corruptLog: FaultEntry = {
   async inject(fault, ensemble) {
     if (fault.kind !== "corrupt-log") return;
     for (const server of fault.servers) {
-      await restart(server, ensemble, { meanwhile: (member) => damageLog(member, fault.damage) });
+      await restart(server, ensemble, { whileDown: (member) => damageLog(member, fault.damage) });
     }
     for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
   },

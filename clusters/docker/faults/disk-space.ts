@@ -18,7 +18,7 @@ export const diskSpace: Mechanism = {
       full.delete(member);
     }
   },
-  async hindrance(member, { disks }) {
+  async findLeftover(member, { disks }) {
     const reason = disks === undefined ? await member.tryDisk() : await disks.tryDisk(member.name);
     return reason === undefined ? undefined : `has a disk that cannot be written: ${reason}`;
   },

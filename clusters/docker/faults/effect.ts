@@ -14,7 +14,7 @@ export interface DockerEnsemble {
   /** Exists if disks were prepared. */
   readonly disks: Disks | undefined;
   /** The image of the other release, for upgrades. */
-  readonly otherImage: string | undefined;
+  readonly upgradeImage: string | undefined;
   member(server: ServerName): DockerServer;
   addressOf(server: ServerName): string;
   inForce(): readonly Fault[];
@@ -31,12 +31,12 @@ export interface DockerEnsemble {
    * Sends a request from an administrator's session to one of the other servers; undefined if none answers in
    * time.
    */
-  ask(
+  requestAsAdmin(
     request: ZnodeRequest,
     except: readonly ServerName[],
     timeoutMs: number,
   ): Promise<ZnodeResponse | undefined>;
-  repaired(repair: Repair): void;
+  recordRepair(repair: Repair): void;
 }
 
 /**
@@ -56,7 +56,7 @@ export interface Mechanism {
    * Checks a server that no fault should hinder. Returns what still hinders it, as the end of a sentence
    * about the server ("is still frozen"); undefined if nothing does.
    */
-  hindrance?(member: DockerServer, ensemble: DockerEnsemble): Promise<string | undefined>;
+  findLeftover?(member: DockerServer, ensemble: DockerEnsemble): Promise<string | undefined>;
 }
 
 /** Features that an ensemble gets at its start only if the run's faults need them. */
@@ -69,7 +69,7 @@ export interface ProbeEnvironment {
   readonly toolsImage: string;
   /** One image for each server, in order. */
   readonly images: readonly string[];
-  readonly otherImage: string | undefined;
+  readonly upgradeImage: string | undefined;
   readonly voters: number;
   /** The releases, if the images show them. */
   readonly releases: readonly (string | undefined)[];
@@ -82,9 +82,9 @@ export interface FaultEntry {
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
   /** The reason why the fault makes no sense for this ensemble, on any machine. */
-  whyUnsupported?(place: ProbeEnvironment): string | undefined;
+  whyUnsupported?(environment: ProbeEnvironment): string | undefined;
   /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
-  probe?(place: ProbeEnvironment): Promise<string | undefined>;
+  probe?(environment: ProbeEnvironment): Promise<string | undefined>;
   /**
    * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called
    * before anything is done.

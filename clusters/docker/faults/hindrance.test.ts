@@ -19,7 +19,7 @@ async function found(
 ): Promise<string | undefined> {
   const sound: Partial<DockerServer> = {
     name: "s1",
-    killed: false,
+    isKilled: false,
     state: () => Promise.resolve({ ...well, ...state }),
     isFiltered: () => Promise.resolve(false),
     isTraced: () => Promise.resolve(false),
@@ -49,7 +49,7 @@ test.each([
   [{ running: false, exitCode: 143 }, {}, "was stopped by somebody else (SIGTERM)"],
   [{ paused: true }, {}, "is still frozen"],
   [{ isLimited: true }, {}, "is still CPU-throttled"],
-  [{}, { killed: true }, "was stopped by a fault and could not be started again"],
+  [{}, { isKilled: true }, "was stopped by a fault and could not be started again"],
   [{}, { isFiltered: () => Promise.resolve(true) }, "still has a packet filter"],
   [
     {},

@@ -18,7 +18,7 @@ export async function hindranceIn(
   for (const server of untouched) {
     const member = ensemble.member(server);
     for (const mechanism of mechanismsInOrder) {
-      const reason = await mechanism.hindrance?.(member, ensemble);
+      const reason = await mechanism.findLeftover?.(member, ensemble);
       if (reason !== undefined) return hindered(`${server} ${reason}`);
     }
   }

@@ -5,7 +5,7 @@ import { type FaultEntry, heldDead, hits, type Mechanism } from "./effect.ts";
 import { probeTrace } from "./log-writes.ts";
 
 /** The threads that active faults hold, or held until their server was killed. */
-const held = new WeakMap<DockerServer, ReadonlySet<string>>();
+const heldThreads = new WeakMap<DockerServer, ReadonlySet<string>>();
 
 /** Longer than any run, in µs. The thread continues when strace ends. */
 const endlessUs = 86_400_000_000;
@@ -19,9 +19,9 @@ export const threads: Mechanism = {
   undo: (member, fault) =>
     fault.kind === "hold-thread" ? [{ step: "remove", container: containerOf(member, fault.thread) }] : [],
   async reconcile(member, inForce) {
-    const before = held.get(member) ?? new Set();
+    const before = heldThreads.get(member) ?? new Set();
     const wanted = new Set(hits(member.name, inForce, "hold-thread").map(({ thread }) => thread));
-    held.set(member, wanted);
+    heldThreads.set(member, wanted);
     for (const thread of before) if (!wanted.has(thread)) await member.endTrace(containerOf(member, thread));
     if (heldDead(member.name, inForce)) return;
     for (const thread of wanted) {

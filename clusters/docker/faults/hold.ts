@@ -9,7 +9,7 @@ export const hold: FaultEntry = {
   // If zabcheck dies, the interposer lets everything pass.
   mechanisms: [],
   needs: "messages",
-  probe: (place) => probeTable(place, redirection),
+  probe: (environment) => probeTable(environment, redirection),
   inject: followFaults,
   revert: followFaults,
 };

@@ -11,8 +11,8 @@ import { holdThread, threads } from "./hold-thread.ts";
 import { kill, lifecycle, pause } from "./lifecycle.ts";
 import { logWrites } from "./log-writes.ts";
 import { reconfig } from "./membership.ts";
-import { cuts } from "./message-rules.ts";
-import { loss, packets, partition, reset } from "./packets.ts";
+import { relayResets } from "./message-rules.ts";
+import { loss, packetFiltering, partition, reset } from "./packets.ts";
 import { processor, cpuThrottle } from "./processor.ts";
 import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
@@ -24,7 +24,7 @@ export { breakpointRules, bytemanBootFlag, bytemanFlag, bytemanRulesFile, hasRea
 export { falseClockEnvironment, falseClockFiles, falseClockUser } from "./clock.ts";
 
 /** Every kind of fault for real servers. To add one, create a file in this folder and list it here. */
-export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
+export const faultEntries: { readonly [kind in FaultKind]: FaultEntry } = {
   partition,
   loss,
   delay,
@@ -51,8 +51,8 @@ export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
 /** The order in which mechanisms change a server. A process must exist before it can be traced. */
 export const mechanismsInOrder: readonly Mechanism[] = [
   slowLinks,
-  cuts,
-  packets,
+  relayResets,
+  packetFiltering,
   processor,
   wallClock,
   diskSpace,

@@ -21,21 +21,21 @@ export const lifecycle: Mechanism = {
   ],
   async reconcile(member, inForce, ensemble) {
     if (heldDead(member.name, inForce)) {
-      if (member.killed) return;
+      if (member.isKilled) return;
       if (hits(member.name, inForce, "power-cut").length > 0) await cutPower(member, ensemble);
       await member.killServer();
       await replaceDisk(member, ensemble);
       return;
     }
     // A server that exited by itself stays dead, because that is a finding and not a fault.
-    if (member.killed) await start(member, ensemble);
+    if (member.isKilled) await start(member, ensemble);
     const state = await member.state();
     const frozen = hits(member.name, inForce, "pause").length > 0;
     if (!state.running || state.paused === frozen) return;
     await (frozen ? member.pauseServer() : member.unpauseServer());
   },
-  async hindrance(member) {
-    if (member.killed) return "was stopped by a fault and could not be started again";
+  async findLeftover(member) {
+    if (member.isKilled) return "was stopped by a fault and could not be started again";
     const { running, paused, outOfMemory, exitCode } = await member.state();
     if (running) return paused ? "is still frozen" : undefined;
     if (outOfMemory) return "was killed because its container ran out of memory";
@@ -62,7 +62,7 @@ export async function hasForgottenItself(member: DockerServer, ensemble: DockerE
 }
 
 /** Servers whose disk lost power and was not replaced yet. */
-const unpowered = new WeakSet<DockerServer>();
+const unpoweredServers = new WeakSet<DockerServer>();
 
 /**
  * The server is frozen first, so that it does not notice the loss of its disk. In a power cut, everything
@@ -73,13 +73,13 @@ async function cutPower(member: DockerServer, { disks }: DockerEnsemble): Promis
   const { running, paused } = await member.state();
   if (!running) return;
   if (!paused) await member.pauseServer();
-  unpowered.add(member);
+  unpoweredServers.add(member);
   await disks.cutPower(member.name);
 }
 
 /** A server on a disk without power would see errors, and would be blamed for its reaction. */
 async function replaceDisk(member: DockerServer, { disks }: DockerEnsemble): Promise<void> {
-  if (disks === undefined || !unpowered.has(member)) return;
+  if (disks === undefined || !unpoweredServers.has(member)) return;
   const mark = await disks.replace(member.name);
   if (!(await member.files.has(`/data/${mark}`))) {
     throw new OperationError(
@@ -88,7 +88,7 @@ async function replaceDisk(member: DockerServer, { disks }: DockerEnsemble): Pro
       "run `docker ps --filter volume=NAME` to see which container mounts it",
     );
   }
-  unpowered.delete(member);
+  unpoweredServers.delete(member);
 }
 
 /** A server that is started again also has to be traced again. */
@@ -109,7 +109,7 @@ async function probePause({ engine, labels, toolsImage }: ProbeEnvironment): Pro
   const { code, output } = await tryOut(engine, labels, {
     image: toolsImage,
     script: "sleep infinity",
-    meanwhile: (container) => container.pause().then(() => container.unpause()),
+    whileRunning: (container) => container.pause().then(() => container.unpause()),
   });
   return code === 0 ? undefined : `the Engine cannot freeze a container: ${oneLine(output)}`;
 }

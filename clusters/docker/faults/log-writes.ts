@@ -35,7 +35,7 @@ export const logWrites: Mechanism = {
     traces.set(member, { startedAt, words: words.join(" ") });
     await member.trace(containerOf(member), [logThread, ...words]);
   },
-  async hindrance(member) {
+  async findLeftover(member) {
     return (await member.isTraced())
       ? "is still traced, so that one of its threads is late or fails"
       : undefined;

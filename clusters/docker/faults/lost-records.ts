@@ -43,7 +43,8 @@ function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: bool
     for (;;) {
       const next = records.next();
       if (next.done === true) {
-        for (const { transaction } of next.value.behind?.records ?? []) yield [transaction.header.zxid, true];
+        for (const { transaction } of next.value.salvaged?.records ?? [])
+          yield [transaction.header.zxid, true];
         return;
       }
       yield [next.value.transaction.header.zxid, false];

@@ -35,13 +35,13 @@ export const reconfig: FaultEntry = {
   async inject(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     for (const server of fault.joining) await join(server, ensemble);
-    for (const server of fault.leaving) await leave(server, ensemble);
+    for (const server of fault.leaving) await removeFromEnsemble(server, ensemble);
   },
   async revert(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     for (const server of fault.leaving) await join(server, ensemble);
     for (const server of fault.joining) {
-      await leave(server, ensemble);
+      await removeFromEnsemble(server, ensemble);
       await ensemble.inTurn(() => ensemble.member(server).killServer());
     }
   },
@@ -53,7 +53,7 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
   // A server must follow the leader before it can be added. If it was restarted while it was removed, it has
   // read that it is not a member ("My id 1 not in the peer list"), and has exited.
   if ((await ensemble.awaitServing(server, 0)) !== "serves") {
-    await restart(server, ensemble, { revive: true, meanwhile: () => member.resetConfiguration() });
+    await restart(server, ensemble, { revive: true, whileDown: () => member.resetConfiguration() });
   }
   await ensemble.awaitServing(server, servingMsMax);
   await change(server, ensemble, {
@@ -62,7 +62,7 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
   });
 }
 
-async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
+async function removeFromEnsemble(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const { id } = ensemble.member(server).plan;
   await change(server, ensemble, { joining: null, leaving: String(id) });
 }
@@ -84,7 +84,7 @@ async function change(
     const members = await membersNow(server, ensemble);
     if (members?.has(id) === isJoining) return;
     const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
-    const response = await ensemble.ask(request, [server], askMs);
+    const response = await ensemble.requestAsAdmin(request, [server], askMs);
     if (response !== undefined) last = response.error ?? "it was granted";
     await sleep(pollMs);
   }
@@ -100,7 +100,11 @@ async function membersNow(
   server: ServerName,
   ensemble: DockerEnsemble,
 ): Promise<ReadonlySet<number> | undefined> {
-  const response = await ensemble.ask({ op: "getData", path: "/zookeeper/config" }, [server], askMs);
+  const response = await ensemble.requestAsAdmin(
+    { op: "getData", path: "/zookeeper/config" },
+    [server],
+    askMs,
+  );
   if (response === undefined || response.error !== null) return undefined;
   const text = response.result.data ?? "";
   return new Set([...text.matchAll(/^server\.(\d+)=/gm)].map(([, number]) => Number(number)));

@@ -7,7 +7,7 @@ import type { DockerEnsemble, Mechanism } from "./effect.ts";
  * Makes the interposer cut connections. Both ends notice that, whereas a packet filter resets only the end
  * that sends first.
  */
-export const cuts: Mechanism = {
+export const relayResets: Mechanism = {
   // If zabcheck dies, the interposer lets everything pass.
   undo: () => [],
   reconcile: async (_, inForce, ensemble) => ensemble.setMessageRules(rulesOf(inForce)),

@@ -10,16 +10,16 @@ import { stageImage } from "../images/tools-image.ts";
 import { temporaryLabels } from "../owner.ts";
 import { tryOut } from "../try-out.ts";
 import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
-import { cuts } from "./message-rules.ts";
+import { relayResets } from "./message-rules.ts";
 import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** Keeps a server's packet filter equal to what all faults in force demand together. */
-export const packets: Mechanism = {
+export const packetFiltering: Mechanism = {
   undo: (member) => [{ step: "open-network", container: member.sideContainer }],
   async reconcile(member, inForce, { addressOf }) {
     await member.setFilter(filterOf(member.name, inForce, addressOf));
   },
-  async hindrance(member) {
+  async findLeftover(member) {
     return (await member.isFiltered()) ? "still has a packet filter" : undefined;
   },
 };
@@ -32,19 +32,19 @@ const losing: PacketFilter = { ...openFilter, loseFrom: [{ address, share: 0.5 }
 
 export const partition: FaultEntry = {
   how: "iptables in a sidecar drops incoming packets",
-  mechanisms: [packets],
+  mechanisms: [packetFiltering],
   probe: (environment) => probeFilter(environment, dropping),
 };
 
 export const reset: FaultEntry = {
   how: "iptables in a sidecar answers with resets",
-  mechanisms: [cuts, packets],
+  mechanisms: [relayResets, packetFiltering],
   probe: (environment) => probeFilter(environment, resetting),
 };
 
 export const loss: FaultEntry = {
   how: "iptables in a sidecar drops at random",
-  mechanisms: [packets],
+  mechanisms: [packetFiltering],
   probe: (environment) => probeFilter(environment, losing),
 };
 
@@ -61,16 +61,16 @@ export async function probePartitions(progress: ProgressListener): Promise<strin
 type ProbedEngine = Pick<ProbeEnvironment, "engine" | "labels" | "toolsImage">;
 
 /** Installs a filter in a container without a server. */
-export function probeFilter(place: ProbedEngine, attempt: PacketFilter): Promise<string | undefined> {
-  return probeTable(place, tableOf(attempt));
+export function probeFilter(environment: ProbedEngine, attempt: PacketFilter): Promise<string | undefined> {
+  return probeTable(environment, tableOf(attempt));
 }
 
 /** The same, with a table in iptables-restore format. */
-export async function probeTable(place: ProbedEngine, table: string): Promise<string | undefined> {
+export async function probeTable(environment: ProbedEngine, table: string): Promise<string | undefined> {
   const script = filterPrograms.map((program) => `printf '%s' "$TABLE" | ${program}`).join(" || ");
   const env = [`TABLE=${table}`];
   const host = sideHost({ slowLinks: false });
-  const { engine, labels, toolsImage } = place;
+  const { engine, labels, toolsImage } = environment;
   const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host, env });
   if (code === 0) return undefined;
   return `neither iptables-nft nor iptables-legacy works in containers on this machine: ${oneLine(output)}`;

@@ -14,7 +14,7 @@ export const processor: Mechanism = {
     if (share === undefined) limits.delete(member);
     else limits.set(member, share);
   },
-  async hindrance(member) {
+  async findLeftover(member) {
     return (await member.state()).isLimited ? "is still CPU-throttled" : undefined;
   },
 };

@@ -27,7 +27,7 @@ function ensembleOf(startedMeanwhile: boolean) {
     inForce: () => [{ kind: "kill", servers: ["s2"] }],
     roles: async () => new Map([["s1", "leader"]]),
     awaitServing: async () => "ended",
-    repaired: (finding: Repair) => void findings.push(finding),
+    recordRepair: (finding: Repair) => void findings.push(finding),
     inTurn: async <T>(work: () => Promise<T>) => {
       running = startedMeanwhile;
       return await work();

@@ -36,7 +36,7 @@ export async function startDead(member: DockerServer, ensemble: DockerEnsemble):
 
 export interface RestartOptions {
   /** Called while the server is dead. */
-  readonly meanwhile?: (member: DockerServer) => Promise<void>;
+  readonly whileDown?: (member: DockerServer) => Promise<void>;
   /** Also starts a server that has exited by itself. By default it stays dead, because that is a finding. */
   readonly revive?: boolean;
 }
@@ -48,15 +48,15 @@ export interface RestartOptions {
 export async function restart(
   server: ServerName,
   ensemble: DockerEnsemble,
-  { meanwhile, revive = false }: RestartOptions = {},
+  { whileDown, revive = false }: RestartOptions = {},
 ): Promise<boolean> {
   const member = ensemble.member(server);
   return await ensemble.inTurn(async () => {
     const { running, paused } = await member.state();
-    const hasExitedByItself = !running && !member.killed;
+    const hasExitedByItself = !running && !member.isKilled;
     if (paused || (hasExitedByItself && !revive)) return false;
     if (running) await member.stopServer();
-    await meanwhile?.(member);
+    await whileDown?.(member);
     return await startDead(member, ensemble);
   });
 }
@@ -93,8 +93,8 @@ export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): 
     await withRestartLock(ensemble, async () => {
       // Only waits for them: the server must restart in any case.
       await awaitOthersServing(server, ensemble);
-      const meanwhile = (member: DockerServer): Promise<void> => wipeIfRecordsLost(member, ensemble);
-      await restartUntilServing(server, ensemble, { revive: true, meanwhile });
+      const whileDown = (member: DockerServer): Promise<void> => wipeIfRecordsLost(member, ensemble);
+      await restartUntilServing(server, ensemble, { revive: true, whileDown });
     });
   }
 }
@@ -110,7 +110,7 @@ export async function rollingRestarts(
   servers: readonly ServerName[],
   ensemble: DockerEnsemble,
   isWanted: () => boolean,
-  meanwhile?: (member: DockerServer) => Promise<void>,
+  whileDown?: (member: DockerServer) => Promise<void>,
 ): Promise<void> {
   for (const server of servers) {
     let isDone = false;
@@ -123,7 +123,7 @@ export async function rollingRestarts(
       isDone = await withRestartLock(ensemble, async () => {
         // Another restart may have had its turn first.
         if ((await silentServers(ensemble, 0)).length > 0) return false;
-        await restartUntilServing(server, ensemble, meanwhile === undefined ? {} : { meanwhile });
+        await restartUntilServing(server, ensemble, whileDown === undefined ? {} : { whileDown });
         return true;
       });
     }
@@ -167,7 +167,7 @@ async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble)
   const emptied = await awaitOthersServing(member.name, ensemble);
   if (emptied) await member.emptyData();
   const summary = `Its transaction log has a hole: ${lost.summary}. ${describeRepair(emptied)}`;
-  ensemble.repaired({ ...lost, server: member.name, isEmptied: emptied, summary });
+  ensemble.recordRepair({ ...lost, server: member.name, isEmptied: emptied, summary });
 }
 
 function describeRepair(emptied: boolean): string {
@@ -183,7 +183,7 @@ function describeRepair(emptied: boolean): string {
 export async function repairAll(servers: readonly ServerName[], ensemble: DockerEnsemble): Promise<void> {
   for (const server of servers) {
     const member = ensemble.member(server);
-    if (member.killed) await ensemble.inTurn(() => startDead(member, ensemble));
+    if (member.isKilled) await ensemble.inTurn(() => startDead(member, ensemble));
     else if (!(await member.state()).running) await repairIfStartRefused(server, ensemble);
   }
 }
@@ -212,7 +212,7 @@ export async function repairIfStartRefused(server: ServerName, ensemble: DockerE
   if (refusal === undefined) return;
   const isWipeSafe = await awaitOthersServing(server, ensemble);
   const emptied = isWipeSafe && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));
-  ensemble.repaired({
+  ensemble.recordRepair({
     server,
     kind: "refusal",
     isEmptied: emptied,

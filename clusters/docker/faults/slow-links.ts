@@ -7,7 +7,7 @@ import type { DockerServer } from "../docker-server.ts";
 import { openFilter } from "../packet-filter.ts";
 import { tryOut } from "../try-out.ts";
 import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
-import { packets, probeFilter } from "./packets.ts";
+import { packetFiltering, probeFilter } from "./packets.ts";
 
 /** The process of slow-links.pl for each member, with its arguments. */
 const running = new WeakMap<DockerServer, { readonly pid: string; readonly words: string }>();
@@ -71,12 +71,12 @@ export const delay: FaultEntry = {
   how: "a sidecar delays packets on a TUN device",
   // The process starts before the marks that route packets to it. When the fault is undone, the held packets
   // are still sent.
-  mechanisms: [slowLinks, packets],
+  mechanisms: [slowLinks, packetFiltering],
   needs: "slow-links",
-  async probe(place: ProbeEnvironment) {
-    const filter = await probeFilter(place, { ...openFilter, slowTo: ["192.0.2.255"] });
+  async probe(environment: ProbeEnvironment) {
+    const filter = await probeFilter(environment, { ...openFilter, slowTo: ["192.0.2.255"] });
     if (filter !== undefined) return filter;
-    const { engine, labels, toolsImage } = place;
+    const { engine, labels, toolsImage } = environment;
     const script = `printf '%s' "$SLOW_LINKS" >/tmp/slow-links.pl; perl /tmp/slow-links.pl`;
     const env = [`SLOW_LINKS=${toolText("slow-links.pl")}`];
     const { code, output } = await tryOut(engine, labels, {

@@ -104,8 +104,8 @@ export function followEvents(
   see: (event: ImageEvent) => void,
 ): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const end = (error: Error | null, all: readonly ImageEvent[]): void =>
-      error === null ? resolve(all.find((event) => event.error !== undefined)?.error) : reject(error);
+    const end = (error: Error | null, allEvents: readonly ImageEvent[]): void =>
+      error === null ? resolve(allEvents.find((event) => event.error !== undefined)?.error) : reject(error);
     engine.modem.followProgress(events, end, see);
   });
 }

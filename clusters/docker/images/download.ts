@@ -23,11 +23,11 @@ const downloadMsMax = 30 * 60_000;
  * machine needs no package manager. Throws OperationError "download".
  */
 export async function download(
-  wanted: Download,
+  wantedDownload: Download,
   directory: string,
   progress: ProgressListener,
 ): Promise<void> {
-  const { name, otherwise, script, files } = wanted;
+  const { name, otherwise, script, files } = wantedDownload;
   const image = await stageImage(await connectEngine(), "tools", progress);
   const certificates = ownCertificates();
   progress(`getting ${name}`);
@@ -63,6 +63,6 @@ function ownCertificates(): Record<string, string> {
     (each) => !usual.has(compact(each)),
   );
   return Object.fromEntries(
-    own.map((each, at) => [`usr/local/share/ca-certificates/own-${at}.crt`, `${each}\n`]),
+    own.map((each, index) => [`usr/local/share/ca-certificates/own-${index}.crt`, `${each}\n`]),
   );
 }

@@ -13,7 +13,7 @@ export interface Images {
   readonly servers: readonly string[];
   /** The ids of those images, each once. */
   readonly ids: readonly string[];
-  readonly other: string | undefined;
+  readonly upgrade: string | undefined;
   readonly tools: string;
 }
 
@@ -30,10 +30,10 @@ export async function imagesOf(
   const servers = Array.from({ length: count }, (_, i) => chosen[i % chosen.length]!);
   const distinct = [...new Set(servers)];
   for (const image of distinct) await requireImage(engine, image, progress);
-  const other =
+  const upgrade =
     options.upgradeTo === undefined ? undefined : await imageOfRelease(engine, options.upgradeTo, progress);
   const ids = await Promise.all(distinct.map(async (image) => (await engine.getImage(image).inspect()).Id));
-  return { servers, ids, other, tools: await stageImage(engine, "tools", progress) };
+  return { servers, ids, upgrade, tools: await stageImage(engine, "tools", progress) };
 }
 
 /** The images that the options name. The servers get them in turn. */

@@ -3,7 +3,7 @@ import { ZabExecution, type StepName, type StepParameters, type ZabZxid } from "
 import type { EmbeddedEnsemble } from "../ensemble.ts";
 import type { LinkMessage } from "../messages.ts";
 import type { TracedAction } from "../trace.ts";
-import type { Captured, Logged } from "../zab-state.ts";
+import type { HistoryPrefix, HistoryEntry } from "../zab-state.ts";
 
 /** A failure shows this many steps before it. */
 const recentMax = 12;
@@ -24,7 +24,7 @@ export class Refinement {
   readonly #ensemble: EmbeddedEnsemble;
   readonly #model: ZabExecution;
   /** The values that the model gave to transactions. */
-  readonly #values = new Map<Logged, number>();
+  readonly #values = new Map<HistoryEntry, number>();
   #recent: readonly string[] = [];
 
   constructor(ensemble: EmbeddedEnsemble) {
@@ -81,7 +81,7 @@ export class Refinement {
     const name = nameOf(server);
     this.#expect(`acceptedEpoch of ${name}`, zab.acceptedEpoch, state.acceptedEpoch[server]);
     this.#expect(`currentEpoch of ${name}`, zab.currentEpoch, state.currentEpoch[server]);
-    this.#expect(`the log of ${name}`, this.#log(zab.captured), state.log[server]);
+    this.#expect(`the log of ${name}`, this.#log(zab.currentHistory), state.log[server]);
     const delivered = zab.zabState === "BROADCAST" ? zab.lastCommitted : null;
     this.#expect(`what ${name} has delivered`, delivered, state.delivered[server]);
     const broken = this.#model.brokenInvariant(server);
@@ -139,11 +139,11 @@ export class Refinement {
     }
   }
 
-  #log({ log, length }: Captured): readonly object[] {
+  #log({ log, length }: HistoryPrefix): readonly object[] {
     return log.slice(0, length).map((each) => this.#transaction(each));
   }
 
-  #transaction(logged: Logged): object {
+  #transaction(logged: HistoryEntry): object {
     return { zxid: pair(logged.zxid), value: this.#values.get(logged) };
   }
 

@@ -4,11 +4,11 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 export interface ByteSource {
   readonly size: number;
   /** Returns a view that the next call may change. */
-  at(offset: number, length: number): Buffer;
+  read(offset: number, length: number): Buffer;
 }
 
 export function bufferSource(bytes: Buffer): ByteSource {
-  return { size: bytes.length, at: (offset, length) => bytes.subarray(offset, offset + length) };
+  return { size: bytes.length, read: (offset, length) => bytes.subarray(offset, offset + length) };
 }
 
 const windowBytes = 1024 * 1024;
@@ -29,7 +29,7 @@ export class FileSource implements ByteSource {
     this.size = fstatSync(this.#descriptor).size;
   }
 
-  at(offset: number, length: number): Buffer {
+  read(offset: number, length: number): Buffer {
     const end = Math.min(offset + length, this.size);
     if (offset < this.#start || end > this.#start + this.#filled) this.#move(offset, end - offset);
     return this.#window.subarray(offset - this.#start, Math.max(end, offset) - this.#start);

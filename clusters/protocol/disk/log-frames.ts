@@ -37,7 +37,7 @@ type Frame =
  */
 export function findHeaderProblem(source: ByteSource): string | undefined {
   if (source.size === 0) return "the file is empty";
-  const header = source.at(0, logHeaderBytes);
+  const header = source.read(0, logHeaderBytes);
   if (isAllZeros(header)) return "the file begins with zeros in place of a header";
 
   const magic = header.subarray(0, magicBytes.length);
@@ -52,7 +52,7 @@ export function findHeaderProblem(source: ByteSource): string | undefined {
 
 /** Reads the record at an offset, and verifies its length, its last byte and its checksum. */
 export function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Frame {
-  const header = source.at(offset, recordHeader.bytes);
+  const header = source.read(offset, recordHeader.bytes);
   if (header.length < recordHeader.bytes) {
     if (isAllZeros(header)) return { kind: "end" };
     return { kind: "torn", reason: `the file ends ${header.length} bytes into the record` };
@@ -68,7 +68,7 @@ export function frameAt(source: ByteSource, offset: number, recordBytesMax: numb
   }
 
   const payloadOffset = offset + recordHeader.bytes;
-  const body = source.at(payloadOffset, length + 1);
+  const body = source.read(payloadOffset, length + 1);
   const lastByte = body[length];
   if (lastByte === undefined) return torn(`the file ends ${body.length} bytes into a payload of ${length}`);
   if (lastByte !== endOfRecord) {
@@ -125,11 +125,11 @@ export function findPlausibleRecord(
     offset !== undefined;
     offset = findChecksum(source, offset + 1)
   ) {
-    const header = source.at(offset, recordHeader.bytes);
+    const header = source.read(offset, recordHeader.bytes);
     if (header.length < recordHeader.bytes) continue;
     const length = header.readInt32BE(recordHeader.length);
     if (length < transactionHeader.bytes || length > recordBytesMax) continue;
-    const [lastByte] = source.at(offset + recordHeader.bytes + length, 1);
+    const [lastByte] = source.read(offset + recordHeader.bytes + length, 1);
     if (lastByte === endOfRecord) return { offset, length };
   }
   return undefined;
@@ -144,7 +144,7 @@ function findChecksum(source: ByteSource, start: number): number | undefined {
   const stepBytes = blockBytes - (longBytes - 1);
   const end = source.size - recordHeader.bytes - transactionHeader.bytes;
   for (let blockOffset = start; blockOffset < end; blockOffset += stepBytes) {
-    const block = source.at(blockOffset, blockBytes);
+    const block = source.read(blockOffset, blockBytes);
     // Most of a log is preallocated space.
     if (isAllZeros(block)) continue;
     for (let index = 0; index + longBytes <= block.length; index++) {

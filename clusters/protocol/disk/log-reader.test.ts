@@ -49,11 +49,11 @@ describe("a transaction log", () => {
     const { records, end } = readAll(torn);
     expect(zxidsOf(records)).toEqual([1]);
     expect(end.kind).toBe("torn");
-    expect(zxidsOf(end.behind?.records ?? [])).toEqual([3, 4]);
+    expect(zxidsOf(end.salvaged?.records ?? [])).toEqual([3, 4]);
     for (const zeros of [12, 13, 500, 65_536, 200_001]) {
       const hole = readAll(logFile([first, Buffer.alloc(zeros), third]));
-      expect(hole.end).toMatchObject({ kind: "clean", behind: { more: false } });
-      expect(zxidsOf(hole.end.behind?.records ?? [])).toEqual([3]);
+      expect(hole.end).toMatchObject({ kind: "clean", salvaged: { isIncomplete: false } });
+      expect(zxidsOf(hole.end.salvaged?.records ?? [])).toEqual([3]);
     }
   });
 
@@ -68,7 +68,7 @@ describe("a transaction log", () => {
       offset: second,
       reason: expect.stringMatching(/expected the checksum 0x/),
     });
-    expect(zxidsOf(end.behind?.records ?? [])).toEqual([3]);
+    expect(zxidsOf(end.salvaged?.records ?? [])).toEqual([3]);
   });
 
   test("ends at a length that is negative or above the limit", () => {

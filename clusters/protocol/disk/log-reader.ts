@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import {
   type LogEnd,
   type LoggedTransaction,
-  type RecordsBehind,
+  type SalvagedRecords,
   type OversizedRecord,
   type SkimmedLog,
   type Zxid,
@@ -26,23 +26,23 @@ export interface LogReaderOptions {
   /** Longer records count as torn; 64 MiB by default. */
   readonly recordBytesMax?: number;
   /** The maximum number of complete records to report after the end of a log; 1,000 by default. */
-  readonly behindMax?: number;
+  readonly salvagedMax?: number;
   /** Records that were decoded before. Servers log the same ones, so one copy of each is kept. */
-  readonly known?: KnownRecords;
+  readonly decodedRecords?: KnownRecords;
   readonly onOversized?: (record: OversizedRecord) => void;
 }
 
 /** The reason for a log or snapshot that only zabcheck fails to read. It counts as unread, not as damaged. */
-export const ownLimit = "zabcheck cannot decode zxids with an epoch above 2,097,151";
+export const epochLimitReason = "zabcheck cannot decode zxids with an epoch above 2,097,151";
 
-export function isOwnLimit(error: unknown): boolean {
+export function isEpochLimit(error: unknown): boolean {
   return error instanceof EpochTooLarge;
 }
 
 export type KnownRecords = Map<string, Omit<LoggedTransaction, "offset">>;
 
 const recordBytesMaxDefault = 64 * 1024 * 1024;
-const behindMaxDefault = 1_000;
+const salvagedMaxDefault = 1_000;
 
 /**
  * Reads a transaction log record by record (FileTxnLog), and returns how it ended. Keeps only one record in
@@ -57,7 +57,9 @@ export function* readLog(
   source: ByteSource,
   options: LogReaderOptions = {},
 ): Generator<LoggedTransaction, LogEnd> {
-  return yield* readRecords(source, options, (payload, offset) => decode(payload, offset, options.known));
+  return yield* readRecords(source, options, (payload, offset) =>
+    decode(payload, offset, options.decodedRecords),
+  );
 }
 
 /**
@@ -140,7 +142,7 @@ function* readRecords<Record>(
     }
     const record = read(payload, offset);
     if (record instanceof ProtocolError) {
-      if (isOwnLimit(record)) return { kind: "unread", offset, reason: ownLimit };
+      if (isEpochLimit(record)) return { kind: "unread", offset, reason: epochLimitReason };
       return { kind: "damaged", offset, reason: record.message, ...salvageRecords(source, next, options) };
     }
     yield record;
@@ -149,9 +151,13 @@ function* readRecords<Record>(
 }
 
 /** Decodes a payload. The result's `content` is a key by which the records of two servers are compared. */
-function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTransaction | ProtocolError {
+function decode(
+  payload: Buffer,
+  offset: number,
+  knownRecords?: KnownRecords,
+): LoggedTransaction | ProtocolError {
   const key = contentKey(payload);
-  const decoded = known?.get(key);
+  const decoded = knownRecords?.get(key);
   if (decoded !== undefined) return { ...decoded, offset };
   try {
     const { transaction, digest, contentEnd, binary } = readTransaction(payload);
@@ -168,7 +174,7 @@ function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTr
       ...(digest === undefined ? {} : { digest }),
       ...(binary ? { binary } : {}),
     };
-    known?.set(key, record);
+    knownRecords?.set(key, record);
     return { ...record, offset };
   } catch (error) {
     if (error instanceof ProtocolError) return error;
@@ -193,23 +199,24 @@ function salvageRecords(
   source: ByteSource,
   start: number,
   options: LogReaderOptions,
-): { behind?: RecordsBehind } {
+): { salvaged?: SalvagedRecords } {
   const recordBytesMax = options.recordBytesMax ?? recordBytesMaxDefault;
-  const behindMax = options.behindMax ?? behindMaxDefault;
+  const behindMax = options.salvagedMax ?? salvagedMaxDefault;
   const records: LoggedTransaction[] = [];
   let budgetBytes = 4 * (source.size - start) + 1024 * 1024;
   let searchOffset = start;
   for (;;) {
     const candidate = findPlausibleRecord(source, searchOffset, recordBytesMax);
-    if (candidate === undefined) return records.length > 0 ? { behind: { records, more: false } } : {};
+    if (candidate === undefined)
+      return records.length > 0 ? { salvaged: { records, isIncomplete: false } } : {};
     budgetBytes -= candidate.length;
-    if (budgetBytes < 0 || records.length === behindMax) return { behind: { records, more: true } };
+    if (budgetBytes < 0 || records.length === behindMax) return { salvaged: { records, isIncomplete: true } };
 
     // If the candidate is not a record, the search continues at its second byte.
     searchOffset = candidate.offset + 1;
     const frame = frameAt(source, candidate.offset, recordBytesMax);
     if (frame.kind !== "record") continue;
-    const record = decode(frame.payload, candidate.offset, options.known);
+    const record = decode(frame.payload, candidate.offset, options.decodedRecords);
     if (record instanceof ProtocolError) continue;
     records.push(record);
     searchOffset = frame.next;

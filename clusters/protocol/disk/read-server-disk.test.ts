@@ -86,7 +86,7 @@ describe("a server's directory", () => {
     const [server] = readServerDisks([root]);
     expect(server?.logs.map(({ records }) => zxidsOf(records))).toEqual([[1]]);
     expect(server?.currentEpoch).toBeUndefined();
-    expect(server?.strange?.map(({ path, reason }) => [basename(path), reason])).toEqual([
+    expect(server?.malformedFiles?.map(({ path, reason }) => [basename(path), reason])).toEqual([
       ["log.3", "expected a file, found a directory"],
       ["log.20260101", 'expected a transaction log, which begins with "ZKLG", found bytes 32303236'],
       ["currentEpoch", 'expected a decimal number, found "one"'],

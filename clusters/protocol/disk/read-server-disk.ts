@@ -7,7 +7,7 @@ import {
   type LoggedTransaction,
   type ServerDisk,
   type SnapshotFile,
-  type StrangeFile,
+  type MalformedFile,
   type Zxid,
   messageOf,
   type OversizedRecord,
@@ -20,8 +20,8 @@ import {
   type LogReaderOptions,
   forEachRecord,
   readLog,
-  isOwnLimit,
-  ownLimit,
+  isEpochLimit,
+  epochLimitReason,
   skimLog,
 } from "./log-reader.ts";
 import {
@@ -60,12 +60,12 @@ export function readServerDisks(
   directories: readonly string[],
   options: ServerDiskOptions = {},
 ): ServerDisk[] {
-  const known: KnownRecords = new Map();
-  return serverFolders(directories).map((folder) => readServer(folder, { known, ...options }));
+  const decodedRecords: KnownRecords = new Map();
+  return serverFolders(directories).map((folder) => readServer(folder, { decodedRecords, ...options }));
 }
 
 function readServer({ name, place, files }: ServerFolder, options: ServerDiskOptions): ServerDisk {
-  const malformed: StrangeFile[] = [];
+  const malformed: MalformedFile[] = [];
   const { skimmed, kept } = skimOlderLogs(listByZxid(files, logName, malformed), options);
   const logs: LogFile[] = [];
   for (const { path, zxid } of kept) {
@@ -88,7 +88,7 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
     logs,
     snapshots,
     ...epochs,
-    ...(malformed.length > 0 && { strange: malformed }),
+    ...(malformed.length > 0 && { malformedFiles: malformed }),
   };
 }
 
@@ -99,7 +99,7 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
 function listByZxid(
   files: readonly string[],
   pattern: RegExp,
-  malformed: StrangeFile[],
+  malformed: MalformedFile[],
 ): readonly { readonly path: string; readonly zxid: Zxid }[] {
   const found: { path: string; zxid: Zxid }[] = [];
   for (const path of files) {
@@ -120,7 +120,7 @@ const epochFiles = [
 
 type Epochs = { [field in (typeof epochFiles)[number]["field"]]?: EpochFile };
 
-function readEpochs(files: readonly string[], malformed: StrangeFile[]): Epochs {
+function readEpochs(files: readonly string[], malformed: MalformedFile[]): Epochs {
   const epochs: Epochs = {};
   for (const { field, name } of epochFiles) {
     const file = readNumberFile(files, name, malformed);
@@ -151,18 +151,18 @@ function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxi
 ): { readonly skimmed: readonly SkimmedLog[]; readonly kept: readonly Named[] } {
   const { recordsMax } = options;
   if (recordsMax === undefined) return { skimmed: [], kept: logs };
-  const all = logs.map(({ path, zxid }) => skimLogFile(path, zxid, options));
+  const allLogs = logs.map(({ path, zxid }) => skimLogFile(path, zxid, options));
   // Zxids that a number cannot hold exactly would look like holes.
   if (!logs.every(({ zxid }) => Number.isSafeInteger(zxid))) return { skimmed: [], kept: logs };
 
-  let firstKept = all.length;
+  let firstKept = allLogs.length;
   let records = 0;
-  for (const { runs } of all.toReversed()) {
+  for (const { runs } of allLogs.toReversed()) {
     records += runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
     if (records > recordsMax) break;
     firstKept--;
   }
-  return { skimmed: all.slice(0, firstKept), kept: logs.slice(firstKept) };
+  return { skimmed: allLogs.slice(0, firstKept), kept: logs.slice(firstKept) };
 }
 
 function skimLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): SkimmedLog {
@@ -181,7 +181,7 @@ function skimLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions):
   }
 }
 
-function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): LogFile | StrangeFile {
+function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): LogFile | MalformedFile {
   const records: LoggedTransaction[] = [];
   let source: ByteSource | undefined;
   try {
@@ -232,7 +232,7 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     const reason = messageOf(error);
     // Damaged bytes can also look like a huge epoch. It is real only if the zxid in the file's name has it
     // too.
-    if (isOwnLimit(error) && !Number.isSafeInteger(zxid)) return { ...nothing, unread: ownLimit };
+    if (isEpochLimit(error) && !Number.isSafeInteger(zxid)) return { ...nothing, unread: epochLimitReason };
     if (!(error instanceof ProtocolError)) return { ...nothing, unread: reason };
     return isSkipped ? { ...nothing, isSkipped, invalid: reason } : { ...nothing, invalid: reason };
   }
@@ -250,9 +250,9 @@ const snapshotBytesMin = 10;
  */
 function isSkippedSnapshot(path: string): boolean {
   const source = new FileSource(path);
-  const startsWith = (bytes: Buffer): boolean => source.at(0, bytes.length).equals(bytes);
+  const startsWith = (bytes: Buffer): boolean => source.read(0, bytes.length).equals(bytes);
   const endsWith = (bytes: Buffer): boolean =>
-    source.at(source.size - bytes.length, bytes.length).equals(bytes);
+    source.read(source.size - bytes.length, bytes.length).equals(bytes);
   try {
     if (path.endsWith(".gz")) return !startsWith(gzipMagic);
     if (path.endsWith(".snappy")) return !startsWith(snappyMagic);
@@ -287,7 +287,7 @@ function unpack(path: string, bytes: Buffer, options: ServerDiskOptions): Buffer
 function readNumberFile(
   files: readonly string[],
   name: string,
-  malformed: StrangeFile[],
+  malformed: MalformedFile[],
 ): { readonly path: string; readonly value: number } | undefined {
   const path = files.find((file) => basename(file) === name);
   if (path === undefined) return undefined;

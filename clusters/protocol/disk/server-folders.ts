@@ -129,8 +129,8 @@ function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
 
   const names = distinctNames([...byPlace.keys()]);
   const configurations = [...all].filter((path) => configurationName.test(basename(path)));
-  return [...byPlace].map(([place, files], at) => ({
-    name: names[at]!,
+  return [...byPlace].map(([place, files], index) => ({
+    name: names[index]!,
     place,
     // A configuration above several servers is that of each.
     files: [

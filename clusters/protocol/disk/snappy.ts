@@ -66,9 +66,9 @@ interface Cursor {
   readonly input: Buffer;
   readonly output: Buffer;
   /** The position of the next tag in the input. */
-  at: number;
+  inputOffset: number;
   /** The number of bytes written to the output. */
-  filled: number;
+  outputOffset: number;
 }
 
 /** Decompresses one raw Snappy block. Throws ProtocolError. */
@@ -78,51 +78,51 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
   if (size > outputBytesMax || size > bytes.length * 64) {
     throw new ProtocolError(`expected at most ${outputBytesMax} unpacked bytes, found ${size}`);
   }
-  const cursor: Cursor = { input: bytes, output: Buffer.alloc(size), at: next, filled: 0 };
-  while (cursor.at < bytes.length) {
-    const tag = bytes[cursor.at]!;
+  const cursor: Cursor = { input: bytes, output: Buffer.alloc(size), inputOffset: next, outputOffset: 0 };
+  while (cursor.inputOffset < bytes.length) {
+    const tag = bytes[cursor.inputOffset]!;
     if ((tag & kindMask) === literal) unpackLiteral(cursor, tag);
     else unpackCopy(cursor, tag);
   }
-  if (cursor.filled !== size)
-    throw new ProtocolError(`expected ${size} unpacked bytes, found ${cursor.filled}`);
+  if (cursor.outputOffset !== size)
+    throw new ProtocolError(`expected ${size} unpacked bytes, found ${cursor.outputOffset}`);
   return cursor.output;
 }
 
 function unpackLiteral(cursor: Cursor, tag: number): void {
-  const { input, output, at, filled } = cursor;
+  const { input, output, inputOffset, outputOffset } = cursor;
   const inlineLength = tag >> 2;
   const lengthBytes = Math.max(0, inlineLength - inlineLengthMax);
-  requireInput(input, at, 1 + lengthBytes);
-  const length = (lengthBytes === 0 ? inlineLength : input.readUIntLE(at + 1, lengthBytes)) + 1;
+  requireInput(input, inputOffset, 1 + lengthBytes);
+  const length = (lengthBytes === 0 ? inlineLength : input.readUIntLE(inputOffset + 1, lengthBytes)) + 1;
 
-  const start = at + 1 + lengthBytes;
+  const start = inputOffset + 1 + lengthBytes;
   requireInput(input, start, length);
-  requireOutputSpace(output.length, filled, length);
-  input.copy(output, filled, start, start + length);
-  cursor.filled += length;
-  cursor.at = start + length;
+  requireOutputSpace(output.length, outputOffset, length);
+  input.copy(output, outputOffset, start, start + length);
+  cursor.outputOffset += length;
+  cursor.inputOffset = start + length;
 }
 
 function unpackCopy(cursor: Cursor, tag: number): void {
-  const { input, output, at, filled } = cursor;
+  const { input, output, inputOffset, outputOffset } = cursor;
   const kind = tag & kindMask;
   const distanceBytes = distanceBytesByKind[kind]!;
-  requireInput(input, at, 1 + distanceBytes);
+  requireInput(input, inputOffset, 1 + distanceBytes);
   const length = kind === shortCopy ? ((tag >> 2) & 0b111) + 4 : (tag >> 2) + 1;
   const highBits = kind === shortCopy ? (tag >> 5) << 8 : 0;
-  const distance = highBits + input.readUIntLE(at + 1, distanceBytes);
-  if (distance === 0 || distance > filled) {
+  const distance = highBits + input.readUIntLE(inputOffset + 1, distanceBytes);
+  if (distance === 0 || distance > outputOffset) {
     throw new ProtocolError(
-      `expected a copy from 1 to ${filled} bytes back at byte ${at}, found ${distance}`,
+      `expected a copy from 1 to ${outputOffset} bytes back at byte ${inputOffset}, found ${distance}`,
     );
   }
 
-  requireOutputSpace(output.length, filled, length);
+  requireOutputSpace(output.length, outputOffset, length);
   // A copy may read what it has just written, so it goes byte by byte.
-  for (let to = filled; to < filled + length; to += 1) output[to] = output[to - distance]!;
-  cursor.filled += length;
-  cursor.at += 1 + distanceBytes;
+  for (let to = outputOffset; to < outputOffset + length; to += 1) output[to] = output[to - distance]!;
+  cursor.outputOffset += length;
+  cursor.inputOffset += 1 + distanceBytes;
 }
 
 /** Each byte has seven bits of the number, the lowest first. Its high bit says that another byte follows. */

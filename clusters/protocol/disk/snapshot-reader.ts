@@ -156,7 +156,7 @@ function readNode(reader: JuteReader, data: Buffer | null, acl: readonly Acl[]):
 class Seals {
   readonly #reader: JuteReader;
   #sum = 1;
-  #summed = 0;
+  #summedBytes = 0;
 
   constructor(reader: JuteReader) {
     this.#reader = reader;
@@ -164,8 +164,8 @@ class Seals {
 
   check(): void {
     const reader = this.#reader;
-    this.#sum = adler32(reader.bytes.subarray(this.#summed, reader.offset), this.#sum);
-    this.#summed = reader.offset;
+    this.#sum = adler32(reader.bytes.subarray(this.#summedBytes, reader.offset), this.#sum);
+    this.#summedBytes = reader.offset;
     const sealed = reader.i64("seal");
     if (sealed !== this.#sum) {
       throw new ProtocolError(

@@ -22,10 +22,12 @@ export function consulClient({ servers, firstServer, sessionMs, settings }: Clie
   const mode = reads === "default" ? "" : reads;
 
   const put = async <Reply>(path: string, body = ""): Promise<Reply> =>
-    JSON.parse((await forWrites.ask(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
+    JSON.parse((await forWrites.request(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
   /** Undefined if there is nothing. */
   async function get<Reply>(path: string, via = forReads, consistency = mode): Promise<Reply | undefined> {
-    const response = await ifFound(via.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${consistency}`));
+    const response = await ifFound(
+      via.request(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${consistency}`),
+    );
     return response === undefined ? undefined : (JSON.parse(response.text) as Reply);
   }
   const readLatest = async (key: string): Promise<Pair | undefined> =>
@@ -38,17 +40,17 @@ export function consulClient({ servers, firstServer, sessionMs, settings }: Clie
       await get("register");
     },
     async read() {
-      const [found] = (await get<readonly Pair[]>("register")) ?? [];
-      return found === undefined ? null : decoded(found.Value);
+      const [pair] = (await get<readonly Pair[]>("register")) ?? [];
+      return pair === undefined ? null : fromBase64(pair.Value);
     },
     async write(value) {
       await put("kv/register", String(value));
     },
     async exchange(old: Json, value: Json) {
-      const found = await readLatest("register");
-      if ((found === undefined ? null : decoded(found.Value)) !== old) return false;
+      const pair = await readLatest("register");
+      if ((pair === undefined ? null : fromBase64(pair.Value)) !== old) return false;
       // Consul compares indexes, not values. Index 0 requires that the key does not exist.
-      return put(`kv/register?cas=${found?.ModifyIndex ?? 0}`, String(value));
+      return put(`kv/register?cas=${pair?.ModifyIndex ?? 0}`, String(value));
     },
     lock: async () =>
       (await readLatest("lock"))?.Session === undefined ? claim("lock", "release", sessions) : undefined,
@@ -100,6 +102,6 @@ async function claim(
   };
 }
 
-function decoded(text: string): string {
+function fromBase64(text: string): string {
   return Buffer.from(text, "base64").toString();
 }

@@ -27,11 +27,11 @@ export function etcdClient(options: ClientOptions): SystemClient {
   const forWrites = new HttpServers(servers, firstServer, timeoutMs);
   const isSerializable = settings["reads"] === "serializable";
   const send = async <Reply>(path: string, body: object, via = forWrites): Promise<Reply> => {
-    const { text } = await via.ask(`/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
+    const { text } = await via.request(`/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
     return JSON.parse(text) as Reply;
   };
   const range = (key: string, bounds: object = {}): Promise<Range> =>
-    send("kv/range", { key: encoded(key), serializable: isSerializable, ...bounds }, forReads);
+    send("kv/range", { key: toBase64(key), serializable: isSerializable, ...bounds }, forReads);
 
   return {
     async connect() {
@@ -39,17 +39,17 @@ export function etcdClient(options: ClientOptions): SystemClient {
     },
     async read() {
       const { kvs: [found] = [] } = await range(register);
-      return found === undefined ? null : decoded(found.value);
+      return found === undefined ? null : fromBase64(found.value);
     },
     async write(value) {
-      await send("kv/put", { key: encoded(register), value: encoded(value) });
+      await send("kv/put", { key: toBase64(register), value: toBase64(value) });
     },
     async exchange(old, value) {
-      const key = encoded(register);
-      const hasOldValue = old === null ? isAbsent : { target: "VALUE", value: encoded(old) };
+      const key = toBase64(register);
+      const hasOldValue = old === null ? isAbsent : { target: "VALUE", value: toBase64(old) };
       const { succeeded } = await send<Transaction>("kv/txn", {
         compare: [{ key, ...hasOldValue }],
-        success: [{ request_put: { key, value: encoded(value) } }],
+        success: [{ request_put: { key, value: toBase64(value) } }],
       });
       return succeeded === true;
     },
@@ -57,8 +57,8 @@ export function etcdClient(options: ClientOptions): SystemClient {
     join: (member) => claim(`${members}${member}`, send, options),
     async members() {
       // "0" follows "/" in ASCII, so this range has every key with the prefix.
-      const { kvs = [] } = await range(members, { range_end: encoded("members0") });
-      return kvs.map(({ key }) => decoded(key).slice(members.length));
+      const { kvs = [] } = await range(members, { range_end: toBase64("members0") });
+      return kvs.map(({ key }) => fromBase64(key).slice(members.length));
     },
   };
 }
@@ -76,8 +76,8 @@ async function claim(
     await ifFound(send("lease/revoke", { ID }));
   };
   const { succeeded, header } = await send<Transaction>("kv/txn", {
-    compare: [{ key: encoded(key), ...isAbsent }],
-    success: [{ request_put: { key: encoded(key), value: encoded(name), lease: ID } }],
+    compare: [{ key: toBase64(key), ...isAbsent }],
+    success: [{ request_put: { key: toBase64(key), value: toBase64(name), lease: ID } }],
   });
   if (succeeded !== true) {
     await giveBack();
@@ -96,10 +96,10 @@ async function claim(
   };
 }
 
-function encoded(value: Json): string {
+function toBase64(value: Json): string {
   return Buffer.from(typeof value === "string" ? value : JSON.stringify(value)).toString("base64");
 }
 
-function decoded(text: string): string {
+function fromBase64(text: string): string {
   return Buffer.from(text, "base64").toString();
 }

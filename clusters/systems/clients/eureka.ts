@@ -21,13 +21,13 @@ export function eurekaClient({ servers, firstServer, sessionMs, settings }: Clie
   /** False if a peer does not know the instance. */
   async function write(method: string, path: string, body: string | null = null): Promise<boolean> {
     const responses = peers.map((peer) =>
-      ifFound(peer.ask(`/eureka/apps/${path}`, { method, headers, body })),
+      ifFound(peer.request(`/eureka/apps/${path}`, { method, headers, body })),
     );
     return !(await Promise.all(responses)).includes(undefined);
   }
 
   async function members(): Promise<readonly string[]> {
-    const response = await ifFound(homeServer.ask(`/eureka/apps/${app}`, { headers: jsonHeaders }));
+    const response = await ifFound(homeServer.request(`/eureka/apps/${app}`, { headers: jsonHeaders }));
     if (response === undefined) return [];
     return (JSON.parse(response.text) as Application).application.instance.map(
       ({ instanceId }) => instanceId,

@@ -26,7 +26,7 @@ export class HttpServers {
   }
 
   /** Sends a request once. Rejects if it is refused or times out; its outcome is then unknown. */
-  async ask(path: string, request: RequestInit = {}): Promise<HttpResponse> {
+  async request(path: string, request: RequestInit = {}): Promise<HttpResponse> {
     const server = this.#servers[this.#current % this.#servers.length];
     try {
       const signal = AbortSignal.timeout(this.#timeoutMs);

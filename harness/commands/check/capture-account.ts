@@ -5,14 +5,16 @@ import { plural } from "../../../model/plural.ts";
 
 /** Says what became of each byte. `unfinished` are the files that were not read to their end. */
 export function checkDecoded({ total }: TrafficAccount, unfinished: readonly string[]): Verdict {
-  const { bytes, undecoded, names } = total;
+  const { bytes, undecodedConnections, undecodedExamples } = total;
   const sum = [...bytes.values()].reduce((before, count) => before + count, 0);
   const categories = [...bytes]
     .sort(([, a], [, b]) => b - a)
     .map(([fate, count]) => `${count.toLocaleString("en")} ${fate}`);
   const problems = unfinished.map((file) => `${file} was not read to its end`);
-  if (undecoded > 0)
-    problems.push(`${plural(undecoded, "connection")} could not be decoded, such as ${names.join(", ")}`);
+  if (undecodedConnections > 0)
+    problems.push(
+      `${plural(undecodedConnections, "connection")} could not be decoded, such as ${undecodedExamples.join(", ")}`,
+    );
   return {
     name: "decoded",
     meaning: "Every connection to a server's port was decoded.",
@@ -22,7 +24,7 @@ export function checkDecoded({ total }: TrafficAccount, unfinished: readonly str
       `${plural(sum, "byte")} at the servers' ports: ${categories.join(", ") || "none"}`,
     ].join("; "),
     findings: [],
-    counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecoded },
+    counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecodedConnections },
   };
 }
 

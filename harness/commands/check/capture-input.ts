@@ -70,7 +70,7 @@ export class CaptureInput {
   readonly account: TrafficAccount = new TrafficAccount();
   readonly warnings: string[] = [];
   /** The files that were not read to their end. */
-  readonly unfinished: string[] = [];
+  readonly unfinishedFiles: string[] = [];
   readonly #sources: readonly { readonly files: readonly string[]; readonly reader: CaptureReader }[];
   readonly #onEvent: (event: Event) => void;
   #index = 0;
@@ -99,8 +99,8 @@ export class CaptureInput {
     while (sources.length > 0) {
       const drained = sources.find(({ events }) => events.isDone);
       if (drained === undefined) {
-        const earliest = minBy(sources, ({ events }) => events.nextKey)!;
-        this.#emit(earliest.events.take());
+        const earliestSource = minBy(sources, ({ events }) => events.nextKey)!;
+        this.#emit(earliestSource.events.take());
         continue;
       }
 
@@ -141,7 +141,7 @@ export class CaptureInput {
         const isCutShort = this.#isStopped && !isPipe(file);
         if (!isCutShort) yield reader.write(chunk);
         if (isCutShort || reader.isBroken) {
-          this.unfinished.push(file);
+          this.unfinishedFiles.push(file);
           break;
         }
       }

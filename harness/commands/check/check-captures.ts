@@ -122,7 +122,7 @@ async function buildOutcome(
 ): Promise<FileOutcome> {
   const { events, observations, ...checked } = check.end(file);
   const checks = [
-    checkDecoded(input.account, input.unfinished),
+    checkDecoded(input.account, input.unfinishedFiles),
     ...checked.checks,
     ...checkHandshakes(input.account),
   ];

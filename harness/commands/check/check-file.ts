@@ -52,7 +52,7 @@ async function checkStreaming(file: string, flags: CheckFlags): Promise<FileOutc
   const readStartMs = performance.now();
   const { history, operations, warnings: readWarnings, partial } = readZookeeperFile(file);
   if (partial === undefined) flags.given.refuse(electionOptions, "a history that is not a capture");
-  const warnings = [...readWarnings, ...notChecked(file, history.others)];
+  const warnings = [...readWarnings, ...notChecked(file, history.otherOperationCounts)];
 
   const checkStartMs = performance.now();
   const { verdicts, observations } =

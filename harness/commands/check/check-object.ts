@@ -99,7 +99,7 @@ function checkRegisterWithUnclearStart(
 
 /** The initial value that the check has used: the user's, or else the one that the specification assumes. */
 function initialValueOf(name: string, givenInitial: Json | undefined): InitialValue | undefined {
-  const assumed = namedSpecifications.find((each) => each.name === name)?.initial?.assumed;
+  const assumed = namedSpecifications.find((specification) => specification.name === name)?.initial?.assumed;
   const value = givenInitial ?? assumed;
   return value === undefined ? undefined : { value, isAssumed: givenInitial === undefined };
 }

@@ -74,7 +74,7 @@ export function partialVerdicts(
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */
 function committedTransactions(
-  { answered, positioned }: ZookeeperHistory,
+  { answered, writesWithZxid }: ZookeeperHistory,
   disks: readonly ServerDisk[],
   folders: string,
 ): readonly Transaction[] {
@@ -89,7 +89,7 @@ function committedTransactions(
     (most, { zxid }) => (sessionByZxid.has(zxid) ? Math.max(most, zxid) : most),
     0,
   );
-  const loggedWrites = positioned.filter(
+  const loggedWrites = writesWithZxid.filter(
     ({ zxid, session }) => session.startsWith("0x") && sessionByZxid.has(zxid),
   );
   // Another ensemble can have the same zxids, but they belong to other sessions.

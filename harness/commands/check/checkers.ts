@@ -87,7 +87,7 @@ async function analyzePartial(
   const steps = await withFileLocation(history, () => readEvents(history.events));
   return {
     ...checkPartialHistory({ ...partial, steps, events: history.events }, flags),
-    warnings: notChecked(history.file, steps.others),
+    warnings: notChecked(history.file, steps.otherOperationCounts),
   };
 }
 
@@ -106,11 +106,11 @@ async function findChecks(name: string, events: readonly Event[]): Promise<Check
   const isFromRun = events.some(({ f }) => zookeeperOperations.has(f) || f === "program");
   if (workloadNames.includes(name) && isFromRun) return workloadChecks(name, events);
   const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
-  const isObject = namedSpecifications.some((each) => each.name === name);
+  const isObject = namedSpecifications.some((specification) => specification.name === name);
   if (isObject) return undefined;
   const { namedChecks } = await import("../../../checkers/index.ts");
-  const found = namedChecks.find((each) => each.name === (name === "znodes" ? "zookeeper" : name));
-  if (found !== undefined) return found;
+  const check = namedChecks.find((check) => check.name === (name === "znodes" ? "zookeeper" : name));
+  if (check !== undefined) return check;
   if (workloadNames.includes(name) || isModule(name)) return workloadChecks(name, events);
   const names = [...new Set([...historyTypes.map((type) => type.name), ...workloadNames])];
   throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
@@ -134,17 +134,17 @@ const zookeeperOperations: ReadonlySet<string> = new Set([
   "sync+getChildren",
 ]);
 
-async function workloadChecks(name: string, all: readonly Event[]): Promise<Checks> {
+async function workloadChecks(name: string, allEvents: readonly Event[]): Promise<Checks> {
   const { findCheckers } = await import("../../workloads/checks.ts");
   const { checksFor } = await import("../../analysis/check-table.ts");
   const { evidenceInHistory } = await import("../../analysis/evidence.ts");
   const { checksRequest } = await import("../../../checkers/index.ts");
   const workload = await loadWorkload(name);
-  const { functions } = findCheckers(workload, all);
+  const { functions } = findCheckers(workload, allEvents);
   const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
     const verdicts: Verdict[] = [];
-    for (const each of checksFor(evidenceInHistory(events, workload)))
-      verdicts.push(...[await each.run(events)].flat());
+    for (const check of checksFor(evidenceInHistory(events, workload)))
+      verdicts.push(...[await check.run(events)].flat());
     return verdicts;
   };
   return { check, covers: (f) => checksRequest(f) || functions.includes(f) };

@@ -58,8 +58,8 @@ export function decideRegister<State>(
 
 function isHandPicked(events: readonly Event[]): boolean {
   const invoked = events.filter(({ type }) => type === "invoke");
-  const answered = events.filter(({ type }) => type === "ok" || type === "fail");
-  return invoked.length === answered.length && invoked.length <= pickedMax;
+  const answeredEvents = events.filter(({ type }) => type === "ok" || type === "fail");
+  return invoked.length === answeredEvents.length && invoked.length <= pickedMax;
 }
 
 /** Invents writes of each observed value that begin before the first event and never end. */
@@ -72,9 +72,9 @@ function lateWrites(events: readonly Event[]): readonly Event[] {
     if (observed !== undefined) seen.set(JSON.stringify(observed), observed);
   }
   const time = events[0]?.time ?? 0;
-  return [...seen.values()].flatMap((value, at) =>
+  return [...seen.values()].flatMap((value, index) =>
     Array.from({ length: lateWritesMax }, (_, i): Event => {
-      const process = `before the excerpt ${at} ${i}`;
+      const process = `before the excerpt ${index} ${i}`;
       return { index: 0, time, process, type: "invoke", f: "write", value };
     }),
   );

@@ -27,8 +27,8 @@ export function outcomeOf(
   verdicts: readonly Verdict[],
   warnings: readonly string[],
 ): { readonly verdict: Outcome; readonly warnings: readonly string[] } {
-  if (verdicts.some((each) => each.vacuous !== true))
-    return { verdict: worst(verdicts.map((each) => each.verdict)), warnings };
+  if (verdicts.some((verdict) => verdict.vacuous !== true))
+    return { verdict: worst(verdicts.map((verdict) => verdict.verdict)), warnings };
   const warning = `${file}: nothing in this history tests this type; is --as correct?`;
   return { verdict: "unknown", warnings: [...warnings, warning] };
 }

@@ -11,13 +11,13 @@ const spacingNs = 1e6;
 const counterStepMaxNs = 1000;
 
 function hasClock(events: readonly Event[]): boolean {
-  return events.some(({ time }, at) => at > 0 && time - events[at - 1]!.time > counterStepMaxNs);
+  return events.some(({ time }, index) => index > 0 && time - events[index - 1]!.time > counterStepMaxNs);
 }
 
 /** The line numbers of events, if they are complete. In an excerpt, missing invocations have no line. */
 function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
   const lines = lineOf === undefined ? [] : events.map(({ index }) => lineOf(index));
-  return lines.every((line, at) => at === 0 || line > lines[at - 1]!) ? lineOf : undefined;
+  return lines.every((line, index) => index === 0 || line > lines[index - 1]!) ? lineOf : undefined;
 }
 
 /** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */
@@ -32,7 +32,7 @@ export async function writeHistoryPage(
   let { events } = history;
   const facts = [`${events.length} events, ${history.format}`, ...notes];
   if (!hasClock(events)) {
-    events = events.map((event, at) => ({ ...event, time: at * spacingNs }));
+    events = events.map((event, index) => ({ ...event, time: index * spacingNs }));
     facts.push("The history has no clock, so events are drawn one millisecond apart");
   }
   const lineOf = lineNumbers(history);

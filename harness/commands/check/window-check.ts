@@ -82,7 +82,7 @@ export class WindowCheck {
     const events = this.#violatingEvents ?? this.#window.events;
     const steps = events === this.#window.events ? last : readEvents(events);
 
-    const warnings = [...notChecked(file, steps.others)];
+    const warnings = [...notChecked(file, steps.otherOperationCounts)];
     if (this.#violatingEvents !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
     const { operations, watches } = this.#window.forgotten;
     if (this.#closedWindows > 1)
@@ -143,10 +143,10 @@ export class WindowCheck {
     const unannounced = findings
       .filter(({ severity }) => severity === "violation")
       .filter((finding) => announcedEnd === undefined || endOf(finding) > announcedEnd);
-    const newest = maxBy(unannounced, endOf);
-    if (newest === undefined) return;
+    const newestFinding = maxBy(unannounced, endOf);
+    if (newestFinding === undefined) return;
 
-    this.#announcedEnds.set(name, endOf(newest));
+    this.#announcedEnds.set(name, endOf(newestFinding));
     this.#options.onViolation?.(name, unannounced[0]!);
   }
 
@@ -165,7 +165,7 @@ export class WindowCheck {
     const assumesOneEnsemble = logs !== undefined || election !== undefined;
     if (assumesOneEnsemble || !this.#mayBeSeveralEnsembles) return false;
     const haveWritesConflicted = verdicts.some(
-      (each) => each.name === "writes-linearizable" && isViolated(each),
+      (verdict) => verdict.name === "writes-linearizable" && isViolated(verdict),
     );
     if (!haveWritesConflicted) return false;
 

@@ -12,7 +12,7 @@ import { damagedOnPurpose } from "../../analysis/analyze-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts";
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
-import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
+import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { type Progress, makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { writeReport } from "../check/history-page.ts";
@@ -122,7 +122,7 @@ async function diagnoseCommand(
       const { diagnosisPage } = await import("./page.ts");
       writeReport(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
     }
-    exitWith(worst(counted(outcomes, flags.knownDefects)));
+    exitWith(worst(decidingOutcomes(outcomes, flags.knownDefects)));
   } finally {
     progress.done();
     rmSync(scratch, { recursive: true, force: true });

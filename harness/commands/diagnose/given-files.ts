@@ -44,8 +44,8 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   const displayPath = (path: string): string =>
     path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
   const textFiles = all.filter((path) => !isOfDisk(path) && !isConfiguration(path));
-  const unread = await readTexts(textFiles, servers, options);
-  const refused = unread.find(({ file }) => namedFiles.includes(file));
+  const unreadFiles = await readTexts(textFiles, servers, options);
+  const refused = unreadFiles.find(({ file }) => namedFiles.includes(file));
   if (refused !== undefined)
     throw new InputError(
       `${displayPath(refused.file)}: expected the log of a ZooKeeper server, but ${refused.reason}`,
@@ -60,16 +60,16 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   const emptyPlaces = roots.flatMap(emptyLogFolders).map(placeOfServer);
   const names = distinctNames(servers.all.map(({ place }) => place));
   return {
-    servers: servers.all.map(({ place, disk, log, status }, at) => ({
-      name: names[at]!,
+    servers: servers.all.map(({ place, disk, log, status }, index) => ({
+      name: names[index]!,
       status,
       hasEmptyFolder: emptyPlaces.includes(place),
-      disk: disk && { ...disk, name: names[at]! },
-      log: log && { ...log, server: names[at]! },
+      disk: disk && { ...disk, name: names[index]! },
+      log: log && { ...log, server: names[index]! },
     })),
-    files: new Map(servers.all.map(({ files }, at) => [names[at]!, files.map(displayPath)])),
+    files: new Map(servers.all.map(({ files }, index) => [names[index]!, files.map(displayPath)])),
     unread: [
-      ...unread.map((each) => ({ ...each, file: displayPath(each.file) })),
+      ...unreadFiles.map((file) => ({ ...file, file: displayPath(file.file) })),
       ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
     ],
   };

@@ -49,7 +49,7 @@ export async function readTexts(
   servers: CollectedServers,
   options: TextOptions,
 ): Promise<readonly UnreadFile[]> {
-  const unread: UnreadFile[] = [];
+  const unreadFiles: UnreadFile[] = [];
   const partsByPlace = new Map<string, LogPart[]>();
   for (const path of paths) {
     const couldMatter = isNamedLikeServerLog(path);
@@ -59,12 +59,12 @@ export async function readTexts(
       if (sources.size > 0) {
         for (const part of logPartsIn(path, sources)) appendTo(partsByPlace, part.place, part);
       } else if (beginning === "") {
-        unread.push({ file: path, reason: "it is empty", couldMatter: false });
+        unreadFiles.push({ file: path, reason: "it is empty", couldMatter: false });
       } else if (!tryAddStatus(servers, path, beginning)) {
-        unread.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
+        unreadFiles.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
       }
     } catch (error) {
-      unread.push({ file: path, reason: messageOf(error), couldMatter });
+      unreadFiles.push({ file: path, reason: messageOf(error), couldMatter });
     }
   }
 
@@ -72,11 +72,11 @@ export async function readTexts(
   for (const [place, parts] of partsByPlace) {
     const inOrder = parts.toSorted((a, b) => a.timeMs - b.timeMs);
     const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place }))!;
-    const server = servers.findOrAdd(place, log.facts?.id, (each) => each.log === undefined);
+    const server = servers.findOrAdd(place, log.facts?.id, (server) => server.log === undefined);
     server.log = log;
     server.files.push(...inOrder.map(({ path }) => path));
   }
-  return unread;
+  return unreadFiles;
 }
 
 /** One part for each container whose lines the file mixes, or else one for the whole file. */

@@ -47,7 +47,7 @@ export function cautions({ checks, steps }: Diagnosis): readonly string[] {
 function stepLines({ steps }: Diagnosis): readonly string[] {
   return section(
     "What to do",
-    steps.flatMap(({ text }, at) => wrap(`  ${at + 1}. `, text)),
+    steps.flatMap(({ text }, index) => wrap(`  ${index + 1}. `, text)),
   );
 }
 

@@ -60,7 +60,7 @@ async function respond(
     case "GET":
       break;
     case "POST":
-      await faults.take(parseSteps(await readBody(request)));
+      await faults.performSteps(parseSteps(await readBody(request)));
       break;
     case "DELETE":
       await faults.heal();

@@ -76,9 +76,9 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   const record =
     recorder && ((event: EventDraft): void => void recorder.append({ time: cluster.clock.now(), ...event }));
   const cluster: ServedCluster = new ServedCluster({ seed, port, servers, observers, record });
-  const seen = new SeenMessages(cluster);
+  const seenMessages = new SeenMessages(cluster);
   await withPortError("--port", port, () => cluster.start());
-  const faults = new RequestedFaults(cluster, seen);
+  const faults = new RequestedFaults(cluster, seenMessages);
   try {
     const applyRandomFaults = await randomFaults(flags, seed, cluster, faults);
     const control = await withPortError("--control", flags.control, () =>

@@ -12,7 +12,7 @@ import { tryFamilies } from "../../faults/choose-faults.ts";
 import { drawSchedule } from "../../faults/draw-schedule.ts";
 import { families } from "../../faults/families/index.ts";
 import { FaultRunner } from "../../faults/fault-runner.ts";
-import { named } from "../../terminal/named.ts";
+import { lookUpByName } from "../../terminal/named.ts";
 
 /** A new schedule is drawn after this time, from the next seed. */
 const roundMs = 600_000;
@@ -37,8 +37,10 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   const { cluster, seed, log } = options;
   const names = options.list.split(",").map((name) => name.trim());
   // `lose-reply` acts on clients, so it is not a family of a schedule.
-  const chosen = names.filter((name) => name !== "lose-reply").map((name) => named("fault", name, families));
-  for (const { family, support } of await tryFamilies(cluster, chosen)) {
+  const chosenFamilies = names
+    .filter((name) => name !== "lose-reply")
+    .map((name) => lookUpByName("fault", name, families));
+  for (const { family, support } of await tryFamilies(cluster, chosenFamilies)) {
     if (!support.supported)
       throw new InputError(
         `the fault ${family.name} cannot be injected: ${support.reason}`,
@@ -72,7 +74,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
 
   const strikeServers = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
-      await new FaultRunner(context, drawSchedule(seed + round, chosen, bounds)).run();
+      await new FaultRunner(context, drawSchedule(seed + round, chosenFamilies, bounds)).run();
       const restMs = (round + 1) * roundMs - now() / 1e6;
       if (!context.stopping) await context.sleep(Math.max(1, restMs));
     }

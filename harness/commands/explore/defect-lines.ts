@@ -39,7 +39,9 @@ export function defectLines(choice: DefectChoice, result: ExplorationResult): re
 
 /** The defects of the servers that this exploration has not shown. */
 function otherDefects({ present }: DefectChoice, result: ExplorationResult): readonly ServerDefect[] {
-  const shown = (result.counterexamples ?? [result.counterexample]).flatMap((each) => each?.issues ?? []);
+  const shown = (result.counterexamples ?? [result.counterexample]).flatMap(
+    (counterexample) => counterexample?.issues ?? [],
+  );
   return present.filter(({ id }) => !shown.includes(id));
 }
 

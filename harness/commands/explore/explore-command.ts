@@ -28,7 +28,7 @@ import { explorationTerminalSummary, type ExplorationView } from "./summary.ts";
 import type { ShownDetails } from "./text.ts";
 import { labelSteps, type StepLabels } from "./step-labels.ts";
 import { watchOf } from "./watched.ts";
-import { type Why, whyBroken } from "./why-broken.ts";
+import { type ViolationReason, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
 
 /** Runs `zabcheck explore` with its own arguments. Throws InputError. */
@@ -49,62 +49,77 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
 }
 
 /** A parsed command line, and the model that it selects. */
-interface ExplorationRequest extends Pick<ExplorationView, "model" | "choice" | "words"> {
-  readonly found: FoundModel;
+interface ExplorationRequest extends Pick<ExplorationView, "model" | "choice" | "commandArguments"> {
+  readonly foundModel: FoundModel;
   readonly flags: Flags;
   readonly parameters: Parameters;
   readonly watch: ShownDetails["watch"];
 }
 
 async function parseRequest(name: string, rest: readonly string[]): Promise<ExplorationRequest> {
-  const found = await loadModel(name);
-  const { definition } = found;
+  const foundModel = await loadModel(name);
+  const { definition } = foundModel;
   const command = commandFor(name, definition);
   command.parse(rest, { from: "user" });
   refuseIgnored(command, definition);
   const flags = command.opts<Flags>();
 
-  const given = parametersFrom(definition, flags);
-  const choice = chooseDefect(definition, given, flags);
-  const parameters = choice?.parameters ?? given;
+  const givenParameters = parametersFrom(definition, flags);
+  const choice = chooseDefect(definition, givenParameters, flags);
+  const parameters = choice?.parameters ?? givenParameters;
   const model = buildModel(definition, { parameters, ...withoutUndefined({ variant: flags.variant }) });
   const watch = watchOf(model, flags.watch ?? []);
-  return { found, flags, choice, parameters, model, watch, words: [name, ...rest] };
+  return { foundModel, flags, choice, parameters, model, watch, commandArguments: [name, ...rest] };
 }
 
 async function exploreAndReport(request: ExplorationRequest): Promise<void> {
-  const { found, model, flags, choice, words } = request;
-  const { definition } = found;
+  const { foundModel, model, flags, choice, commandArguments } = request;
+  const { definition } = foundModel;
   const { tests } = flags;
   if (tests !== undefined) {
-    for (const line of await writeTests(found, model, { ...flags, tests })) print(line);
+    for (const line of await writeTests(foundModel, model, { ...flags, tests })) print(line);
     return;
   }
 
-  const store = flags.keep ? (await import("./keep.ts")).startStoring(found, model, flags, words) : undefined;
+  const store = flags.keep
+    ? (await import("./keep.ts")).startStoring(foundModel, model, flags, commandArguments)
+    : undefined;
   const explored = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
   const labels = labelSteps(model, explored.result);
-  const written = await writeFiles(found, model, explored, flags);
+  const writtenFileLines = await writeFiles(foundModel, model, explored, flags);
   const directory = (await store?.finish(explored)) ?? null;
 
   if (flags.json === true) printJson(outputOf(explored, labels, (path) => explain(model, path), directory));
   else {
     const shown = detailsToShow(request, labels);
     const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;
-    const view = { definition, model, explored, shown, wantsValues, written, directory, words, choice };
+    const view = {
+      definition,
+      model,
+      explored,
+      shown,
+      wantsValues,
+      writtenFileLines,
+      directory,
+      commandArguments,
+      choice,
+    };
     printSummary(explorationTerminalSummary(view), flags);
   }
   exitWith(worst(explored.result.verdicts.map(({ verdict }) => verdict)));
 }
 
-function detailsToShow({ found, model, flags, watch }: ExplorationRequest, labels: StepLabels): ShownDetails {
+function detailsToShow(
+  { foundModel, model, flags, watch }: ExplorationRequest,
+  labels: StepLabels,
+): ShownDetails {
   return {
     ...labels,
     changes: flags.changes === true,
     hidden: hiddenVariables(model, flags.hide ?? []),
     watch,
     whyOf: (path) => explain(model, path),
-    variant: found.definition.variants?.[flags.variant ?? ""]?.summary,
+    variant: foundModel.definition.variants?.[flags.variant ?? ""]?.summary,
     hasSeveralStarts: model.initial.length > 1,
   };
 }
@@ -113,8 +128,8 @@ async function exploreWithProgress(
   request: ExplorationRequest,
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
-  const { found, model, flags } = request;
-  const { definition } = found;
+  const { foundModel, model, flags } = request;
+  const { definition } = foundModel;
   const progress = await makeProgress(flags);
   progress.stage(`exploring ${definition.name}`);
   const show = progressOf(progress, flags.time);
@@ -141,8 +156,8 @@ async function exploreWithProgress(
   }
 }
 
-function engineOptions({ found, flags, parameters }: ExplorationRequest): ExplorationOptions {
-  const { definition, code, sourceText = "" } = found;
+function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): ExplorationOptions {
+  const { definition, code, sourceText = "" } = foundModel;
   return withoutUndefined({
     parameters,
     variant: flags.variant,
@@ -176,7 +191,7 @@ function withoutUndefined<const Options extends object>(options: Options): Defin
   ) as Defined<Options>;
 }
 
-function explain(model: Model<unknown>, counterexample: Counterexample): Why | undefined {
+function explain(model: Model<unknown>, counterexample: Counterexample): ViolationReason | undefined {
   try {
     return whyBroken(model, counterexample);
   } catch {

@@ -1,7 +1,7 @@
 import { describePath, traceOf } from "../../../checkers/exploration/index.ts";
 import type { Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
-import { quoted } from "../../terminal/command-line.ts";
+import { shellQuote } from "../../terminal/command-line.ts";
 import { hostOf } from "../../terminal/host.ts";
 import { version } from "../../terminal/version.ts";
 import type { Flags } from "./flags.ts";
@@ -31,7 +31,7 @@ export function startStoring(
   words: readonly string[],
 ): ExplorationStore {
   const startedAt = new Date().toISOString();
-  const command = ["zabcheck", "explore", ...words].map(quoted).join(" ");
+  const command = ["zabcheck", "explore", ...words].map(shellQuote).join(" ");
   const log = new ExplorationLog(flags.results, {
     model: found.definition.name,
     variant: flags.variant ?? null,
@@ -60,11 +60,11 @@ async function keep(
   const showsWalk = flags.simulate === true && counterexample === null;
   const others = (showsWalk ? sampleWalk(model, flags) : (result.counterexamples ?? []))
     .filter((each) => each.property !== counterexample?.property)
-    .map((each) => describePath(checking, each));
+    .map((counterexample) => describePath(checking, counterexample));
   const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
   const { summary, source, variants } = definition;
   const variant = variants?.[flags.variant ?? ""]?.summary;
-  const kept: KeptExploration = {
+  const keptExploration: KeptExploration = {
     result,
     spaceTime: described?.spaceTime ?? null,
     words: described?.words ?? [],
@@ -81,7 +81,7 @@ async function keep(
     command,
     startedAt,
   };
-  const directory = storeExploration(flags.results, kept, trace, host, log.run);
+  const directory = storeExploration(flags.results, keptExploration, trace, host, log.run);
   writeHistories(historyFiles(explored, directory));
   await renderRun(directory);
   return directory;

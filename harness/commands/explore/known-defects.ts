@@ -55,15 +55,15 @@ const codeParameters: readonly string[] = ["release", "with", "without"];
  */
 export function chooseDefect(
   definition: ModelDefinition,
-  given: Parameters,
+  givenParameters: Parameters,
   flags: Pick<Flags, "defect" | "property" | "show" | "continue" | "simulate" | "tests">,
 ): DefectChoice | undefined {
   if (!hasKnownDefects(definition)) return undefined;
   const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
-  const release = String(given["release"] ?? defaultReleaseFor(asked));
+  const release = String(givenParameters["release"] ?? defaultReleaseFor(asked));
 
-  const isFixAdded = (defect: ServerDefect): boolean => isListed(defect, given["with"]);
-  const isFixRemoved = (defect: ServerDefect): boolean => isListed(defect, given["without"]);
+  const isFixAdded = (defect: ServerDefect): boolean => isListed(defect, givenParameters["with"]);
+  const isFixRemoved = (defect: ServerDefect): boolean => isListed(defect, givenParameters["without"]);
   const isInRelease = (defect: ServerDefect): boolean => hasDefect(release, defect) && !isFixAdded(defect);
   const present = serverDefects
     .filter((defect) => isInRelease(defect) || isFixRemoved(defect))
@@ -71,15 +71,15 @@ export function chooseDefect(
 
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
   let chosen = asked;
-  if (!hasOwnGoal(given, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
-  if (chosen === undefined) return { parameters: given, present };
+  if (!hasOwnGoal(givenParameters, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
+  if (chosen === undefined) return { parameters: givenParameters, present };
 
   // Repair all defects except the chosen one, those that its exploration keeps `beside` it, and those that
   // the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
-  const fixes = fixesExcept(kept, definition, release, given);
-  return { parameters: { ...bounds, ...given, release, with: fixes }, present, chosen };
+  const fixes = fixesExcept(kept, definition, release, givenParameters);
+  return { parameters: { ...bounds, ...givenParameters, release, with: fixes }, present, chosen };
 }
 
 /** A defect that the default release has fixed is explored on the release of its first exploration. */
@@ -90,10 +90,10 @@ function defaultReleaseFor(asked: ServerDefect | undefined): string {
 
 /** True if the user has given bounds, or a question to answer. */
 function hasOwnGoal(
-  given: Parameters,
+  givenParameters: Parameters,
   flags: Pick<Flags, "property" | "show" | "continue" | "simulate" | "tests">,
 ): boolean {
-  const hasBounds = Object.keys(given).some((name) => !codeParameters.includes(name));
+  const hasBounds = Object.keys(givenParameters).some((name) => !codeParameters.includes(name));
   const questions = [flags.property, flags.show, flags.continue, flags.simulate, flags.tests];
   return hasBounds || questions.some((flag) => flag !== undefined);
 }
@@ -106,12 +106,17 @@ function fixesExcept(
   kept: readonly string[],
   definition: ModelDefinition,
   release: string,
-  given: Parameters,
+  givenParameters: Parameters,
 ): string {
-  const code = { release, upgradeTo: "none", with: given["with"] ?? "", without: given["without"] ?? "" };
+  const code = {
+    release,
+    upgradeTo: "none",
+    with: givenParameters["with"] ?? "",
+    without: givenParameters["without"] ?? "",
+  };
   const repaired = definition.defects!(code)
     .map(({ issue }) => issue)
-    .filter((id) => !kept.includes(id) && !isListed({ id }, given["without"]));
+    .filter((id) => !kept.includes(id) && !isListed({ id }, givenParameters["without"]));
   const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
   return fixes.join(",");
 }
@@ -143,7 +148,10 @@ function findModelledDefect(name: string): ServerDefect {
 
 /** The defect's exploration for the newest release up to `release`; otherwise its first exploration. */
 function explorationOn({ explorations = [] }: ServerDefect, release: string): DefectExploration {
-  return explorations.findLast((each) => compareReleases(each.release, release) <= 0) ?? explorations[0]!;
+  return (
+    explorations.findLast((exploration) => compareReleases(exploration.release, release) <= 0) ??
+    explorations[0]!
+  );
 }
 
 /**

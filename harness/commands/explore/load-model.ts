@@ -22,8 +22,8 @@ export interface FoundModel {
  * one of several. Throws InputError if there is none.
  */
 export async function loadModel(name: string): Promise<FoundModel> {
-  const known = models.find((model) => model.name === name);
-  if (known !== undefined) return { definition: known, module: null, code: null };
+  const knownDefinition = models.find((model) => model.name === name);
+  if (knownDefinition !== undefined) return { definition: knownDefinition, module: null, code: null };
   if (!isModule(name)) {
     const names = models.map((model) => model.name);
     throw new InputError(`unknown model '${name}'`, `${hintOfNames(name, names)}; or a file: ./my-model.js`);
@@ -50,12 +50,13 @@ export async function loadModule(file: string, wanted: string | undefined): Prom
 const example = 'export const myModel = { kind: "model", name: "my-model", summary, parameters, build }';
 
 function definitionIn(module: unknown, path: string, wanted: string | undefined): ModelDefinition {
-  const found = definitionsOf(module);
-  const fitting = wanted === undefined ? found : found.filter((each) => each.name === wanted);
-  const [first, second] = fitting;
+  const definitions = definitionsOf(module);
+  const fittingDefinitions =
+    wanted === undefined ? definitions : definitions.filter((definition) => definition.name === wanted);
+  const [first, second] = fittingDefinitions;
   if (first === undefined) {
     const what = wanted === undefined ? "no model" : `no model '${wanted}'`;
-    const others = found.map((each) => each.name).join(", ");
+    const others = definitions.map((definition) => definition.name).join(", ");
     throw new InputError(
       `${path}: exports ${what}`,
       others === "" ? `expected: ${example}` : `it exports: ${others}`,
@@ -64,7 +65,7 @@ function definitionIn(module: unknown, path: string, wanted: string | undefined)
   if (second !== undefined) {
     throw new InputError(
       `${path}: exports several models`,
-      `choose one: ${found.map((each) => `${path}#${each.name}`).join(", ")}`,
+      `choose one: ${definitions.map((definition) => `${path}#${definition.name}`).join(", ")}`,
     );
   }
   return first;

@@ -2,17 +2,17 @@ import { worst } from "../../../checkers/verdict.ts";
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
-import type { Why } from "./why-broken.ts";
+import type { ViolationReason } from "./why-broken.ts";
 
 /** An exploration as `--json` prints it. `directory`: where it is kept. */
 export function outputOf(
   { result, examples }: ShownExploration,
   { words, measures }: StepLabels,
-  whyOf: (counterexample: Counterexample) => Why | undefined,
+  whyOf: (counterexample: Counterexample) => ViolationReason | undefined,
   directory: string | null,
 ): object {
   const { verdicts, counterexample, ...rest } = result;
-  const verdict = worst(verdicts.map((each) => each.verdict));
+  const verdict = worst(verdicts.map((verdict) => verdict.verdict));
   const labelled = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };
   const histories = examples.map(({ guarantee, kind, counterexample: { length }, events }) => ({
     property: guarantee.name,

@@ -50,9 +50,11 @@ export async function exploreSelected(
     ...(property === undefined ? {} : { properties: property }),
   };
 
-  const checked = property === undefined ? guarantees : guarantees.filter(isNamed);
-  const explored = await exploreChecked(definition, model, checked, flags, selected);
-  const others = guarantees.filter((each) => !checked.includes(each)).map(({ name }) => notSelected(name));
+  const checkedGuarantees = property === undefined ? guarantees : guarantees.filter(isNamed);
+  const explored = await exploreChecked(definition, model, checkedGuarantees, flags, selected);
+  const others = guarantees
+    .filter((guarantee) => !checkedGuarantees.includes(guarantee))
+    .map(({ name }) => notSelected(name));
   return {
     ...explored,
     result: { ...explored.result, notChecked: [...explored.result.notChecked, ...others] },
@@ -98,7 +100,7 @@ function shownWitness(result: ExplorationResult, name: string): ExplorationResul
   const detail = seen
     ? `seen after ${counterexample.length - 1} steps`
     : `not reached ${extent} ${distinct.toLocaleString("en")} states`;
-  const meaning = result.verdicts.find((each) => each.name === name)?.meaning;
+  const meaning = result.verdicts.find((verdict) => verdict.name === name)?.meaning;
   return {
     ...result,
     verdicts: [

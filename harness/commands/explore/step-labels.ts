@@ -11,13 +11,13 @@ import { greatest, type Measure, type Model } from "../../../model/index.ts";
 export interface StepLabels {
   /** A description of each step of the counterexample; null if the step's name and parameters are enough. */
   readonly words: readonly (string | null)[];
-  readonly measures: readonly Measured[];
+  readonly measures: readonly MeasureRange[];
   /** The same for any other counterexample. */
   readonly wordsOf: (counterexample: Counterexample) => readonly (string | null)[];
   readonly departureOf: (counterexample: Counterexample) => Departure | undefined;
 }
 
-export interface Measured {
+export interface MeasureRange {
   readonly name: string;
   readonly most: number;
   /** The greatest value over all explored states. */
@@ -34,7 +34,7 @@ export function labelSteps(model: Model<unknown>, result: ExplorationResult): St
   };
 }
 
-function measured(measure: Measure<unknown>, witnesses: ExplorationResult["witnesses"]): Measured {
+function measured(measure: Measure<unknown>, witnesses: ExplorationResult["witnesses"]): MeasureRange {
   const { name, most } = measure;
   return { name, most, greatest: greatest(measure, witnesses) };
 }

@@ -41,26 +41,26 @@ export interface ExplorationView {
   /** True if the user asked for changes or watched values. */
   readonly wantsValues: boolean;
   /** Lines about the files that were written. */
-  readonly written: readonly string[];
+  readonly writtenFileLines: readonly string[];
   /** Where it is kept. */
   readonly directory: string | null;
   /** The arguments after `zabcheck explore`. */
-  readonly words: readonly string[];
+  readonly commandArguments: readonly string[];
   /** For the model `zookeeper`. */
   readonly choice: DefectChoice | undefined;
 }
 
 /** What an exploration prints at its end. */
 export function explorationTerminalSummary(view: ExplorationView): TerminalSummary {
-  const { explored, shown, written, directory, choice } = view;
+  const { explored, shown, writtenFileLines, directory, choice } = view;
   const { result } = explored;
   const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
   const briefDefects = choice === undefined ? [] : briefDefectLines(choice, result);
   const allDefects = choice === undefined ? [] : defectLines(choice, result);
   const reportLines = directory === null ? [] : [fileLine("report", `${directory}/report.html`)];
   return {
-    brief: () => [...briefLines(view), ...briefDefects, ...written],
-    full: () => [...linesOf(explored, shown, directory), ...allDefects, ...written],
+    brief: () => [...briefLines(view), ...briefDefects, ...writtenFileLines],
+    full: () => [...linesOf(explored, shown, directory), ...allDefects, ...writtenFileLines],
     outcome,
     about: describeOutcome(result, outcome),
     next: [...reportLines, ...commandLines(nextCommand(view))],
@@ -80,10 +80,14 @@ function describeOutcome(result: ExplorationResult, outcome: Outcome): string {
   return `${subject} within these bounds; explored ${states}`;
 }
 
-function nextCommand({ explored, directory, words }: ExplorationView): string {
-  if (explored.result.counterexample === null) return commandOf("explore", words[0]!, "--help");
+function nextCommand({ explored, directory, commandArguments }: ExplorationView): string {
+  if (explored.result.counterexample === null) return commandOf("explore", commandArguments[0]!, "--help");
   if (directory !== null) return commandOf("serve", shortPath(directory), "--open");
-  return commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose");
+  return commandOf(
+    "explore",
+    ...commandArguments.filter((word) => word !== "--verbose" && word !== "-v"),
+    "--verbose",
+  );
 }
 
 function briefLines(view: ExplorationView): readonly string[] {
@@ -117,11 +121,11 @@ function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
 function verdictLines(view: ExplorationView): readonly string[] {
   const { result } = view.explored;
   const verdicts = result.verdicts.map((verdict) => shortenVerdict(verdict, view));
-  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-  if (violated.length === 0) return briefVerdictLines(verdicts);
+  const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
+  if (violatedVerdicts.length === 0) return briefVerdictLines(verdicts);
 
   const explain = ({ name }: Verdict): readonly string[] => expressionLines(name, view);
-  return [...othersLine(verdicts, result), ...briefVerdictLines(violated, explain)];
+  return [...othersLine(verdicts, result), ...briefVerdictLines(violatedVerdicts, explain)];
 }
 
 /** Shows why a property's expression is false, unless the model explains its steps in sentences. */

@@ -14,7 +14,7 @@ import { isMeasuring, type Event, formatZxid, plural } from "../../../model/inde
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { historyFiles, type ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
-import type { Why } from "./why-broken.ts";
+import type { ViolationReason } from "./why-broken.ts";
 
 /** What is reported about an exploration besides its result. */
 export interface ShownDetails extends StepLabels, StepDetails {
@@ -22,13 +22,13 @@ export interface ShownDetails extends StepLabels, StepDetails {
   /** What the variant changes. */
   readonly variant: string | undefined;
   /** Why a property is broken; undefined if there is nothing to say. */
-  readonly whyOf: (counterexample: Counterexample) => Why | undefined;
+  readonly whyOf: (counterexample: Counterexample) => ViolationReason | undefined;
 }
 
 /** All about an exploration, for `--verbose`. `directory`: where it is kept. */
 export function linesOf(
   explored: ShownExploration,
-  shown: ShownDetails,
+  shownDetails: ShownDetails,
   directory: string | null,
 ): readonly string[] {
   const { result, examples } = explored;
@@ -38,16 +38,16 @@ export function linesOf(
   const paths = isOfHistory ? [] : counterexamplesOf(result);
   return [
     `${result.model}: ${describeBounds(result)}`,
-    ...(shown.variant === undefined ? [] : [`variant ${result.variant}: ${shown.variant}`]),
+    ...(shownDetails.variant === undefined ? [] : [`variant ${result.variant}: ${shownDetails.variant}`]),
     statisticsLine(result),
     "",
     ...actionLines(result),
     "",
-    ...witnessLines(result, shown),
+    ...witnessLines(result, shownDetails),
     ...verdictLinesOf(result.verdicts),
     ...notCheckedLines(result),
-    ...paths.flatMap((path) => counterexampleLines(path, result.mode, shown)),
-    ...exampleLines(explored, shown, directory),
+    ...paths.flatMap((path) => counterexampleLines(path, result.mode, shownDetails)),
+    ...exampleLines(explored, shownDetails, directory),
     "",
     `probability that a state was missed (a collision of fingerprints): below ${result.collisionProbability.toExponential(1)}`,
   ];
@@ -89,8 +89,10 @@ function witnessLines(
 
 /** Properties that are undecided for the same reason share a line. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
-  const undecided = verdicts.filter(({ verdict }) => verdict === "unknown");
-  const groups = [...groupBy(undecided, ({ detail }) => detail).values()].filter((group) => group.length > 1);
+  const undecidedVerdicts = verdicts.filter(({ verdict }) => verdict === "unknown");
+  const groups = [...groupBy(undecidedVerdicts, ({ detail }) => detail).values()].filter(
+    (group) => group.length > 1,
+  );
   const grouped = new Set(groups.flat());
   return [
     ...allVerdictLines(verdicts.filter((verdict) => !grouped.has(verdict))),
@@ -139,18 +141,23 @@ function describePathLength({ length }: Counterexample, mode: ExplorationResult[
 function counterexampleLines(
   counterexample: Counterexample,
   mode: ExplorationResult["mode"],
-  shown: ShownDetails,
+  shownDetails: ShownDetails,
 ): readonly string[] {
   return [
     "",
     pathHeading(counterexample, mode),
-    ...whyLines(shown.whyOf(counterexample)),
-    ...pathLines(counterexample, shown.wordsOf(counterexample), shown, shown.departureOf(counterexample)),
+    ...whyLines(shownDetails.whyOf(counterexample)),
+    ...pathLines(
+      counterexample,
+      shownDetails.wordsOf(counterexample),
+      shownDetails,
+      shownDetails.departureOf(counterexample),
+    ),
   ];
 }
 
 /** What is false at the end, and where to read more. */
-export function whyLines(why: Why | undefined): readonly string[] {
+export function whyLines(why: ViolationReason | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
   const width = Math.max(0, ...values.map(([expression]) => expression.length));
@@ -171,7 +178,7 @@ export function whyLines(why: Why | undefined): readonly string[] {
  */
 function exampleLines(
   explored: ShownExploration,
-  shown: ShownDetails,
+  shownDetails: ShownDetails,
   directory: string | null,
 ): readonly string[] {
   const { examples, result } = explored;
@@ -184,7 +191,12 @@ function exampleLines(
     return [
       "",
       `a history ${what}: ${describePathLength(counterexample, result.mode)}`,
-      ...pathLines(counterexample, shown.wordsOf(counterexample), shown, shown.departureOf(counterexample)),
+      ...pathLines(
+        counterexample,
+        shownDetails.wordsOf(counterexample),
+        shownDetails,
+        shownDetails.departureOf(counterexample),
+      ),
       `     the history${file === undefined ? " (--history FILE writes it)" : ""}:`,
       ...events.map(eventLine),
       ...(file === undefined ? [] : [`     again: zabcheck check ${file.path}`]),

@@ -10,7 +10,7 @@ import type { Model, Value } from "../../../model/index.ts";
  * What is false in a property at the end of a counterexample, and where the property and the last action are
  * defined.
  */
-export interface Why {
+export interface ViolationReason {
   /** The part of the property that is false: "now.counter === now.written". */
   readonly part: string | null;
   /** The values that the part refers to: ["now.counter", "1"]. */
@@ -23,7 +23,10 @@ export interface Why {
 type Condition = (...given: readonly unknown[]) => unknown;
 
 /** Undefined if there is no function to ask, as for a deadlock. */
-export function whyBroken(model: Model<unknown>, counterexample: Counterexample): Why | undefined {
+export function whyBroken(
+  model: Model<unknown>,
+  counterexample: Counterexample,
+): ViolationReason | undefined {
   const { property, kind, steps } = counterexample;
   if (kind === "temporal") return locateTemporalProperty(model, property);
   if (kind !== "step" && kind !== "invariant") return undefined;
@@ -50,7 +53,7 @@ export function whyBroken(model: Model<unknown>, counterexample: Counterexample)
 }
 
 /** No single state breaks a temporal property, so only the place of its definition is given. */
-function locateTemporalProperty(model: Model<unknown>, property: string): Why | undefined {
+function locateTemporalProperty(model: Model<unknown>, property: string): ViolationReason | undefined {
   const temporal = model.temporalProperties?.find(({ name }) => name === property);
   if (temporal === undefined) return undefined;
   return { part: null, values: [], property: placeOfFunction(temporal.to) ?? null, action: null };

@@ -62,7 +62,9 @@ async function writeShownHistory(
   file: string,
 ): Promise<readonly string[]> {
   const { counterexample } = result;
-  const example = examples.find((each) => counterexample === null || each.counterexample === counterexample);
+  const example = examples.find(
+    (example) => counterexample === null || example.counterexample === counterexample,
+  );
   const check = commandLines(commandOf("check", file), "check it: ");
   if (example !== undefined) {
     writeHistory(file, example.events, example.guarantee);

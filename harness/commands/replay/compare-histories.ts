@@ -45,6 +45,6 @@ function commonLines(a: Buffer, b: Buffer): number {
 /** The first line is the header. */
 function eventsIn(lines: Buffer): number {
   let count = 0;
-  for (let at = lines.indexOf(lineFeed); at !== -1; at = lines.indexOf(lineFeed, at + 1)) count++;
+  for (let index = lines.indexOf(lineFeed); index !== -1; index = lines.indexOf(lineFeed, index + 1)) count++;
   return Math.max(0, count - 1);
 }

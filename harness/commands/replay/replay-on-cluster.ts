@@ -26,13 +26,13 @@ export async function replayOnCluster(path: string, servers: RunOptions, flags: 
     progress.note,
   );
   const { verdicts, cluster } = result.manifest;
-  const same = verdicts.find(({ name }) => name === sameHistory)!;
+  const sameVerdict = verdicts.find(({ name }) => name === sameHistory)!;
   const steps = plural(trace.counterexample.steps.length, "step");
   const brief = (): readonly string[] => [
     ...paragraph(`The model's clients replayed ${steps} on ${plural(cluster.servers.length, "server")}.`),
     "",
-    ...marked(same.verdict, `${same.name}  ${same.detail}`),
-    ...briefVerdictLines(verdicts.filter((verdict) => verdict !== same)),
+    ...marked(sameVerdict.verdict, `${sameVerdict.name}  ${sameVerdict.detail}`),
+    ...briefVerdictLines(verdicts.filter((verdict) => verdict !== sameVerdict)),
   ];
   const about = `a trace of ${trace.model}${trace.variant === null ? "" : ` (${trace.variant})`} on ${cluster.version}`;
   const next = [fileLine("report", `${result.directory}/report.html`)];

@@ -13,7 +13,7 @@ import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import { requireConsent } from "../../terminal/consent.ts";
-import { named } from "../../terminal/named.ts";
+import { lookUpByName } from "../../terminal/named.ts";
 import { readTrace } from "../../traces/trace-workload.ts";
 import { loadModule } from "../explore/load-model.ts";
 
@@ -67,7 +67,7 @@ function violationOf({ outcome, detail }: TraceReplay): object {
 }
 
 async function definitionOf(trace: Trace, path: string, yes?: boolean): Promise<ModelDefinition> {
-  if (trace.module === null) return named("model", trace.model, models);
+  if (trace.module === null) return lookUpByName("model", trace.model, models);
   if (!trace.module.startsWith("file:///"))
     throw new InputError(`${path}: names the module ${trace.module}`, "expected a file of this machine");
   const file = fileURLToPath(trace.module);

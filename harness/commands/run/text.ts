@@ -51,7 +51,7 @@ function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] 
     "",
     ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
     ...briefObservationLines(observations),
-    ...briefVerdictLines(ordered, (violated) => faultBefore(violated, evidence)),
+    ...briefVerdictLines(ordered, (violatedVerdict) => faultBefore(violatedVerdict, evidence)),
   ];
 }
 

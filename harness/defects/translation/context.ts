@@ -17,7 +17,7 @@ export interface TranslationContext {
   /** By zxid: the number of the client operation that writes it. */
   readonly writes: Map<number, number>;
   /** Leaders behind a partition, who still believe that they lead. */
-  readonly deposed: Set<Server>;
+  readonly deposedLeaders: Set<Server>;
   joining: PendingJoin | undefined;
 }
 

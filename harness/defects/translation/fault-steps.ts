@@ -51,10 +51,10 @@ export const faultActions: ActionTranslations = {
  * their leader to notice the partition.
  */
 function depose(context: TranslationContext, transition: LocatedTransition): void {
-  const { out, deposed } = context;
+  const { out, deposedLeaders } = context;
   awaitState(context, transition.before);
   out.emit(step.fault("partition", out.name(transition.actor)));
-  deposed.add(transition.actor);
+  deposedLeaders.add(transition.actor);
   for (const server of newlyLooking(transition)) out.kill(server);
 }
 
@@ -124,7 +124,7 @@ function failEpoch(
   out.emit(step.breakAt(breakpoints[action]!, to), { do: "release", ...held(third) }, step.awaitBreak(to));
   out.cut(third);
   out.emit({ do: "release", ...held(follower) });
-  out.meet(leader, follower, []);
+  out.connectServers(leader, follower, []);
 }
 
 function awaitAndRemove(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
@@ -137,17 +137,21 @@ function awaitAndRemove(context: TranslationContext, transition: LocatedTransiti
  * hold an election that the model lacks, so they are cut off, unless they take part in the model's next one.
  */
 function removeServer(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
-  const { out, transitions, busy, deposed } = context;
+  const { out, transitions, busy, deposedLeaders } = context;
   const { index, actor, before, after } = transition;
   busy.clear();
 
-  const later = transitions.slice(index + 1);
-  const crashesNext = later[0]?.action === "Crash" ? later[0].servers[0] : undefined;
-  const others = newlyLooking(transition).filter((server) => server !== actor && server !== crashesNext);
-  const nextExternal = later.find(({ action }) => externalActions.has(action));
+  const laterTransitions = transitions.slice(index + 1);
+  const crashesNext = laterTransitions[0]?.action === "Crash" ? laterTransitions[0].servers[0] : undefined;
+  const otherServers = newlyLooking(transition).filter(
+    (server) => server !== actor && server !== crashesNext,
+  );
+  const nextExternal = laterTransitions.find(({ action }) => externalActions.has(action));
   const nextElectors = nextExternal?.action === "Elect" ? nextExternal.servers : [];
-  const staying = others.filter((server) => nextElectors.includes(server) && !waitsForQuorum(before, server));
-  const toDisconnect = others.filter((server) => !staying.includes(server));
+  const staying = otherServers.filter(
+    (server) => nextElectors.includes(server) && !waitsForQuorum(before, server),
+  );
+  const toDisconnect = otherServers.filter((server) => !staying.includes(server));
 
   // One server stays connected until the actor is hit, so that a leader does not lose its quorum too early.
   const isOneLeft = staying.length > 0 || crashesNext !== undefined;
@@ -156,7 +160,7 @@ function removeServer(context: TranslationContext, transition: LocatedTransition
   for (const server of toDisconnect) disconnect(context, transition, server);
   if (removal === "disconnect") disconnect(context, transition, actor);
   else out.kill(actor, removal);
-  if (deposed.delete(actor)) out.emit(step.undo("partition", out.name(actor)));
+  if (deposedLeaders.delete(actor)) out.emit(step.undo("partition", out.name(actor)));
   if (disconnectedLast !== undefined) disconnect(context, transition, disconnectedLast);
   for (const server of staying)
     out.emit(...out.threads.endTerm(server, after), step.awaitRole(out.name(server), "is down"));

@@ -33,7 +33,7 @@ function lettersFor(transitions: readonly PathTransition[]): Letters | undefined
 
 /** `servers` has the leader, its followers, and then the observer. The result sorts all but the leader. */
 function assignLetters(servers: readonly Server[], order: string): Letters {
-  const [leader, ...others] = servers.map((server, at) => [server, order[at] ?? "C"] as const);
+  const [leader, ...others] = servers.map((server, index) => [server, order[index] ?? "C"] as const);
   return new Map([leader!, ...others.toSorted(([, one], [, other]) => one.localeCompare(other))]);
 }
 

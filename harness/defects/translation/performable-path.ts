@@ -146,7 +146,7 @@ function restartBeforeSynchronization({ earlier, step, later }: StepInPath): rea
   if (!beginsTerm(step.action)) return undefined;
   const diesUnlogged = (server: Server): boolean =>
     restOfTerm(later, server).some((transition) => endsUnlogged(transition, server));
-  const server = step.servers.find((each) => diesUnlogged(each) && !isFresh(earlier, each));
+  const server = step.servers.find((server) => diesUnlogged(server) && !isFresh(earlier, server));
   return server === undefined ? undefined : [crashOf(server), step];
 }
 
@@ -155,9 +155,11 @@ function beginsTerm(action: string): boolean {
 }
 
 /** The steps until the server takes part in another election or synchronization. */
-function restOfTerm(later: readonly PathTransition[], server: Server): readonly PathTransition[] {
-  const end = later.findIndex(({ action, servers }) => beginsTerm(action) && servers.includes(server));
-  return end === -1 ? later : later.slice(0, end);
+function restOfTerm(laterTransitions: readonly PathTransition[], server: Server): readonly PathTransition[] {
+  const end = laterTransitions.findIndex(
+    ({ action, servers }) => beginsTerm(action) && servers.includes(server),
+  );
+  return end === -1 ? laterTransitions : laterTransitions.slice(0, end);
 }
 
 /** Whether a server was started, and has not met a leader since. */
@@ -168,15 +170,15 @@ function isFresh(transitions: readonly PathTransition[], server: Server): boolea
 
 /** For each election: the path in which the loser wins, and takes the winner's part from then on. */
 function withSwappedWinners(transitions: readonly PathTransition[]): readonly (readonly Step[])[] {
-  return transitions.flatMap(({ action, servers: [winner, loser] }, at) => {
+  return transitions.flatMap(({ action, servers: [winner, loser] }, index) => {
     if (action !== "Elect") return [];
     const swap = (value: Value): Value => {
       if (value === winner) return loser!;
       return value === loser ? winner! : value;
     };
     const rest = transitions
-      .slice(at)
+      .slice(index)
       .map((transition) => ({ ...transition, parameters: transition.parameters.map(swap) }));
-    return [[...transitions.slice(0, at), ...rest]];
+    return [[...transitions.slice(0, index), ...rest]];
   });
 }

@@ -21,7 +21,7 @@ export const protocolActions: ActionTranslations = {
   WaitNewNotmsg: noSteps,
 
   Elect({ out }, { actor: leader, partner: follower }) {
-    out.meet(leader, follower, [leader, follower]);
+    out.connectServers(leader, follower, [leader, follower]);
   },
   FollowLeader: beginJoin,
   // `completeJoin` has emitted its steps.
@@ -53,7 +53,7 @@ function beginJoin(
   const { out } = context;
   const peer = after.peer[leader];
   const isHandlerSlow = peer.state === "LEADING" && peer.withoutNewLeader.has(follower);
-  if (!isHandlerSlow) return out.meet(leader, follower, [follower]);
+  if (!isHandlerSlow) return out.connectServers(leader, follower, [follower]);
   out.emit(out.threads.stop(leader, "QueueNewLeader"));
   out.restore(follower);
   out.emit(step.awaitBreak(out.name(leader)));
@@ -69,7 +69,7 @@ export function completeJoin(context: TranslationContext): void {
   if (joining === undefined) return;
   context.joining = undefined;
   out.emit(...out.threads.resume(joining.leader));
-  out.meet(joining.leader, joining.follower, []);
+  out.connectServers(joining.leader, joining.follower, []);
   for (const transition of joining.postponed) passToFollower(context, transition);
 }
 

@@ -49,7 +49,7 @@ export class ScheduleWriter {
   }
 
   /** Servers find each other, up to the first message of the synchronization. */
-  meet(leader: Server, follower: Server, returning: readonly Server[]): void {
+  connectServers(leader: Server, follower: Server, returning: readonly Server[]): void {
     for (const server of returning) this.restore(server);
     this.emit(step.awaitMessage(firstOfSynchronization, this.name(leader), this.name(follower)));
   }

@@ -85,13 +85,14 @@ function findEndBeforeLogging(
 ): TranslationContext["transitions"][number] | undefined {
   const { action, index, actor: follower, before, after } = transition;
   const crashesAtOnce = action === "CrashInNewLeader";
-  const receivesTransaction = crashesAtOnce || queued(after, follower) > queued(before, follower);
+  const receivesTransaction =
+    crashesAtOnce || unloggedCount(after, follower) > unloggedCount(before, follower);
   if (!receivesTransaction) return undefined;
 
   // What comes first: does the follower log, or does its term end?
-  const next = transitions.slice(crashesAtOnce ? index : index + 1).find((later) => {
-    const logs = later.action === "SyncRequestProcessor" && later.servers[0] === follower;
-    return logs || isLooking(later.after, follower);
+  const next = transitions.slice(crashesAtOnce ? index : index + 1).find((laterTransition) => {
+    const logs = laterTransition.action === "SyncRequestProcessor" && laterTransition.servers[0] === follower;
+    return logs || isLooking(laterTransition.after, follower);
   });
   if (next === undefined || next.action === "SyncRequestProcessor") return undefined;
   if (next.action === "CrashInNewLeader") return next;
@@ -116,7 +117,7 @@ export function keepFromLogging(context: TranslationContext, transition: Located
   const name = out.name(follower);
   if (termEnd.action === "DiskError" && termEnd.servers[0] === follower) {
     // A thread that waits with an earlier transaction does not get to this one.
-    if (queued(before, follower) > 0) return;
+    if (unloggedCount(before, follower) > 0) return;
     awaitState(context, before);
     out.emit(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
   } else if (serves(before, follower)) {
@@ -129,7 +130,7 @@ export function keepFromLogging(context: TranslationContext, transition: Located
 }
 
 /** How many transactions a follower has yet to log. */
-function queued(state: ZooKeeperState, server: Server): number {
+function unloggedCount(state: ZooKeeperState, server: Server): number {
   const peer = state.peer[server];
   return peer.state === "FOLLOWING" ? peer.queuedRequests.length : 0;
 }

@@ -68,7 +68,7 @@ export function translate(parameters: Parameters, counterexample: Counterexample
       servers: [...letters.keys()],
       busy: new Set(),
       writes: new Map(),
-      deposed: new Set(),
+      deposedLeaders: new Set(),
       joining: undefined,
     };
     beginSchedule(context, parameters);
@@ -90,7 +90,7 @@ function beginSchedule({ out, transitions, servers }: TranslationContext, parame
   const usualCommittedLog = Number(zookeeperModel.parameters["committedLog"]!.default);
   const needsEmptyCommittedLog = Number(parameters["committedLog"]) < usualCommittedLog;
   out.emit(...stepsToElect(leader, needsEmptyCommittedLog));
-  out.operations = out.steps.filter((each) => each.do === "write").length;
+  out.operations = out.steps.filter((step) => step.do === "write").length;
 
   // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
   for (const transition of transitions.filter(({ action }) => action === "StartSnapshotThread")) {
@@ -128,7 +128,7 @@ function translateTransition(context: TranslationContext, transition: LocatedTra
 
 /** The property is broken. All servers return, and the run reads what is left. */
 function endSchedule(context: TranslationContext): void {
-  const { out, transitions, servers, deposed } = context;
+  const { out, transitions, servers, deposedLeaders } = context;
   const { after } = transitions.at(-1)!;
   completeJoin(context);
   awaitState(context, after);
@@ -142,12 +142,12 @@ function endSchedule(context: TranslationContext): void {
       ...out.requestSteps("read", out.name(server), refusedReadWaitMs),
     );
   }
-  for (const leader of deposed)
+  for (const leader of deposedLeaders)
     out.emit(...out.requestSteps("read", out.name(leader)), step.undo("partition", out.name(leader)));
 
   out.emit(step.releaseAll, ...serversIn(after).flatMap((server) => out.threads.resume(server)));
   for (const server of servers) out.restore(server);
   // A run in which no client gets a response has tested nothing.
-  if (!out.steps.some((each) => each.do === "await answer")) out.emit(...out.requestSteps("read", "leader"));
+  if (!out.steps.some((step) => step.do === "await answer")) out.emit(...out.requestSteps("read", "leader"));
   out.emit(step.end);
 }

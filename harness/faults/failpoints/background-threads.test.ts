@@ -19,8 +19,8 @@ function arrival(code: string, thread: number): Arrival {
 test("tells a thread for each task from a pool", () => {
   const threads = new BackgroundThreads();
   for (const task of [10, 11, 12]) {
-    for (const worker of [1, 2, 3, 4]) threads.see(arrival("Pool", worker));
-    threads.see(arrival("Task", task));
+    for (const worker of [1, 2, 3, 4]) threads.noteArrival(arrival("Pool", worker));
+    threads.noteArrival(arrival("Task", task));
   }
   expect(threads.has(arrival("Task", 13))).toBe(true);
   expect(threads.has(arrival("Pool", 1))).toBe(false);

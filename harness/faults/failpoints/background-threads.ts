@@ -16,7 +16,7 @@ export class BackgroundThreads {
   /** By code: how often it was an older one. */
   readonly #oldThreadCounts = new Map<string, number>();
 
-  see(arrival: Arrival): void {
+  noteArrival(arrival: Arrival): void {
     const { server, thread, point } = arrival;
     if (point.role === "none") return void this.#newest.delete(server);
     const newest = this.#newest.get(server) ?? 0;

@@ -17,17 +17,17 @@ export function keyOf({ at, stack, role }: StrikePoint): string {
  */
 export class StrikeCounts {
   readonly #path: string;
-  readonly #earlier: ReadonlyMap<string, number>;
+  readonly #earlierCounts: ReadonlyMap<string, number>;
   readonly #ofThisRun = new Map<string, number>();
 
   constructor(path: string) {
     this.#path = path;
-    this.#earlier = readCounts(path);
+    this.#earlierCounts = readCounts(path);
   }
 
-  of(action: StrikeAction, point: StrikePoint): number {
+  countOf(action: StrikeAction, point: StrikePoint): number {
     const key = `${action} ${keyOf(point)}`;
-    return (this.#earlier.get(key) ?? 0) + (this.#ofThisRun.get(key) ?? 0);
+    return (this.#earlierCounts.get(key) ?? 0) + (this.#ofThisRun.get(key) ?? 0);
   }
 
   add(action: StrikeAction, point: StrikePoint, strikes: number): void {

@@ -1,7 +1,7 @@
 import type { FailpointSite } from "../../../clusters/index.ts";
 import type { Random } from "../../../model/index.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type StrikeAction, type StrikePoint, breaksDisk, fits } from "./strike.ts";
+import { type StrikeAction, type StrikePoint, breaksDisk, isApplicable } from "./strike.ts";
 import { interestOf } from "./interest.ts";
 import type { Arrival } from "./striker.ts";
 
@@ -53,15 +53,15 @@ export class KnownPoints {
   add({ point, site }: Arrival, { isRoutine }: Pick<KnownPoint, "isRoutine">): void {
     const { counts, actions } = this.#input;
     const key = keyOf(point);
-    const known = this.#pointsByKey.get(key);
-    if (known !== undefined) {
-      known.isRoutine ||= isRoutine;
+    const knownPoint = this.#pointsByKey.get(key);
+    if (knownPoint !== undefined) {
+      knownPoint.isRoutine ||= isRoutine;
       return;
     }
 
     this.#pointsByKey.set(key, { point, site, isRoutine });
     // A count of zero strikes makes the point known to the coverage figures.
-    for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
+    for (const action of actions) if (isApplicable(action, site)) counts.add(action, point, 0);
   }
 
   /** Notes that a background thread takes a lock at this site. */
@@ -89,23 +89,23 @@ export class KnownPoints {
   ): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
     const weightOf = ({ point, site }: KnownPoint): number => {
-      const rarity = 1 / (1 + counts.of(action, point)) ** 2;
+      const rarity = 1 / (1 + counts.countOf(action, point)) ** 2;
       return rarity * interestOf(action, site, point.role, this.#contestedClasses.has(site.className));
     };
 
     const candidates = [...this.#pointsByKey.values()].filter(
-      (known) => isCandidate(known) && fits(action, known.site),
+      (knownPoint) => isCandidate(knownPoint) && isApplicable(action, knownPoint.site),
     );
     const beganMs = this.#nowMs();
     const unseenWeight = breaksDisk(action) ? 0 : Math.max(0, candidatesMin - candidates.length);
-    const totalWeight = candidates.reduce((sum, known) => sum + weightOf(known), unseenWeight);
+    const totalWeight = candidates.reduce((sum, knownPoint) => sum + weightOf(knownPoint), unseenWeight);
 
     let budget = share * random.fraction() * totalWeight;
     return ({ point }) => {
-      const known = this.#pointsByKey.get(keyOf(point))!;
+      const knownPoint = this.#pointsByKey.get(keyOf(point))!;
       // To double every weight is the same as to halve the budget.
       const impatience = 2 ** ((this.#nowMs() - beganMs) / halvesMs);
-      if (isCandidate(known)) budget -= weightOf(known) * impatience;
+      if (isCandidate(knownPoint)) budget -= weightOf(knownPoint) * impatience;
       return budget < 0;
     };
   }

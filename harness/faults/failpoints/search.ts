@@ -43,7 +43,7 @@ const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
 /** The most strikes during the recovery from a first one. */
 const followUpsMax = 4;
 /** How long clients work after an episode: a time, and a share of its length. */
-const calm = { ms: 1500, share: 0.2 };
+const quietPeriod = { ms: 1500, share: 0.2 };
 /** How long a strike waits for its thread, and an episode for the servers. */
 const waitMsMax = 10_000;
 /** A server may take this long to show that it was struck. */
@@ -99,7 +99,7 @@ export class FailpointSearch {
 
   #recordArrival(arrival: Arrival): void {
     const { site } = arrival;
-    this.#background.see(arrival);
+    this.#background.noteArrival(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
       this.#points.markContested(site);
       if (this.#isBackgroundTurn(arrival)) arrival.recall();
@@ -154,7 +154,7 @@ export class FailpointSearch {
     while (!context.stopping) {
       this.#isCalm = true;
       const lastEpisodeMs = this.#nowMs() - struckMs;
-      await striker.rest(calm.ms + calm.share * lastEpisodeMs);
+      await striker.sleep(quietPeriod.ms + quietPeriod.share * lastEpisodeMs);
 
       const action = this.#drawAction();
       const isWanted = this.#points.createSampler(action, skipping.first, ({ isRoutine }) => isRoutine);

@@ -56,7 +56,7 @@ export function isAwaited(strike: Strike, { at, stack, role }: StrikePoint): boo
  * True if the action makes sense at this site. Crashes happen only at I/O, because a crash at a lock leaves
  * the same disk and the same messages as one at the thread's next write.
  */
-export function fits(action: StrikeAction, site: FailpointSite): boolean {
+export function isApplicable(action: StrikeAction, site: FailpointSite): boolean {
   switch (action) {
     case "delay":
     case "reset":

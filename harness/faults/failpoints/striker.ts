@@ -7,7 +7,7 @@ import {
 import { type Fault, type ServerName, placeOf } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import { faultOfStep } from "../step.ts";
-import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, fits } from "./strike.ts";
+import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, isApplicable } from "./strike.ts";
 
 /** A thread that waits at a point. */
 export type Arrival = FailpointHit & { readonly point: StrikePoint };
@@ -96,26 +96,26 @@ export class Striker {
     isWanted: (arrival: Arrival) => boolean,
     isOver: () => boolean,
   ): Promise<Arrival | undefined> {
-    let taken: Arrival | undefined;
+    let takenArrival: Arrival | undefined;
     let wake = (): void => {};
     const take = (arrival: Arrival): boolean => {
-      if (taken !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival)) return false;
-      taken = arrival;
+      if (takenArrival !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival)) return false;
+      takenArrival = arrival;
       wake();
       return true;
     };
     const arrived = new Promise<void>((resolve) => (wake = resolve));
-    const isWaiting = (): boolean => taken === undefined && !this.#context.stopping && !isOver();
+    const isWaiting = (): boolean => takenArrival === undefined && !this.#context.stopping && !isOver();
     this.#takers.add(take);
     while (isWaiting()) await Promise.race([arrived, this.#context.sleep(pollMs)]);
     this.#takers.delete(take);
-    return taken;
+    return takenArrival;
   }
 
   #mayStrike(action: StrikeAction, { site, server }: Arrival): boolean {
     const hasOtherFailedDisk = this.#failedDisk !== undefined && this.#failedDisk !== server;
     if (breaksDisk(action) && hasOtherFailedDisk) return false;
-    return fits(action, site) && !(action === "reset" && this.#disrupted.has(server));
+    return isApplicable(action, site) && !(action === "reset" && this.#disrupted.has(server));
   }
 
   /** Applies the fault while the thread waits, and undoes it after `holdMs`. */
@@ -123,7 +123,7 @@ export class Striker {
     try {
       const undo = await this.#begin(id, arrival, strike);
       if (undo === undefined) return;
-      await this.rest(holdMs);
+      await this.sleep(holdMs);
       await undo();
     } finally {
       arrival.release();
@@ -131,7 +131,7 @@ export class Striker {
   }
 
   /** Waits this long, or until the run ends. */
-  async rest(ms: number): Promise<void> {
+  async sleep(ms: number): Promise<void> {
     for (let leftMs = ms; leftMs > 0 && !this.#context.stopping; leftMs -= pollMs)
       await this.#context.sleep(Math.min(leftMs, pollMs));
   }

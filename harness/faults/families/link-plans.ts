@@ -1,6 +1,6 @@
 import fc, { type Arbitrary } from "fast-check";
 import type { Link } from "../../../model/index.ts";
-import { between, linksBetween } from "../links.ts";
+import { linksAcross, linksBetween } from "../links.ts";
 import { numberOf, rotated, type EnsembleView, type FaultPlan } from "./fault-family.ts";
 
 /**
@@ -24,7 +24,7 @@ export function linksOfPlan(plan: FaultPlan, view: EnsembleView): readonly Link[
   const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
   const middle = plan["around"] === "leader" ? leader : rotated(servers, first)[0];
   if (middle === undefined) return [];
-  return between([middle], servers).filter(([from, to]) => {
+  return linksAcross([middle], servers).filter(([from, to]) => {
     if (plan["direction"] === "from") return from === middle;
     return plan["direction"] === "to" ? to === middle : true;
   });

@@ -1,6 +1,6 @@
 import fc, { type Arbitrary } from "fast-check";
 import type { Link, ServerName } from "../../../model/index.ts";
-import { between } from "../links.ts";
+import { linksAcross } from "../links.ts";
 import {
   majorityOf,
   numberOf,
@@ -58,14 +58,14 @@ function cutsOf(plan: FaultPlan, view: EnsembleView): readonly Link[] {
   const circle = rotated(voters, numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]));
   switch (plan["shape"]) {
     case "leader-alone":
-      return leader === undefined ? [] : between([leader], servers);
+      return leader === undefined ? [] : linksAcross([leader], servers);
     case "one":
-      return between(targets({ ...plan, target: "one" }, view), servers);
+      return linksAcross(targets({ ...plan, target: "one" }, view), servers);
     case "halves":
-      return between(circle.slice(0, voters.length - majorityOf(voters.length)), servers);
+      return linksAcross(circle.slice(0, voters.length - majorityOf(voters.length)), servers);
     case "one-way":
       if (leader === undefined) return [];
-      return between([leader], servers).filter(
+      return linksAcross([leader], servers).filter(
         ([from, to]) => (plan["direction"] === "from" ? from : to) === leader,
       );
     case "ring":
@@ -97,5 +97,5 @@ function ring(circle: readonly ServerName[]): readonly Link[] {
 function bridge(circle: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {
   const rest = servers.filter((server) => server !== circle[0]);
   const half = circle.slice(1, 1 + Math.floor((circle.length - 1) / 2));
-  return between(half, rest);
+  return linksAcross(half, rest);
 }

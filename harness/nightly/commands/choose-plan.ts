@@ -29,13 +29,13 @@ interface NamedPlan {
  * the same ones. Throws InputError.
  */
 export async function choosePlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
-  const loaded = await loadPlan(planName, flags, build);
-  let { written } = loaded;
+  const loadedPlan = await loadPlan(planName, flags, build);
+  let { written } = loadedPlan;
   if (flags.logPatterns !== undefined)
     written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
   if (Object.keys(build).length > 0) written = withBuild(written, build);
   if (flags.record === true) written = { ...written, record: true };
-  return { name: loaded.name, written };
+  return { name: loadedPlan.name, written };
 }
 
 /** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
@@ -79,12 +79,15 @@ function isOwnBuild({ image, distribution }: RunOptions): boolean {
 /**
  * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
  */
-function withBuild(written: WrittenPlan, build: RunOptions): WrittenPlan {
-  const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
+function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
+  const runs = Array.isArray(writtenPlan["runs"]) ? writtenPlan["runs"].map(fieldsOf) : [];
   const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
-  const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? runWithBuild(run, build) : run)) };
+  const plan = {
+    ...writtenPlan,
+    runs: runs.map((run) => (isInDocker(run) ? runWithBuild(run, build) : run)),
+  };
 
-  const hasReproductions = [written["reproductions"] ?? []].flat().length > 0;
+  const hasReproductions = [writtenPlan["reproductions"] ?? []].flat().length > 0;
   if (!hasReproductions || !isOwnBuild(build)) return plan;
   const reproduceOn = Object.fromEntries(
     Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),

@@ -2,7 +2,7 @@ import type { FailureGroup, JobResult } from "../../../results/nightly/index.ts"
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
-import { formatDuration, quoted } from "../../terminal/command-line.ts";
+import { formatDuration, shellQuote } from "../../terminal/command-line.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import type { Job } from "../plan/job.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
@@ -97,7 +97,7 @@ async function investigate(
   await perform("shrink", search);
   const smallest = newestRun(nightlyRun.directory, search);
   if (smallest?.manifest.outcome === "violated")
-    found.shrunk = `zabcheck replay ${quoted(smallest.directory)}`;
+    found.shrunk = `zabcheck replay ${shellQuote(smallest.directory)}`;
   return found;
 }
 

@@ -6,7 +6,7 @@ import {
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
+import { decidingOutcomes, type KnownDefects } from "../../terminal/known-defects.ts";
 import { version } from "../../terminal/version.ts";
 import type { NightlyRunOutcome } from "../scheduler/job-scheduler.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
@@ -16,13 +16,13 @@ import { coverageOf } from "../summary/coverage.ts";
 export function summarize(
   nightlyRun: NightlyRun,
   outcome: NightlyRunOutcome,
-  earlier: readonly NightlySummary[],
+  earlierSummaries: readonly NightlySummary[],
   command: string,
   knownDefects: KnownDefects = "fail",
 ): NightlySummary {
   const { jobs, startedAt, name, seed } = nightlyRun;
   const { results, starts, ending } = outcome;
-  const before = nightlyRunBefore(earlier);
+  const before = nightlyRunBefore(earlierSummaries);
   const failures = failuresOf(jobs, results, startedAt, before, ending);
   const summaries = jobs.flatMap(({ id, topic }): readonly JobSummary[] => {
     const result = results.get(id);
@@ -47,7 +47,7 @@ export function summarize(
     gone: goneSince(before, failures, jobs, results),
     comparedWith: before?.startedAt ?? null,
     jobs: summaries,
-    coverage: coverageOf(jobs, results, earlier),
+    coverage: coverageOf(jobs, results, earlierSummaries),
     command,
   };
 }
@@ -59,8 +59,8 @@ export function decidingOutcome({
 }: Pick<NightlySummary, "jobs" | "knownDefects">): Outcome {
   const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
     verdict,
-    ...failed.map((each) => each.verdict),
+    ...failed.map((property) => property.verdict),
     ...(status === "done" ? [] : ["unknown" as const]),
   ]);
-  return worst(counted(outcomes, knownDefects));
+  return worst(decidingOutcomes(outcomes, knownDefects));
 }

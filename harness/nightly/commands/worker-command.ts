@@ -220,10 +220,10 @@ class Host {
     const active = [...this.#running.values()].filter(({ stop }) => !stop.signal.aborted);
     if (active.length === 0) return;
     const stops = await this.#redis.mget(active.map(({ order }) => stopKey(order.nightlyRun)));
-    for (const [i, each] of active.entries()) {
+    for (const [i, job] of active.entries()) {
       if (stops[i] === null || stops[i] === undefined) continue;
-      each.isStoppedByPlan = true;
-      each.stop.abort();
+      job.isStoppedByPlan = true;
+      job.stop.abort();
     }
   }
 

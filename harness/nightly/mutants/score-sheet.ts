@@ -20,7 +20,7 @@ export interface ScoreSheet {
 /** The file in the nightly run's directory. */
 export const scoresFile = "mutants.json";
 
-interface Stored {
+interface StoredSheet {
   readonly seed: number;
   /** A hash of the plan and the rules. */
   readonly inputs: string;
@@ -29,7 +29,7 @@ interface Stored {
 }
 
 const names = z.array(z.string());
-const storedSchema: z.ZodType<Stored> = z.object({
+const storedSchema: z.ZodType<StoredSheet> = z.object({
   seed: z.int().nonnegative(),
   inputs: z.string(),
   owner: ownerSchema,
@@ -57,14 +57,14 @@ export function openScoreSheet(request: NightlyRequest, rules: readonly string[]
     .update(JSON.stringify([written, rules, rules.map((path) => readFileSync(path, "utf8"))]))
     .digest("hex");
   const last = fresh ? undefined : nightlyRunsOfPlan(results, name).at(-1);
-  const begun = last === undefined ? undefined : readStored(last);
-  const canContinue = (stored: Stored): boolean => {
-    const hasSameSeed = request.seed === undefined || request.seed === stored.seed;
-    return stored.inputs === inputs && hasSameSeed && stored.scores.length < rules.length;
+  const begunSheet = last === undefined ? undefined : readStored(last);
+  const canContinue = (storedSheet: StoredSheet): boolean => {
+    const hasSameSeed = request.seed === undefined || request.seed === storedSheet.seed;
+    return storedSheet.inputs === inputs && hasSameSeed && storedSheet.scores.length < rules.length;
   };
-  if (last !== undefined && begun !== undefined && canContinue(begun)) {
-    refuseIfAlive({ directory: last, name }, begun);
-    return sheetIn(last, begun);
+  if (last !== undefined && begunSheet !== undefined && canContinue(begunSheet)) {
+    refuseIfAlive({ directory: last, name }, begunSheet);
+    return sheetIn(last, begunSheet);
   }
   const seed = request.seed ?? randomBytes(4).readUInt32BE();
   return sheetIn(makeNightlyDirectory(results, name, new Date().toISOString(), seed), {
@@ -74,7 +74,7 @@ export function openScoreSheet(request: NightlyRequest, rules: readonly string[]
   });
 }
 
-function sheetIn(directory: string, begun: Omit<Stored, "owner">): ScoreSheet {
+function sheetIn(directory: string, begun: Omit<StoredSheet, "owner">): ScoreSheet {
   const stored = { ...begun, owner: thisOwner(), scores: [...begun.scores] };
   const save = (): void =>
     writeAtomically(join(directory, scoresFile), `${JSON.stringify(stored, null, 1)}\n`);
@@ -91,7 +91,7 @@ function sheetIn(directory: string, begun: Omit<Stored, "owner">): ScoreSheet {
 }
 
 /** Undefined for a nightly run that cannot be continued. Its files stay. */
-function readStored(directory: string): Stored | undefined {
+function readStored(directory: string): StoredSheet | undefined {
   try {
     return storedSchema.parse(JSON.parse(readFileSync(join(directory, scoresFile), "utf8")));
   } catch {

@@ -97,10 +97,10 @@ export async function scoreMutants(
 
   for (const job of jobs) {
     const inTime = [...survivors.keys()].filter((file) => job.expectedMs <= leftMs(file));
-    const waiting: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
-    while (waiting.length > 0 && !stop.aborted) {
-      const more = await Promise.all(waiting.splice(0, parallel).map(tryGroup));
-      waiting.push(...more.flat());
+    const waitingAttempts: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
+    while (waitingAttempts.length > 0 && !stop.aborted) {
+      const more = await Promise.all(waitingAttempts.splice(0, parallel).map(tryGroup));
+      waitingAttempts.push(...more.flat());
     }
   }
   if (!stop.aborted)

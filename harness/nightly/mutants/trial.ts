@@ -39,9 +39,11 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
       );
 
     const verdicts = run?.manifest.verdicts ?? [];
-    const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
+    const caughtBy = result.failed
+      .filter(({ verdict }) => verdict === "violated")
+      .map((property) => property.name);
     const blamedIssues = verdicts
-      .filter((each) => caughtBy.includes(each.name))
+      .filter((verdict) => caughtBy.includes(verdict.name))
       .flatMap(({ issues = [] }) => issues);
     const fired = run === undefined ? [] : firedIn(run, mutants);
     const isCaught = caughtBy.length > 0 && fired.length > 0;
@@ -85,7 +87,7 @@ function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
  */
 function writeGroup(mutants: readonly string[], directory: string): string {
   const text = mutants
-    .map((file, at) => readFileSync(file, "utf8").replaceAll(/^\s*RULE /gm, `$&${at} `))
+    .map((file, index) => readFileSync(file, "utf8").replaceAll(/^\s*RULE /gm, `$&${index} `))
     .join("\n");
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 8);
   const path = join(directory, `${mutants.length}-mutants-${hash}.btm`);

@@ -1,6 +1,6 @@
 import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nightly/index.ts";
-import { quoted } from "../../terminal/command-line.ts";
+import { shellQuote } from "../../terminal/command-line.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
 export interface Job extends PlannedJob {
@@ -21,5 +21,5 @@ export interface Job extends PlannedJob {
 
 /** The command that runs a job by itself. */
 export function commandOfJob({ words }: Job): string {
-  return ["zabcheck", ...words.map(redact)].map(quoted).join(" ");
+  return ["zabcheck", ...words.map(redact)].map(shellQuote).join(" ");
 }

@@ -39,7 +39,7 @@ export function jobsOf(
 ): readonly Job[] {
   const runs = interleave(groupRuns(plan, nightlySeed, exercised));
   return withUniqueIds([
-    ...plan.explorations.map((planned) => explorationJob(planned, nightlySeed)),
+    ...plan.explorations.map((plannedExploration) => explorationJob(plannedExploration, nightlySeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan)),
     ...withPairwiseSettings(runs),
   ]);
@@ -87,7 +87,9 @@ function expandMatrix(
 function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
   return groups
     .flatMap((group) =>
-      group.toSorted(byNeed).map((run, at) => ({ run, turn: isSmokeTest(run.job) ? -1 : at / group.length })),
+      group
+        .toSorted(byNeed)
+        .map((run, index) => ({ run, turn: isSmokeTest(run.job) ? -1 : index / group.length })),
     )
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ run }) => run);
@@ -102,8 +104,8 @@ const pairwiseRunsMax = 60;
  */
 function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
   const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
-  return runs.map(({ job, seed, withSeed }, at) => {
-    if (withSeed === undefined || at >= pairwiseRunsMax) return job;
+  return runs.map(({ job, seed, withSeed }, index) => {
+    if (withSeed === undefined || index >= pairwiseRunsMax) return job;
     const { faults } = job.topic;
     const traitsOf = (each: number): readonly string[] =>
       faults === "failpoints" ? [drawActions(each).join()] : [];

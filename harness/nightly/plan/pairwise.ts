@@ -6,7 +6,7 @@ const candidates = 100;
 
 /** "a with b" for each two of these, in their order. */
 export function pairsOf(names: readonly string[]): readonly string[] {
-  return names.flatMap((name, at) => names.slice(at + 1).map((other) => `${name} with ${other}`));
+  return names.flatMap((name, index) => names.slice(index + 1).map((other) => `${name} with ${other}`));
 }
 
 /**
@@ -15,7 +15,7 @@ export function pairsOf(names: readonly string[]): readonly string[] {
  * still repeats a run.
  */
 export class PairwiseSeeds {
-  readonly #met = new Set<string>();
+  readonly #coveredPairs = new Set<string>();
 
   /**
    * `seed` itself, or one that follows from it and adds more pairs. `traitsOf` names what else a seed decides
@@ -28,11 +28,11 @@ export class PairwiseSeeds {
       const values = settingNames.map((name) => (own.includes(name) ? name : `no ${name}`));
       return {
         seed: each,
-        adds: pairsOf([...values, ...traitsOf(each)]).filter((pair) => !this.#met.has(pair)),
+        adds: pairsOf([...values, ...traitsOf(each)]).filter((pair) => !this.#coveredPairs.has(pair)),
       };
     });
     const best = offers.reduce((one, other) => (other.adds.length > one.adds.length ? other : one));
-    for (const pair of best.adds) this.#met.add(pair);
+    for (const pair of best.adds) this.#coveredPairs.add(pair);
     return best.seed;
   }
 }

@@ -46,8 +46,8 @@ function withPathsFrom(folder: string, written: unknown, key: string = ""): unkn
 }
 
 /** A plan as the text of a file, with each run and exploration on its own line. */
-export function formatPlan(written: WrittenPlan): string {
-  const fields = Object.entries(written).map(
+export function formatPlan(writtenPlan: WrittenPlan): string {
+  const fields = Object.entries(writtenPlan).map(
     ([name, value]) => `  ${JSON.stringify(name)}: ${formatField(value)}`,
   );
   return `{\n${fields.join(",\n")}\n}`;

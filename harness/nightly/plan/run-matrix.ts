@@ -25,7 +25,7 @@ export async function parseMatrix(
   const combinations: Combination[] = [];
   for (const oneRelease of releases ?? [release]) {
     for (const source of sources) {
-      const loaded = await loadWorkload(source);
+      const loadedWorkload = await loadWorkload(source);
       for (const faultList of faults ?? [defaultFaults]) {
         const options = {
           ...patterns,
@@ -38,8 +38,8 @@ export async function parseMatrix(
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
         const spec = parseRunSpec(source, { ...options, seed: seed ?? 0 }, (key) => key);
-        prepareClients(spec, loaded);
-        combinations.push({ workload: source, name: loaded.name, options });
+        prepareClients(spec, loadedWorkload);
+        combinations.push({ workload: source, name: loadedWorkload.name, options });
       }
     }
   }

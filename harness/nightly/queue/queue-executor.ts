@@ -120,7 +120,7 @@ class QueueExecutor implements JobExecutor {
     }
   }
 
-  async settled(job: Job): Promise<void> {
+  async forget(job: Job): Promise<void> {
     await withTimeout(this.#forget(entryId(this.#id, job)));
   }
 

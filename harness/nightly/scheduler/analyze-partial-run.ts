@@ -25,14 +25,16 @@ export async function checkedResult(
   await runTool(command, ["check", run.directory, "--save", ...workload]);
   const { outcome, verdicts, operations } = readRunManifest(run.directory);
   if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be checked` };
-  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  const violatedVerdicts = verdicts.filter(({ verdict }) => verdict === "violated");
   const found =
-    violated.length === 0 ? "its partial history has no violation" : "its partial history has a violation";
+    violatedVerdicts.length === 0
+      ? "its partial history has no violation"
+      : "its partial history has a violation";
   return {
     ...result,
     detail: `${result.detail}; ${found}`,
-    verdict: violated.length === 0 ? result.verdict : "violated",
-    failed: [...result.failed, ...violated.flatMap(failedProperty)],
+    verdict: violatedVerdicts.length === 0 ? result.verdict : "violated",
+    failed: [...result.failed, ...violatedVerdicts.flatMap(failedProperty)],
     operations,
   };
 }

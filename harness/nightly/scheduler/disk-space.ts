@@ -21,7 +21,7 @@ export class Reserve {
   }
 
   /** If there is no space even for this file, the nightly run notices that on its own. */
-  take(): void {
+  allocate(): void {
     try {
       writeFileSync(this.#path, Buffer.alloc(reserveBytes));
     } catch {

@@ -15,7 +15,7 @@ export interface JobExecutor {
   /** Runs a job. Resolves to its outcome, or to undefined if it was stopped before it started. */
   perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined>;
   /** Called when the outcome of a job is on disk, or is no longer needed. */
-  settled(job: Job): Promise<void>;
+  forget(job: Job): Promise<void>;
 }
 
 /** Runs jobs on this machine. */
@@ -26,6 +26,6 @@ export function localExecutor(place: JobEnvironment): JobExecutor {
       started();
       return doJob(job, place, stop, running);
     },
-    settled: async () => undefined,
+    forget: async () => undefined,
   };
 }

@@ -3,7 +3,7 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Manifest } from "../../../results/index.ts";
 import type { FailedProperty, JobResult } from "../../../results/nightly/index.ts";
-import { quoted } from "../../terminal/command-line.ts";
+import { shellQuote } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
@@ -59,13 +59,13 @@ export function notRun(job: Job, reason: string): JobResult {
   };
 }
 
-type Ended = Pick<JobResult, "status" | "detail">;
+type JobEnding = Pick<JobResult, "status" | "detail">;
 
 /**
  * `ending` says why we ended the process, if we did. That comes first, because the exit code then only shows
  * our signal. An unexpected exit is a crash if the job had recorded something; otherwise it may be retried.
  */
-function classifyExit(job: Job, end: ChildEnd, run: KeptRun | undefined, lastOutput: string): Ended {
+function classifyExit(job: Job, end: ChildEnd, run: KeptRun | undefined, lastOutput: string): JobEnding {
   const manifest = run?.manifest;
   const { code, signal, ending, killed } = end;
   if (ending === "its limit") {
@@ -97,7 +97,7 @@ function buildResult(
   job: Job,
   nightlyRun: string,
   run: KeptRun | undefined,
-  { status, detail, ms }: Ended & { readonly ms: number },
+  { status, detail, ms }: JobEnding & { readonly ms: number },
 ): JobResult {
   const manifest = run?.manifest.kind === "run" ? run.manifest : undefined;
   const verdicts = interpretVerdicts(job, status, run?.manifest.verdicts ?? []);
@@ -127,18 +127,18 @@ function buildResult(
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, run: KeptRun | undefined): string {
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
-  return `zabcheck replay ${quoted(run.directory)}`;
+  return `zabcheck replay ${shellQuote(run.directory)}`;
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */
 function interpretVerdicts(
   job: Job,
-  status: Ended["status"],
-  stored: readonly Verdict[],
+  status: JobEnding["status"],
+  storedVerdicts: readonly Verdict[],
 ): readonly Verdict[] {
-  if (job.topic.kind === "run") return collapseKnownDefects(stored);
-  if (job.topic.kind === "reproduction") return stored.map(asKnownDefect);
-  return withPassedWalks(job, status, stored);
+  if (job.topic.kind === "run") return collapseKnownDefects(storedVerdicts);
+  if (job.topic.kind === "reproduction") return storedVerdicts.map(asKnownDefect);
+  return withPassedWalks(job, status, storedVerdicts);
 }
 
 /** A defect that a build shares with its release is not news. */
@@ -152,7 +152,7 @@ function asKnownDefect(verdict: Verdict): Verdict {
  */
 function withPassedWalks(
   { words }: Job,
-  status: Ended["status"],
+  status: JobEnding["status"],
   verdicts: readonly Verdict[],
 ): readonly Verdict[] {
   if (!words.includes("--simulate") || status !== "done") return verdicts;

@@ -309,7 +309,7 @@ test("in whichever order jobs end, each runs once, and they fit the machine", as
             busy -= each.processors;
             return { kind: "ended", result: { ...notRun(each, ""), status: "done" } };
           },
-          settled: () => order.schedule(Promise.resolve()),
+          forget: () => order.schedule(Promise.resolve()),
         },
       });
       const { results } = await order.waitFor(outcome);

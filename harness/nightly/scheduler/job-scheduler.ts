@@ -97,7 +97,7 @@ class JobScheduler {
   async run(): Promise<NightlyRunOutcome> {
     const { nightlyRun, state, interruption } = this.#options;
     this.#writeJournal({ event: "session", at: now(), owner: thisOwner() });
-    this.#diskReserve.take();
+    this.#diskReserve.allocate();
     const interrupted = (): void => this.#end("ended early");
     interruption.addEventListener("abort", interrupted);
     if (interruption.aborted) interrupted();
@@ -134,7 +134,7 @@ class JobScheduler {
     const { nightlyRun, observer } = this.#options;
     await Promise.all(
       [...(state?.underWay ?? [])].map(async ([id, owner]) => {
-        const job = nightlyRun.jobs.find((each) => each.id === id);
+        const job = nightlyRun.jobs.find((job) => job.id === id);
         if (job === undefined) return;
         if (owner !== null) await endOrphan(owner, job.graceMs);
         const result = resultOfOrphan(job, nightlyRun.directory);
@@ -197,7 +197,7 @@ class JobScheduler {
       const outcome = await done.catch((error: unknown) => crashOutcome(job, error));
       // A job that was stopped before it began has no outcome.
       if (outcome !== undefined) this.#handleOutcome(job, outcome);
-      await executor.settled(job);
+      await executor.forget(job);
     } finally {
       this.#running.delete(job);
     }

@@ -12,14 +12,14 @@ export interface Capacity {
  * not work, because jobs need different amounts.
  */
 export function nextJob(
-  waiting: readonly Job[],
+  waitingJobs: readonly Job[],
   running: readonly Job[],
   { memoryBytes, processors }: Capacity,
 ): Job | undefined {
-  if (running.length === 0) return waiting[0];
+  if (running.length === 0) return waitingJobs[0];
   const freeBytes = memoryBytes - running.reduce((sum, job) => sum + job.memoryBytes, 0);
   const freeProcessors = processors - running.reduce((sum, job) => sum + job.processors, 0);
-  return waiting.find((job) => job.memoryBytes <= freeBytes && job.processors <= freeProcessors);
+  return waitingJobs.find((job) => job.memoryBytes <= freeBytes && job.processors <= freeProcessors);
 }
 
 /** The default share of the machine's memory. */

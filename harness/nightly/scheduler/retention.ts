@@ -13,7 +13,7 @@ interface PassedRun {
   readonly bytes: number;
 }
 
-export interface Removed {
+export interface RemovedResults {
   readonly runs: number;
   readonly bytes: number;
 }
@@ -30,22 +30,22 @@ export function retain(
   keep: NightlyPlan["keep"],
   nowMs: number,
   isRunning: (directory: string) => boolean = () => false,
-): Removed {
+): RemovedResults {
   const runs = nightlyRunsOfPlan(results, name)
     .flatMap(passedRuns)
     .filter(({ directory }) => !isRunning(directory))
     .toSorted((a, b) => a.startedMs - b.startedMs);
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0);
-  const removed: PassedRun[] = [];
+  const removedRuns: PassedRun[] = [];
   for (const run of runs) {
     const tooOld = keep.days !== undefined && nowMs - run.startedMs > keep.days * dayMs;
     const tooLarge = keep.size !== undefined && bytes > keep.size;
     if (!tooOld && !tooLarge) continue;
     rmSync(run.directory, { recursive: true, force: true });
     bytes -= run.bytes;
-    removed.push(run);
+    removedRuns.push(run);
   }
-  return { runs: removed.length, bytes: removed.reduce((sum, run) => sum + run.bytes, 0) };
+  return { runs: removedRuns.length, bytes: removedRuns.reduce((sum, run) => sum + run.bytes, 0) };
 }
 
 /** The runs of a nightly run that have verdicts and hold. */

@@ -19,7 +19,7 @@ import type { Job } from "../plan/job.ts";
  */
 type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
 
-interface Planned {
+interface PlannedCoverage {
   readonly workload: string;
   readonly where: string;
   readonly faults: readonly string[];
@@ -30,17 +30,17 @@ export function gapsOf(
   jobs: readonly Job[],
   seen: readonly RecordedCoverage[],
 ): Pick<NightlyCoverage, "never" | "unplanned"> {
-  const planned = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
-  const figures = seen.flatMap((each) => each.figures);
-  const serverKinds = new Set(planned.map(({ where }) => where));
+  const plannedCoverages = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
+  const figures = seen.flatMap((coverage) => coverage.figures);
+  const serverKinds = new Set(plannedCoverages.map(({ where }) => where));
   const variedGaps = jobs.some(isVaried) ? neverVaried(seen) : [];
   const never = [
     ...variedGaps,
-    ...neverEffective(planned, seen),
+    ...neverEffective(plannedCoverages, seen),
     ...[...serverKinds].flatMap((where) => goalsMissedOn(where, figures)),
     ...neverExercised(figures),
   ];
-  return { never, unplanned: unplanned(planned) };
+  return { never, unplanned: unplanned(plannedCoverages) };
 }
 
 /** The share of a job's faults that had an effect on its workload in these nightly runs. */
@@ -57,7 +57,7 @@ export function isVaried({ words }: Job): boolean {
   return words.includes("--vary");
 }
 
-function plannedBy({ topic }: Job): Planned {
+function plannedBy({ topic }: Job): PlannedCoverage {
   return { workload: topic.name, where: topic.where, faults: faultsOf(topic.faults) };
 }
 
@@ -67,7 +67,7 @@ function faultsOf(list: string): readonly string[] {
 
 /** The milestones and the pairs of settings that runs with `--vary` have not reached yet. */
 function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
-  const reached = new Set(seen.flatMap((each) => each.milestones ?? []));
+  const reached = new Set(seen.flatMap((coverage) => coverage.milestones ?? []));
   const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
   const pairs = pairsOf(settingNames);
   const uncovered = pairs.filter((pair) => !covered.has(pair));
@@ -80,10 +80,13 @@ function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
 }
 
 /** The faults that have had no effect on a workload yet: "kill with an effect: in register, lock". */
-function neverEffective(planned: readonly Planned[], seen: readonly RecordedCoverage[]): readonly string[] {
+function neverEffective(
+  plannedCoverages: readonly PlannedCoverage[],
+  seen: readonly RecordedCoverage[],
+): readonly string[] {
   const covered = effectivePairs(seen);
   const workloadsByFault = new Map<string, Set<string>>();
-  for (const { workload, faults } of planned) {
+  for (const { workload, faults } of plannedCoverages) {
     for (const fault of faults) {
       if (!covered.has(`${workload} ${fault}`))
         getOrCreate(workloadsByFault, fault, () => new Set()).add(workload);
@@ -118,7 +121,7 @@ const coverageGoals: readonly {
 ];
 
 function goalsMissedOn(where: string, figures: readonly CoverageFigures[]): readonly string[] {
-  const figuresThere = figures.filter((each) => each.where === where);
+  const figuresThere = figures.filter((figures) => figures.where === where);
   return coverageGoals
     .filter(({ seen }) => !figuresThere.some(seen))
     .map(({ words }) => `${where}: ${words}`);
@@ -126,17 +129,17 @@ function goalsMissedOn(where: string, figures: readonly CoverageFigures[]): read
 
 /** Properties that were checked, but that no workload has exercised. */
 function neverExercised(figures: readonly CoverageFigures[]): readonly string[] {
-  const exercised = new Set(figures.flatMap((each) => each.exercised));
+  const exercised = new Set(figures.flatMap((figures) => figures.exercised));
   const idle = new Set(figures.flatMap(({ vacuous }) => vacuous));
   const names = [...idle].filter((name) => !exercised.has(name)).toSorted();
   return names.map((name) => `the property ${name}`);
 }
 
 /** The workloads and faults that the plan leaves out. */
-function unplanned(planned: readonly Planned[]): readonly string[] {
-  const usedWorkloads = new Set(planned.map(({ workload }) => workload));
-  const usedFaults = new Set(planned.flatMap(({ faults }) => faults));
-  if (planned.length === 0) return [];
+function unplanned(plannedCoverages: readonly PlannedCoverage[]): readonly string[] {
+  const usedWorkloads = new Set(plannedCoverages.map(({ workload }) => workload));
+  const usedFaults = new Set(plannedCoverages.flatMap(({ faults }) => faults));
+  if (plannedCoverages.length === 0) return [];
   return [
     ...workloadNames.filter((name) => !usedWorkloads.has(name)).map((name) => `the workload ${name}`),
     ...allFamilies.filter(({ name }) => !usedFaults.has(name)).map(({ name }) => `the fault ${name}`),

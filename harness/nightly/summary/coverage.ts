@@ -28,7 +28,7 @@ interface DoneRun {
 export function coverageOf(
   jobs: readonly Job[],
   results: ReadonlyMap<string, JobResult>,
-  earlier: readonly NightlySummary[],
+  earlierSummaries: readonly NightlySummary[],
 ): NightlyCoverage {
   const runs = jobs.flatMap((job): readonly DoneRun[] => {
     const result = results.get(job.id);
@@ -36,7 +36,7 @@ export function coverageOf(
     return isDoneRun ? [{ job, result }] : [];
   });
   const ofThisRun = { cells: cellsOf(runs), figures: figuresOf(runs), ...ofRealServers(runs) };
-  const allCoverage = [ofThisRun, ...earlier.map(({ coverage }) => coverage)];
+  const allCoverage = [ofThisRun, ...earlierSummaries.map(({ coverage }) => coverage)];
   return { ...ofThisRun, ...gapsOf(jobs, allCoverage) };
 }
 
@@ -94,7 +94,7 @@ function figuresOfGroup(group: readonly DoneRun[]): CoverageFigures {
   const { name: workload, where } = group[0]!.job.topic;
   const evidence = group.flatMap(({ result }) => (result.evidence === null ? [] : [result.evidence]));
   const sum = (figure: (each: RunEvidence) => number | null | undefined): number =>
-    sumBy(evidence, (each) => figure(each) ?? 0);
+    sumBy(evidence, (evidence) => figure(evidence) ?? 0);
   const most = (figure: "operationsInFlight" | "watchesPending"): number =>
     Math.max(0, ...evidence.flatMap(({ faults }) => faults.map((fault) => fault[figure])));
 

@@ -42,7 +42,7 @@ function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" 
   if (verdict === "violated") return "failure";
   if (verdict !== "known-defect") return verdict === "holds" ? "passed" : "error";
   if (knownDefects === "fail") return "failure";
-  const isOpen = status !== "done" || failed.some((each) => each.verdict === "unknown");
+  const isOpen = status !== "done" || failed.some((property) => property.verdict === "unknown");
   return isOpen ? "error" : "passed";
 }
 

@@ -64,8 +64,8 @@ function coverageTable({ coverage }: NightlySummary): readonly string[] {
   const workloads = [...new Set(cells.map(({ workload }) => workload))].toSorted();
   const rows = workloads.map((workload) => {
     const counts = faults.map((fault) => {
-      const found = cells.find((each) => each.workload === workload && each.fault === fault);
-      return found === undefined ? "" : `${found.effective}/${found.applied}`;
+      const cell = cells.find((cell) => cell.workload === workload && cell.fault === fault);
+      return cell === undefined ? "" : `${cell.effective}/${cell.applied}`;
     });
     return `| ${escapeMarkdown(workload)} | ${counts.join(" | ")} |`;
   });

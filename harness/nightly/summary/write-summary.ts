@@ -10,8 +10,8 @@ import { markdownOf } from "./markdown.ts";
  * Writes a nightly run's summary in all its forms: the JSON first, because the page is made from it. Throws
  * OperationError if it cannot.
  */
-export function writeSummary(directory: string, given: NightlySummary): void {
-  const summary = redactData(given);
+export function writeSummary(directory: string, givenSummary: NightlySummary): void {
+  const summary = redactData(givenSummary);
   try {
     writeAtomically(join(directory, nightlyFiles.summary), `${JSON.stringify(summary, null, 1)}\n`);
     writeAtomically(join(directory, nightlyFiles.markdown), markdownOf(summary));

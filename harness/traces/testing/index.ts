@@ -16,7 +16,7 @@ import { checksFor } from "../../analysis/check-table.ts";
 import { evidenceInHistory } from "../../analysis/evidence.ts";
 import { makeCluster } from "../../run/clusters.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { named } from "../../terminal/named.ts";
+import { lookUpByName } from "../../terminal/named.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import { root } from "../../workloads/workload.ts";
 import { modelHistory, performScript } from "../perform.ts";
@@ -36,7 +36,7 @@ export const recipes: readonly string[] = [
 
 /** Every variant of a recipe that breaks a property. */
 export const mistakes: readonly (readonly [model: string, variant: string])[] = recipes.flatMap((name) =>
-  Object.entries(named("model", name, models).variants ?? {}).flatMap(([variant, { holds }]) =>
+  Object.entries(lookUpByName("model", name, models).variants ?? {}).flatMap(([variant, { holds }]) =>
     holds === false ? [[name, variant] as const] : [],
   ),
 );
@@ -46,7 +46,7 @@ export async function counterexampleOf(
   name: string,
   variant: string,
 ): Promise<{ readonly trace: Trace; readonly script: TraceScript }> {
-  const definition = named("model", name, models);
+  const definition = lookUpByName("model", name, models);
   const model = buildModel(definition, { variant });
   const { counterexample } = await explore(model, { ...definition.exploration });
   return { trace: traceOf(model, null, counterexample!), script: scriptOfPath(model, counterexample!) };
@@ -102,7 +102,10 @@ export function randomScript(
   variant?: string,
 ): TraceScript {
   const bounds = { "sessions-expire": 2, "connection-losses": 3, lag: 2, ...parameters };
-  const model = buildModel(named("model", name, models), { parameters: bounds, ...(variant && { variant }) });
+  const model = buildModel(lookUpByName("model", name, models), {
+    parameters: bounds,
+    ...(variant && { variant }),
+  });
   const faults = model.actions.filter(({ fault }) => fault).map((action) => action.name);
   const random = new Random(seed);
   const [states, steps] = [[model.initial[0]], [] as Taken[]];

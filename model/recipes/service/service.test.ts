@@ -48,7 +48,7 @@ class Whole {
   #apply(request: ZnodeWrite, session: string): ZnodeResponse {
     const header = this.#header(session);
     const response = this.#server.apply(header, this.#leader.prepare(header, request, []));
-    this.#leader.applied(header.zxid);
+    this.#leader.onApplied(header.zxid);
     return response;
   }
 

@@ -230,12 +230,12 @@ function recordedRange(response: Fields): string {
 }
 
 /** Compares only what the report has recorded: a partial response has just a revision. */
-function matchesRecorded(response: ExpectedResponse, recorded: Fields): boolean {
-  const revision = asNumber(recorded["Revision"]);
+function matchesRecorded(response: ExpectedResponse, recordedFields: Fields): boolean {
+  const revision = asNumber(recordedFields["Revision"]);
   if (revision > 0 && revision !== response.revision) return false;
-  if (recorded["PartialResponse"] === true) return true;
+  if (recordedFields["PartialResponse"] === true) return true;
 
-  const { Range: range, Txn: txn } = recorded;
+  const { Range: range, Txn: txn } = recordedFields;
   if (typeof range === "object" && range !== null) return response.body === recordedRange(range as Fields);
   if (typeof txn === "object" && txn !== null) return response.body === recordedTransaction(txn as Fields);
   return true;

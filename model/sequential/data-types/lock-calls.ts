@@ -214,15 +214,15 @@ export const unclearValues: string =
  * excerpt, which shows few values, and when the values are numbers other than their process numbers.
  */
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
-  const named = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));
-  if (named.length === 0) return false;
+  const namedCalls = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));
+  if (namedCalls.length === 0) return false;
 
   const valuesName = valuesNameIn(calls);
   if (valuesName === "lock") return false;
   if (isExcerpt) return true;
   const isForeign = ({ argument, process }: RecordedCall): boolean =>
     typeof argument === "number" && argument !== process;
-  return valuesName === "owner" && named.some(isForeign);
+  return valuesName === "owner" && namedCalls.some(isForeign);
 }
 
 function isPlain(value: Json): boolean {

@@ -214,8 +214,8 @@ function ownerInference(
 ): (call: RecordedCall) => string | undefined {
   const byProcess = new Map<string, string>();
   const byValue = new Map<Json, string>();
-  for (const [at, { process, argument }] of calls.entries()) {
-    const owner = parsed[at]?.owner;
+  for (const [index, { process, argument }] of calls.entries()) {
+    const owner = parsed[index]?.owner;
     if (owner === undefined) continue;
     byProcess.set(String(process), owner);
     if (typeof argument === "string") byValue.set(argument, owner);
@@ -236,8 +236,8 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
   const ownerOf = ownerInference(calls, parsed);
   const hasNames = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
-  return calls.map((call, at) => {
-    const lock = parsed[at];
+  return calls.map((call, index) => {
+    const lock = parsed[index];
     if (lock === undefined) return call;
     const owner = lock.owner ?? ownerOf(call);
     const argument = {

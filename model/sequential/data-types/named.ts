@@ -143,15 +143,15 @@ export const namedSpecifications: readonly NamedSpecification[] = [
  * fit.
  */
 export function specificationNamed(name: string, initial?: Json): SequentialSpecification<unknown> {
-  const named = namedSpecifications.find((candidate) => candidate.name === name);
-  if (named === undefined) {
+  const namedSpecification = namedSpecifications.find((candidate) => candidate.name === name);
+  if (namedSpecification === undefined) {
     const names = namedSpecifications.map((candidate) => candidate.name).join(", ");
     throw new InputError(`there is no specification "${name}"`, `choose one of: ${names}`);
   }
-  if (initial !== undefined && named.initial === undefined) {
+  if (initial !== undefined && namedSpecification.initial === undefined) {
     throw new InputError(`${name} always begins empty`, "leave the initial value out");
   }
-  return named.make(initial);
+  return namedSpecification.make(initial);
 }
 
 function eraseStateType<State>(

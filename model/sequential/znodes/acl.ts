@@ -86,7 +86,7 @@ export function withoutPasswords<Request extends ClientRequest | SubRequest>(req
   // A server ignores the id of this scheme, yet people write "user:password" there.
   return {
     ...request,
-    acl: request.acl.map((each) => (each.scheme === "auth" ? { ...each, id: "" } : each)),
+    acl: request.acl.map((acl) => (acl.scheme === "auth" ? { ...acl, id: "" } : acl)),
   };
 }
 
@@ -126,9 +126,9 @@ function parseBlock(text: string): AddressBlock | undefined {
 }
 
 function addressMatches(address: string, block: string): boolean {
-  const own = parseBlock(address);
+  const ownBlock = parseBlock(address);
   const allowed = parseBlock(block);
-  if (own === undefined || allowed === undefined) return false;
+  if (ownBlock === undefined || allowed === undefined) return false;
   const blockSize = 2 ** (addressBits - allowed.prefixBits);
-  return Math.floor(own.address / blockSize) === Math.floor(allowed.address / blockSize);
+  return Math.floor(ownBlock.address / blockSize) === Math.floor(allowed.address / blockSize);
 }

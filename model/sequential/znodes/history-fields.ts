@@ -8,11 +8,11 @@ import type { ZnodeRequest } from "./operations.ts";
  * so malformed events are refused before a checker sees them.
  */
 
-export const synced = "sync+";
+export const syncedPrefix = "sync+";
 
 /** Whether `f` names a sync followed by a read. */
 export function isSynced(f: string): boolean {
-  return f.startsWith(synced);
+  return f.startsWith(syncedPrefix);
 }
 
 /** Each is worded so that it completes an error: "expected path to be text". */
@@ -89,7 +89,7 @@ function isAclEntry(value: Json): boolean {
  * wrong type.
  */
 export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
-  const op = (isSynced(event.f) ? event.f.slice(synced.length) : event.f) as ZnodeRequest["op"];
+  const op = (isSynced(event.f) ? event.f.slice(syncedPrefix.length) : event.f) as ZnodeRequest["op"];
   if (!Object.hasOwn(neededFields, op)) return undefined;
   const fields = objectOf(event);
   checkRequest(event, op, fields);

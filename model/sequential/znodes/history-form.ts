@@ -1,7 +1,7 @@
 import type { Event, Evidence } from "../../history/events.ts";
 import { type Json, type JsonObject, fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
-import { integer, objectOf, synced, text } from "./history-fields.ts";
+import { integer, objectOf, syncedPrefix, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from "./operations.ts";
 
 /*
@@ -254,7 +254,7 @@ export function isFinalRead(invocation: Event): boolean {
 }
 
 function functionOf(request: ClientRequest, options: InvocationOptions): string {
-  return options.synced === true ? `${synced}${request.op}` : request.op;
+  return options.synced === true ? `${syncedPrefix}${request.op}` : request.op;
 }
 
 function requestValue(request: ClientRequest, options: InvocationOptions): JsonObject {

@@ -54,11 +54,11 @@ function sequencesIn(name: string): readonly string[] {
   return texts.filter((text) => /^-?\d+$/.test(text) && sequenceSuffix(Number(text)) === text);
 }
 
-const plain = /^(?:\/[A-Za-z0-9_-]+)+$/;
+const plainPathPattern = /^(?:\/[A-Za-z0-9_-]+)+$/;
 
 /** Whether the server accepts the path (PathUtils.validatePath). */
 export function isValidPath(path: string): boolean {
-  if (plain.test(path) || path === "/") return true;
+  if (plainPathPattern.test(path) || path === "/") return true;
   if (!path.startsWith("/") || path.endsWith("/") || hasForbiddenUnit(path)) return false;
   return path
     .slice(1)

@@ -46,7 +46,7 @@ test("applying at once, without responses, gives the same transactions and tree 
           const body = remembers.prepare(header, write);
           expect(forgets.prepare(header, write)).toEqual(body);
           asked.apply(header, body);
-          remembers.applied(header.zxid);
+          remembers.onApplied(header.zxid);
           unasked.applyWithoutResponse(header, body);
           expect(unasked.key()).toBe(asked.key());
           expect(unasked.digest).toBe(asked.digest);

@@ -56,7 +56,7 @@ interface RequestContext {
 }
 
 type RequestOf<Op> = Extract<WriteRequest, { op: Op }>;
-type Prepared = TransactionBody | ErrorCode;
+type PreparationResult = TransactionBody | ErrorCode;
 /** The result for an operation that can be part of a multi. */
 type PreparedSub = SubTransactionBody | ErrorCode;
 
@@ -68,7 +68,7 @@ const ttlMaxMs = 0xff_ffff_ffff;
 /**
  * Turns requests into transactions on the leader: ZooKeeper's PrepRequestProcessor. It sees the tree as it
  * will be once the outstanding transactions are applied, so proposals may overtake commits. Every prepared
- * transaction must be applied to the tree and passed to `applied`, in order. Discard this object when the
+ * transaction must be applied to the tree and passed to `onApplied`, in order. Discard this object when the
  * leader steps down.
  *
  * For example, two requests `setData /a` both expect version 3. The first leaves a `ChangeRecord` with
@@ -143,7 +143,7 @@ export class RequestPreparation {
   }
 
   /** The transaction with this zxid, and all before it, are applied to the tree. */
-  applied(zxid: Zxid): void {
+  onApplied(zxid: Zxid): void {
     this.#outstanding.forgetUpTo(zxid);
   }
 
@@ -152,7 +152,7 @@ export class RequestPreparation {
     this.#sessions.delete(session);
   }
 
-  #prepareRequest(request: WriteRequest, context: RequestContext): Prepared {
+  #prepareRequest(request: WriteRequest, context: RequestContext): PreparationResult {
     switch (request.op) {
       case "closeSession":
         return this.closeSession(context.header);
@@ -188,7 +188,7 @@ export class RequestPreparation {
     while (transactions.length < operations.length) {
       transactions.push({ type: "error", error: "RuntimeInconsistency" });
     }
-    if (this.#appliesAtOnce) this.applied(context.header.zxid);
+    if (this.#appliesAtOnce) this.onApplied(context.header.zxid);
     return { type: "multi", transactions };
   }
 
@@ -265,7 +265,7 @@ export class RequestPreparation {
     return { type: "check", path: request.path, version: this.#nextVersion(node.version) };
   }
 
-  #setAcl(request: RequestOf<"setACL">, { header, identities }: RequestContext): Prepared {
+  #setAcl(request: RequestOf<"setACL">, { header, identities }: RequestContext): PreparationResult {
     if (!isValidPath(request.path)) return "BadArguments";
     const acl = resolveAcl(request.acl, identities);
     if (acl === undefined) return "InvalidACL";
@@ -336,7 +336,7 @@ export class RequestPreparation {
   }
 }
 
-function asTransaction(prepared: Prepared): TransactionBody {
+function asTransaction(prepared: PreparationResult): TransactionBody {
   return typeof prepared === "string" ? { type: "error", error: prepared } : prepared;
 }
 

@@ -9,7 +9,7 @@ function run(operations: number): { writes: number; reads: number } {
   const write = (zxid: number, request: WriteRequest): void => {
     const header: TransactionHeader = { session: "0x1", cxid: zxid, zxid, timeMs: zxid };
     server.apply(header, leader.prepare(header, request));
-    leader.applied(zxid);
+    leader.onApplied(zxid);
   };
   write(1, { op: "create", path: "/r", data: null, mode: "persistent" });
   for (let i = 0; i < 100; i++) {

@@ -38,7 +38,7 @@ class Standalone {
     const header = this.header(session);
     const body = this.leader.prepare(header, request, this.identities.get(session));
     const response = this.server.apply(header, body);
-    this.leader.applied(header.zxid);
+    this.leader.onApplied(header.zxid);
     return response;
   }
 

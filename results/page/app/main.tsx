@@ -9,7 +9,7 @@ import "../common/base.css";
 import "../common/theme.css";
 
 /** A self-contained file begins with its own entry. */
-const ownRoute = store.own === undefined ? undefined : parseRoute(hrefOfEntry(store.own));
+const ownRoute = store.ownEntry === undefined ? undefined : parseRoute(hrefOfEntry(store.ownEntry));
 
 function Page(): ComponentChild {
   const route = useRoute();
@@ -34,9 +34,9 @@ function Page(): ComponentChild {
           </Problem>
         ) : (
           // Each address gets a new view, so that no state remains from the previous one.
-          <Guarded key={`${view}/${path}`}>
+          <ErrorBoundary key={`${view}/${path}`}>
             <View path={path} parameters={route.parameters} />
-          </Guarded>
+          </ErrorBoundary>
         )}
       </main>
     </>
@@ -53,7 +53,7 @@ function Connection(): ComponentChild {
 }
 
 /** Shows a view's error in place of the view, so that the rest of the page keeps working. */
-function Guarded({ children }: { readonly children: ComponentChild }): ComponentChild {
+function ErrorBoundary({ children }: { readonly children: ComponentChild }): ComponentChild {
   const [error, again] = useErrorBoundary();
   if (error === undefined) return children;
   return (

@@ -92,12 +92,12 @@ export interface DiagnosisView {
 }
 
 /** A message of the server: these parts of the store have changed. An entry's id, or "" for the index. */
-export interface Changed {
+export interface ChangeNotice {
   readonly ids: readonly string[];
 }
 
 /** The data of a self-contained file, as JSON in the element `inlined-data`. */
-export interface Inlined {
+export interface InlinedData {
   readonly index: StoreIndex;
   readonly listings: { readonly [id: string]: Listing };
   /** By "<id>/<path>": the content, compressed with gzip, in base64. */

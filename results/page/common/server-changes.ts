@@ -1,5 +1,5 @@
 /* Follows the changes that `zabcheck serve` announces. All subscribers share one stream of events. */
-import { addresses, type Changed } from "./data.ts";
+import { addresses, type ChangeNotice } from "./data.ts";
 
 /** By the id of an entry, or "" for the index. */
 const subscribers = new Map<string, Set<() => void>>();
@@ -42,7 +42,7 @@ function listen(query: string, ids: readonly string[]): EventSource {
     wasLost = isLost;
     for (const changed of connectionSubscribers) changed(isLost);
   };
-  source.addEventListener("message", ({ data }) => notify((JSON.parse(String(data)) as Changed).ids));
+  source.addEventListener("message", ({ data }) => notify((JSON.parse(String(data)) as ChangeNotice).ids));
   source.addEventListener("error", () => setLost(true));
   source.addEventListener("open", () => {
     // The browser reconnects after a restart of the server, and everything may have changed by then.

@@ -2,7 +2,7 @@ import {
   addresses,
   encodePath,
   type Entry,
-  type Inlined,
+  type InlinedData,
   type Listing,
   type StoreIndex,
   hrefOfEntry,
@@ -14,7 +14,7 @@ export interface Store {
   /** How the page was loaded. Only `served` results can change while the page is open. */
   readonly kind: "served" | "files" | "inlined";
   /** The entry that a self-contained file is about. */
-  readonly own?: Entry | undefined;
+  readonly ownEntry?: Entry | undefined;
   index(): Promise<StoreIndex>;
   /** An entry and the names of its files. Rejects with a readable message if it does not exist. */
   listing(id: string): Promise<Listing>;
@@ -49,7 +49,7 @@ export const store: Store = openStore();
 
 function openStore(): Store {
   const inlined = document.querySelector("#inlined-data");
-  if (inlined !== null) return inlinedStore(JSON.parse(inlined.textContent ?? "") as Inlined);
+  if (inlined !== null) return inlinedStore(JSON.parse(inlined.textContent ?? "") as InlinedData);
   return remoteStore(document.documentElement.dataset["holder"] === "served");
 }
 
@@ -121,7 +121,7 @@ function remoteStore(isServed: boolean): Store {
 /** The self-contained file of each kind of entry. */
 const pageFile = { run: "report.html", exploration: "report.html", nightly: "summary.html" } as const;
 
-function inlinedStore({ index, listings, files }: Inlined): Store {
+function inlinedStore({ index, listings, files }: InlinedData): Store {
   const urls = new Map<string, Promise<string>>();
   const [own] = index.entries;
   const url = (id: string, path: string): Promise<string> => {
@@ -134,7 +134,7 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
   };
   return withReaders({
     kind: "inlined",
-    own,
+    ownEntry: own,
     index: async () => index,
     async listing(id) {
       const listing = listings[id];

@@ -26,8 +26,8 @@ export function Tabs({
   readonly aside?: ComponentChild;
 }): ComponentChild {
   const tabs = given.filter((tab) => tab !== false);
-  const chosen = tabs.find(({ name }) => name === parameters.get(parameter)) ?? tabs[0];
-  if (chosen === undefined) return null;
+  const chosenTab = tabs.find(({ name }) => name === parameters.get(parameter)) ?? tabs[0];
+  if (chosenTab === undefined) return null;
   return (
     <>
       <div class="tab-strip">
@@ -37,7 +37,7 @@ export function Tabs({
               key={tab.name}
               type="button"
               role="tab"
-              aria-selected={tab === chosen}
+              aria-selected={tab === chosenTab}
               onClick={() => setParameters({ [parameter]: tab === tabs[0] ? undefined : tab.name })}
             >
               {tab.title}
@@ -47,13 +47,13 @@ export function Tabs({
         {aside}
       </div>
       <div
-        key={chosen.name}
-        class={`tab-panel tab-${chosen.name}`}
+        key={chosenTab.name}
+        class={`tab-panel tab-${chosenTab.name}`}
         role="tabpanel"
-        aria-label={chosen.title}
+        aria-label={chosenTab.title}
         tabIndex={0}
       >
-        {chosen.content()}
+        {chosenTab.content()}
       </div>
     </>
   );

@@ -35,17 +35,17 @@ export function Compare({
       </p>
       <div class="sides">
         {(["left", "right"] as const).map((side) => {
-          const shown = { left, right }[side];
+          const shownPath = { left, right }[side];
           const sideRows = diagramRows(rows, side);
           const head = (
             <h2>
-              <Data text={shown.details?.finding?.sentence ?? describeKind(shown.path)} />
+              <Data text={shownPath.details?.finding?.sentence ?? describeKind(shownPath.path)} />
             </h2>
           );
           return (
             <Steps
               key={side}
-              board={storyboardOf(shown)}
+              board={storyboardOf(shownPath)}
               rows={sideRows}
               step={lastStepUpTo(rows, at, side)}
               chooseRow={choose}

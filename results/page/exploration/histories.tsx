@@ -25,8 +25,8 @@ export function Histories({ histories }: { readonly histories: readonly KeptHist
             </tr>
           </thead>
           <tbody>
-            {events.map(({ process, type, f, value, zxid, server }, at) => (
-              <tr key={at}>
+            {events.map(({ process, type, f, value, zxid, server }, index) => (
+              <tr key={index}>
                 <td>{process}</td>
                 <td>{type}</td>
                 <td>{f}</td>

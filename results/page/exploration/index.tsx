@@ -65,10 +65,10 @@ function Details(props: DetailsProps): ComponentChild {
   const { entry } = listing;
   const { result, histories = [] } = exploration;
   const paths = useMemo(() => allPathsIn(exploration), [exploration]);
-  const shown = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
+  const shownPath = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
   const alternatives = useAlternatives(
     entry.id,
-    paths.filter((path) => path !== shown),
+    paths.filter((path) => path !== shownPath),
   );
   const verdicts = result.verdicts.length > 0 && {
     name: "verdicts",
@@ -76,25 +76,25 @@ function Details(props: DetailsProps): ComponentChild {
     content: () => <VerdictSection verdicts={result.verdicts} />,
   };
   // A simulation that found nothing keeps one walk as an example. The verdicts then come before that path.
-  const isSample = shown?.path.kind === "walk";
+  const isSample = shownPath?.path.kind === "walk";
   return (
     <>
-      {shown === undefined || isSample ? (
+      {shownPath === undefined || isSample ? (
         <EntryHead entry={entry}>
           <span>{count(result.distinct)} distinct states</span>
         </EntryHead>
       ) : (
-        <PathHead entry={entry} exploration={exploration} shown={shown} paths={paths} />
+        <PathHead entry={entry} exploration={exploration} shown={shownPath} paths={paths} />
       )}
       <Tabs
         parameters={parameters}
-        aside={<Cause exploration={exploration} shown={shown} />}
+        aside={<Cause exploration={exploration} shown={shownPath} />}
         tabs={[
           isSample && verdicts,
-          shown !== undefined && {
+          shownPath !== undefined && {
             name: "path",
-            title: pathTitle(shown),
-            content: () => <Found key={shown.path.property} {...props} shown={shown} />,
+            title: pathTitle(shownPath),
+            content: () => <Found key={shownPath.path.property} {...props} shown={shownPath} />,
           },
           !isSample && verdicts,
           histories.length > 0 && {
@@ -103,16 +103,18 @@ function Details(props: DetailsProps): ComponentChild {
             content: () => <Histories histories={histories} />,
           },
           { name: "coverage", title: "Bounds and coverage", content: () => <BoundsAndCoverage {...props} /> },
-          shown !== undefined &&
+          shownPath !== undefined &&
             alternatives.length > 0 && {
               name: "compare",
               title: "Compare",
-              content: () => <CompareTab shown={shown} alternatives={alternatives} parameters={parameters} />,
+              content: () => (
+                <CompareTab shown={shownPath} alternatives={alternatives} parameters={parameters} />
+              ),
             },
           {
             name: "again",
             title: "Repeat and save",
-            content: () => <RepeatAndSave {...props} shown={shown} />,
+            content: () => <RepeatAndSave {...props} shown={shownPath} />,
           },
         ]}
       />
@@ -195,8 +197,8 @@ function PathHead({
               setParameters({ property: currentTarget.value, step: undefined, with: undefined })
             }
           >
-            {paths.map((each) => (
-              <option key={each.path.property}>{each.path.property}</option>
+            {paths.map((path) => (
+              <option key={path.path.property}>{path.path.property}</option>
             ))}
           </select>
         )}
@@ -237,10 +239,10 @@ interface Alternative {
 function useAlternatives(id: string, ownPaths: readonly ShownPath[]): readonly Alternative[] {
   const index = useLoaded(() => store.index(), []);
   const entries = index.state === "loaded" ? index.value.entries : [];
-  const own = ownPaths.map((shown) => ({
-    key: `.${shown.path.property}`,
-    title: `${shown.path.property} of this exploration`,
-    load: async () => shown,
+  const own = ownPaths.map((shownPath) => ({
+    key: `.${shownPath.path.property}`,
+    title: `${shownPath.path.property} of this exploration`,
+    load: async () => shownPath,
   }));
   const stored = entries
     .filter((entry) => entry.id !== id && hasPath(entry))

@@ -25,14 +25,14 @@ export function Explore({ path, parameters }: ViewProps): ComponentChild {
     <Show loaded={models} what="the models">
       {(offered) => {
         if (path === "") return <ModelList offered={offered} />;
-        const chosen = offered.find(({ name }) => name === path);
-        if (chosen === undefined)
+        const chosenOption = offered.find(({ name }) => name === path);
+        if (chosenOption === undefined)
           return (
             <Problem title={`The model ${path} is not part of zabcheck, so this page cannot run it.`}>
               <a href="#/explore">Choose another model.</a>
             </Problem>
           );
-        return <ByHand offered={chosen} walk={walkOf(path, parameters)} parameters={parameters} />;
+        return <ByHand offered={chosenOption} walk={walkOf(path, parameters)} parameters={parameters} />;
       }}
     </Show>
   );
@@ -52,7 +52,7 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
   const settings = Object.fromEntries(
     ["hide", "watch", "pane"].map((name) => [name, parameters.get(name) ?? undefined]),
   );
-  const left = usePathsLeft(walk);
+  const abandonedPaths = useAbandonedPaths(walk);
   const found = walked.state === "loaded" ? walked.value : undefined;
   const finding = found?.described.details.finding;
   const variant = offered.variants.find(({ name }) => name === walk.variant);
@@ -86,10 +86,10 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
             title: "Parameters and seeded defects",
             content: () => <Choice offered={offered} walk={walk} />,
           },
-          left.length > 0 && {
+          abandonedPaths.length > 0 && {
             name: "left",
             title: "Paths that you left",
-            content: () => <Branches paths={left} settings={settings} />,
+            content: () => <Branches paths={abandonedPaths} settings={settings} />,
           },
           {
             name: "save",
@@ -278,24 +278,24 @@ function InitialStateChoice({
   );
 }
 
-const pathsLeftMax = 9;
+const abandonedPathsMax = 9;
 
 /** Remembers the paths that the reader has left, so that nothing that was found gets lost. */
-function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
+function useAbandonedPaths(walk: ChosenPath): readonly ChosenPath[] {
   const last = useRef(walk);
-  const [left, setLeft] = useState<readonly ChosenPath[]>([]);
+  const [abandonedPaths, setAbandonedPaths] = useState<readonly ChosenPath[]>([]);
   const key = JSON.stringify(walk);
   useEffect(() => {
     const before = last.current;
     last.current = walk;
     const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
     if (isPrefix) return;
-    setLeft((abandoned) => {
-      const others = abandoned.filter((path) => JSON.stringify(path) !== JSON.stringify(before));
-      return [before, ...others].slice(0, pathsLeftMax);
+    setAbandonedPaths((abandoned) => {
+      const otherPaths = abandoned.filter((path) => JSON.stringify(path) !== JSON.stringify(before));
+      return [before, ...otherPaths].slice(0, abandonedPathsMax);
     });
   }, [key]);
-  return left.filter((each) => JSON.stringify(each) !== key);
+  return abandonedPaths.filter((path) => JSON.stringify(path) !== key);
 }
 
 function Branches({
@@ -308,10 +308,10 @@ function Branches({
   return (
     <section>
       <ul class="branches">
-        {paths.map((each) => (
-          <li key={JSON.stringify(each)}>
-            <a href={hrefOfWalk(each, settings)}>
-              {each.steps.length} steps, the last one <Data text={each.steps.at(-1) ?? ""} max={80} />
+        {paths.map((path) => (
+          <li key={JSON.stringify(path)}>
+            <a href={hrefOfWalk(path, settings)}>
+              {path.steps.length} steps, the last one <Data text={path.steps.at(-1) ?? ""} max={80} />
             </a>
           </li>
         ))}

@@ -42,9 +42,9 @@ const secondWidth = barWidth + 1;
 
 /** A bar for each of the last seconds: answers, with the unsuccessful ones on top. */
 function Rate({ progress: { perSecond } }: { readonly progress: RunSoFar }): ComponentChild {
-  const shown = perSecond.slice(-secondsShown);
+  const shownSeconds = perSecond.slice(-secondsShown);
   const sum = ({ ok, fail, info }: Second): number => ok + fail + info;
-  const most = Math.max(1, ...shown.map(sum));
+  const most = Math.max(1, ...shownSeconds.map(sum));
   const y = (n: number): number => (height * n) / most;
   return (
     <svg
@@ -52,7 +52,7 @@ function Rate({ progress: { perSecond } }: { readonly progress: RunSoFar }): Com
       role="img"
       aria-label="answers in each second"
     >
-      {shown.map((second, x) => (
+      {shownSeconds.map((second, x) => (
         <g key={second.at}>
           <title>
             second {second.at}: {second.ok} ok, {second.fail} fail, {second.info} info

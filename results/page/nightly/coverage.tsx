@@ -43,7 +43,7 @@ function Effects({ cells }: { readonly cells: readonly CoverageCell[] }): Compon
                 {faults.map((fault) => (
                   <Effect
                     key={fault}
-                    cell={cells.find((each) => each.workload === workload && each.fault === fault)}
+                    cell={cells.find((cell) => cell.workload === workload && cell.fault === fault)}
                   />
                 ))}
               </tr>
@@ -103,13 +103,13 @@ function Experiences({ figures }: { readonly figures: readonly CoverageFigures[]
             </tr>
           </thead>
           <tbody>
-            {figures.map((each) => (
-              <tr key={`${each.workload} ${each.where}`}>
-                <td class="short">{each.workload}</td>
-                <td class="short">{each.where}</td>
+            {figures.map((figures) => (
+              <tr key={`${figures.workload} ${figures.where}`}>
+                <td class="short">{figures.workload}</td>
+                <td class="short">{figures.where}</td>
                 {columns.map(([title, of]) => (
                   <td key={title} class="number">
-                    {count(of(each))}
+                    {count(of(figures))}
                   </td>
                 ))}
               </tr>

@@ -34,9 +34,9 @@ export interface Matrix {
 /** Arranges a nightly run's jobs: first runs, then explorations, then reproductions. */
 export function matricesOf(
   jobs: readonly ShownJob[],
-  earlier: readonly EarlierNightlyRun[],
+  earlierRuns: readonly EarlierNightlyRun[],
 ): readonly Matrix[] {
-  const cells = cellsOf(jobs, earlier);
+  const cells = cellsOf(jobs, earlierRuns);
   const kinds = ["run", "exploration", "reproduction"] as const;
   return kinds.map((kind) => matrixOf(kind, cells)).filter(({ rows }) => rows.length > 0);
 }
@@ -44,9 +44,9 @@ export function matricesOf(
 /** The cells by their keys. */
 function cellsOf(
   jobs: readonly ShownJob[],
-  earlier: readonly EarlierNightlyRun[],
+  earlierRuns: readonly EarlierNightlyRun[],
 ): ReadonlyMap<string, Cell> {
-  const past = earlier.map(({ entry, summary }) => ({
+  const past = earlierRuns.map(({ entry, summary }) => ({
     nightlyRun: entry,
     jobsByKey: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
   }));

@@ -27,7 +27,7 @@ export function Matrices({
 }): ComponentChild {
   return matricesOf(jobs, earlier).map((matrix) => {
     const cells = matrix.rows.flatMap(({ cells }) => cells);
-    const shown = cells.find((cell) => cell?.key === chosen);
+    const shownCell = cells.find((cell) => cell?.key === chosen);
     return (
       <section key={matrix.kind} id={`matrix-${matrix.kind}`}>
         <h2>{titles[matrix.kind]}</h2>
@@ -39,7 +39,7 @@ export function Matrices({
             the newest on the right. The higher a bar, the worse.
           </p>
         )}
-        {shown === undefined ? null : <CellDetails cell={shown} listing={listing} />}
+        {shownCell === undefined ? null : <CellDetails cell={shownCell} listing={listing} />}
       </section>
     );
   });

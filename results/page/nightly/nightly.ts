@@ -50,13 +50,13 @@ async function loadJournal(
   { id, startedAt }: Entry,
   earlier: readonly EarlierNightlyRun[],
 ): Promise<ShownNightlyRun> {
-  const [planned, journal] = await Promise.all([
+  const [plannedRun, journal] = await Promise.all([
     store.json<PlannedNightlyRun>(id, "nightly.json"),
     store.text(id, "journal.jsonl"),
   ]);
   const { results, underWay, starts } = stateOfNightlyRun(journalLines(journal));
   const before = nightlyRunBefore(earlier.map(({ summary }) => summary));
-  const jobs = planned.jobs.map(({ id, topic }): ShownJob => {
+  const jobs = plannedRun.jobs.map(({ id, topic }): ShownJob => {
     const result = results.get(id);
     if (result === undefined) {
       return { id, topic, state: underWay.has(id) ? "running" : "waiting", result: null };
@@ -64,12 +64,12 @@ async function loadJournal(
     return { id, topic, state: "done", result: { id, topic, ...result, starts: starts.get(id) ?? 0 } };
   });
   return {
-    failures: failuresOf(planned.jobs, results, startedAt, before, "ended early"),
+    failures: failuresOf(plannedRun.jobs, results, startedAt, before, "ended early"),
     // A failure is gone only when all of its jobs have looked for it.
     gone: [],
     comparedWith: before?.startedAt ?? null,
-    seed: planned.seed,
-    zabcheck: planned.zabcheck,
+    seed: plannedRun.seed,
+    zabcheck: plannedRun.zabcheck,
     jobs,
     summary: null,
     earlier,

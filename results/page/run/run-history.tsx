@@ -93,7 +93,7 @@ export function RunHistory({
             verdict={verdict}
             history={history}
             numbers={marked}
-            faults={shades.filter(({ from }) => focus !== undefined && from <= focus.at)}
+            faults={shades.filter(({ from }) => focus !== undefined && from <= focus.timeNs)}
             isHeadline={verdict === fromTheWorst(verdicts)[0]}
           />
         )}

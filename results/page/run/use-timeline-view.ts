@@ -77,7 +77,7 @@ export function useTimelineView(run: RunProps): RunView {
     clients,
     lanes,
     search,
-    found: search.found,
+    searchHits: search.searchHits,
     servers,
     messages: servers.messages,
     bands,

@@ -16,16 +16,16 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
   const index = useLoaded(() => store.index(), [], "");
   return (
     <Show loaded={index} what="the list of results">
-      {(found) => (
+      {(index) => (
         <>
-          <Head headline={summaryOf(found)}>
-            <Data text={`The results in ${found.folder}`} />
+          <Head headline={summaryOf(index)}>
+            <Data text={`The results in ${index.folder}`} />
           </Head>
-          {found.entries.length === 0 ? (
+          {index.entries.length === 0 ? (
             <FirstSteps />
           ) : (
             <List
-              entries={found.entries}
+              entries={index.entries}
               filter={{
                 kind: parameters.get("kind") ?? "",
                 verdict: parameters.get("verdict") ?? "",
@@ -70,7 +70,7 @@ function List({
 }): ComponentChild {
   const [isWhole, setWhole] = useState(false);
   const found = entries.filter((entry) => matches(entry, filter));
-  const shown = isWhole ? found : found.slice(0, linesMax);
+  const shownEntries = isWhole ? found : found.slice(0, linesMax);
   return (
     <>
       <Filters entries={entries} filter={filter} />
@@ -87,15 +87,15 @@ function List({
             </tr>
           </thead>
           <tbody>
-            {shown.map((entry) => (
+            {shownEntries.map((entry) => (
               <Line key={entry.id} entry={entry} />
             ))}
           </tbody>
         </table>
       </section>
-      {shown.length === found.length ? null : (
+      {shownEntries.length === found.length ? null : (
         <button type="button" onClick={() => setWhole(true)}>
-          Show {found.length - shown.length} more
+          Show {found.length - shownEntries.length} more
         </button>
       )}
     </>

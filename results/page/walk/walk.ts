@@ -69,70 +69,70 @@ export interface WalkResult {
 const soughtStatesMax = 150_000;
 
 /** Walks along a path. Throws InputError if there is no such model. */
-export function walk(chosen: ChosenPath, at: number): WalkResult {
-  const model = modelOf(chosen);
-  const { initial, steps } = follow(model, chosen);
+export function walk(chosenPath: ChosenPath, at: number): WalkResult {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = follow(model, chosenPath);
   const path = pathOf(model, initial, steps);
   const here = steps[Math.min(at, steps.length) - 1]?.state ?? initial;
   return {
     described: describePath(model, path),
     next: nextSteps(model, here).map((step) => describeNext(model, here, step)),
     initials: model.initial.length,
-    impossible: chosen.steps.slice(steps.length),
+    impossible: chosenPath.steps.slice(steps.length),
     // The text of the model's functions is not the same in a browser.
     trace: { ...traceOf(model, null, path), signature: "" },
   };
 }
 
 /** A path, extended by a random walk. */
-export function wander(chosen: ChosenPath, seed: number, length: number): readonly string[] {
-  const model = modelOf(chosen);
-  const { initial, steps } = follow(model, chosen);
+export function wander(chosenPath: ChosenPath, seed: number, length: number): readonly string[] {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = follow(model, chosenPath);
   const start = { ...model, initial: [steps.at(-1)?.state ?? initial] };
   const [path] = walksOf(start, { count: 1, seed, depthMax: length });
   const more = path?.steps.map(({ action, parameters }) => showCall(action, parameters)) ?? [];
-  return [...chosen.steps.slice(0, steps.length), ...more];
+  return [...chosenPath.steps.slice(0, steps.length), ...more];
 }
 
 /**
  * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a
  * property. Undefined if none of the states searched does.
  */
-export function seek(chosen: ChosenPath, property: string): readonly string[] | undefined {
-  const model = modelOf(chosen);
-  const { initial, steps } = follow(model, chosen);
+export function seek(chosenPath: ChosenPath, property: string): readonly string[] | undefined {
+  const model = modelOf(chosenPath);
+  const { initial, steps } = follow(model, chosenPath);
   const isFound = targetPredicate(model, property);
   const start = steps.at(-1)?.state ?? initial;
   const seen = new Set([stateKey(start)]);
   // A breadth-first search. The loop also visits what it appends to the queue.
-  const queue: Reached[] = [{ state: start }];
-  for (const reached of queue) {
-    for (const step of nextSteps(model, reached.state)) {
-      if (isFound(reached.state, step)) return [...steps, ...stepsTo(reached), step].map(callOf);
+  const queue: ReachedState[] = [{ state: start }];
+  for (const reachedState of queue) {
+    for (const step of nextSteps(model, reachedState.state)) {
+      if (isFound(reachedState.state, step)) return [...steps, ...stepsTo(reachedState), step].map(callOf);
       const key = stateKey(step.state);
       if (seen.has(key) || model.constraint?.(step.state as Now<unknown>) === false) continue;
       if (seen.size >= soughtStatesMax) return undefined;
       seen.add(key);
-      queue.push({ state: step.state, via: { step, from: reached } });
+      queue.push({ state: step.state, via: { step, from: reachedState } });
     }
   }
   return undefined;
 }
 
-interface Reached {
+interface ReachedState {
   readonly state: unknown;
   /** Absent at the start of the search. */
-  readonly via?: { readonly step: PathStep; readonly from: Reached };
+  readonly via?: { readonly step: PathStep; readonly from: ReachedState };
 }
 
-function stepsTo(reached: Reached): readonly PathStep[] {
+function stepsTo(reachedState: ReachedState): readonly PathStep[] {
   const steps: PathStep[] = [];
-  for (let { via } = reached; via !== undefined; via = via.from.via) steps.push(via.step);
+  for (let { via } = reachedState; via !== undefined; via = via.from.via) steps.push(via.step);
   return steps.reverse();
 }
 
 function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unknown> {
-  const definition = models.find((each) => each.name === name);
+  const definition = models.find((definition) => definition.name === name);
   if (definition === undefined)
     throw new InputError(
       `The model ${name} is not part of zabcheck, so this page cannot run it.`,
@@ -143,13 +143,15 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
 }
 
 /** Parameters come from the page's URL as strings. This gives them the types that the model declares. */
-function typedParameters({ parameters: declared }: ModelDefinition, given: Parameters): Parameters {
+function typedParameters({ parameters: declared }: ModelDefinition, givenParameters: Parameters): Parameters {
   const typed = (name: string, value: Parameters[string]): Parameters[string] => {
     const kind = declared[name]?.kind;
     if (kind === "integer") return Number(value);
     return kind === "flag" ? String(value) === "true" : String(value);
   };
-  return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, typed(name, value)]));
+  return Object.fromEntries(
+    Object.entries(givenParameters).map(([name, value]) => [name, typed(name, value)]),
+  );
 }
 
 /** The choices: the models with their parameters and seeded defects. */
@@ -187,7 +189,7 @@ function follow(
   const initial = model.initial[number] ?? model.initial[0];
   const steps: PathStep[] = [];
   for (const call of calls) {
-    const step = nextSteps(model, steps.at(-1)?.state ?? initial).find((each) => callOf(each) === call);
+    const step = nextSteps(model, steps.at(-1)?.state ?? initial).find((step) => callOf(step) === call);
     if (step === undefined) break;
     steps.push(step);
   }
@@ -231,10 +233,10 @@ function violatedBy(
   const old = before as Now<unknown>;
   const now = state as Now<unknown>;
   const states = (model.invariants ?? []).filter(
-    (each) => evaluateInvariant(each, now) === false && evaluateInvariant(each, old) !== false,
+    (invariant) => evaluateInvariant(invariant, now) === false && evaluateInvariant(invariant, old) !== false,
   );
   const steps = (model.stepProperties ?? []).filter(
-    (each) => evaluateStepProperty(each, old, now, { action: action.name, parameters }) === false,
+    (property) => evaluateStepProperty(property, old, now, { action: action.name, parameters }) === false,
   );
   return [...states, ...steps].map(({ name }) => name);
 }

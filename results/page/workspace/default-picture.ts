@@ -22,15 +22,15 @@ const indexedEntry = /^(\w+)\[([^\]]+)\](.+)?$/;
 
 function pictureOf(state: Iterable<Entry>, isShown: (variable: string) => boolean): Picture {
   const byOwner = new Map<string, Entry[]>();
-  const shared: Entry[] = [];
+  const sharedEntries: Entry[] = [];
   for (const [entry, value] of state) {
     const [, variable = entry, owner, secondIndex] = indexedEntry.exec(entry) ?? [];
     if (secondIndex !== undefined || !isShown(variable)) continue;
-    if (owner === undefined) shared.push([variable, value]);
+    if (owner === undefined) sharedEntries.push([variable, value]);
     else byOwner.set(owner, [...(byOwner.get(owner) ?? []), [variable, value]]);
   }
   const parts = [...byOwner].map(([owner, entries]) => partOf(owner, entries));
-  if (shared.length > 0) parts.push(partOf(parts.length === 0 ? "state" : "shared", shared));
+  if (sharedEntries.length > 0) parts.push(partOf(parts.length === 0 ? "state" : "shared", sharedEntries));
   return parts;
 }
 
@@ -49,13 +49,15 @@ function partOf(name: string, entries: readonly Entry[]): PicturePart {
   );
   const role = name === "shared" || state === undefined ? undefined : plain(state[1]);
   const tone = tones.find(([, form]) => form.test(role ?? ""))?.[0];
-  const others = entries.filter((entry) => role === undefined || entry !== state);
+  const otherEntries = entries.filter((entry) => role === undefined || entry !== state);
   return {
     name,
     ...(role === undefined ? {} : { role }),
     ...(tone === undefined ? {} : { tone }),
-    facts: others.flatMap(([label, value]) => (elementsOf(value) ? [] : [`${label} = ${plain(value)}`])),
-    rows: others.flatMap(([label, value]) => {
+    facts: otherEntries.flatMap(([label, value]) =>
+      elementsOf(value) ? [] : [`${label} = ${plain(value)}`],
+    ),
+    rows: otherEntries.flatMap(([label, value]) => {
       const elements = elementsOf(value) ?? [];
       return elements.length === 0 ? [] : [{ label, items: elements.map((each) => ({ text: plain(each) })) }];
     }),

@@ -67,7 +67,7 @@ function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, top
   const height = tops.at(-1) ?? 0;
   const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
   const middles = new Map(
-    rows.flatMap((row, at) => ("step" in row ? [[row.step, (tops[at]! + tops[at + 1]!) / 2]] : [])),
+    rows.flatMap((row, index) => ("step" in row ? [[row.step, (tops[index]! + tops[index + 1]!) / 2]] : [])),
   );
   const y = (wanted: number): number => middles.get(wanted) ?? height;
 
@@ -82,7 +82,7 @@ function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, top
   );
 
   const events = steps.map(({ lane }, index) => ({ x: x(lane), y: y(index + 1) }));
-  const messages = bundled(arrows).map((arrow) => ({ ...arrow, ...segmentOf(arrow, x, y, height) }));
+  const messages = bundleArrows(arrows).map((arrow) => ({ ...arrow, ...segmentOf(arrow, x, y, height) }));
   const labels = placeLabels(
     messages.filter((each) => !isPlainReply(each, arrows)),
     [...events, ...epochs],
@@ -121,14 +121,14 @@ const arrowhead = (
 
 function Lanes({ board: { lanes, frames }, layout: { x, y, partAt }, step }: LayerProps): ComponentChild {
   return lanes.flatMap((lane) =>
-    frames.map((_, at) => (
+    frames.map((_, index) => (
       <line
-        key={`${lane} ${at}`}
-        class={`lane tone-${partAt(at, lane)?.tone ?? "none"} ${at > step ? "later" : ""}`}
+        key={`${lane} ${index}`}
+        class={`lane tone-${partAt(index, lane)?.tone ?? "none"} ${index > step ? "later" : ""}`}
         x1={x(lane)}
         x2={x(lane)}
-        y1={at === 0 ? 0 : y(at)}
-        y2={y(at + 1) + 0.5}
+        y1={index === 0 ? 0 : y(index)}
+        y2={y(index + 1) + 0.5}
       />
     )),
   );
@@ -238,21 +238,21 @@ function isPlainReply(
   return (
     !lost &&
     taken === sent &&
-    arrows.some((each) => each.from === to && each.to === from && each.taken === sent)
+    arrows.some((arrow) => arrow.from === to && arrow.to === from && arrow.taken === sent)
   );
 }
 
 type Bundle = MessageArrow & { readonly count: number };
 
 /** Messages that take the same way at the same time are one arrow. */
-function bundled(arrows: readonly MessageArrow[]): readonly Bundle[] {
+function bundleArrows(arrows: readonly MessageArrow[]): readonly Bundle[] {
   const groups = Map.groupBy(arrows, ({ from, to, sent, taken, lost }) =>
     JSON.stringify([from, to, sent, taken, lost]),
   );
-  return [...groups.values()].map((same) => ({
-    ...same[0]!,
-    text: same.map(({ text }) => text).join("; "),
-    count: same.length,
+  return [...groups.values()].map((sameArrows) => ({
+    ...sameArrows[0]!,
+    text: sameArrows.map(({ text }) => text).join("; "),
+    count: sameArrows.length,
   }));
 }
 

@@ -53,12 +53,12 @@ export function Expression({
       <button type="submit">Evaluate</button>
       {values.length === 0 ? null : (
         <ol start={0}>
-          {values.map((value, at) =>
+          {values.map((value, index) =>
             // Show the value only when it changes.
-            at > 0 && value === values[at - 1] ? null : (
-              <li key={at} class={isCurrent(values, at, step) ? "now" : ""}>
-                <button type="button" onClick={() => choose(at)}>
-                  {at}
+            index > 0 && value === values[index - 1] ? null : (
+              <li key={index} class={isCurrent(values, index, step) ? "now" : ""}>
+                <button type="button" onClick={() => choose(index)}>
+                  {index}
                 </button>{" "}
                 <Data text={value} />
               </li>

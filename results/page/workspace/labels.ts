@@ -7,7 +7,7 @@ export interface LineSegment {
 }
 
 /** An arrow that stands for `count` messages. */
-type Labelled = LineSegment & { readonly text: string; readonly count: number };
+type LabelledArrow = LineSegment & { readonly text: string; readonly count: number };
 
 /** The label of a message, and its place. */
 export interface Label<M> {
@@ -34,23 +34,24 @@ const offsetsY = [-8, 8];
 /**
  * Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it.
  */
-const places = [0.62, 0.5, 0.75, 0.38, 0.85, 0.25, 0.15];
+const labelPositions = [0.62, 0.5, 0.75, 0.38, 0.85, 0.25, 0.15];
 
 /**
  * Puts a label on each arrow so that it covers no other label, no mark and no lane. An arrow without such a
  * place gets a shorter label, or none; its title still says what it is.
  */
-export function placeLabels<M extends Labelled>(
+export function placeLabels<M extends LabelledArrow>(
   messages: readonly M[],
   marks: readonly { readonly x: number; readonly y: number }[],
   lanes: readonly number[],
   width: number,
 ): readonly Label<M>[] {
-  const taken: Box[] = [
+  const takenBoxes: Box[] = [
     ...marks.map(({ x, y }) => ({ x, y, width: markSize, height: markSize })),
     ...lanes.map((x) => ({ x, y: 0, width: laneWidth, height: Infinity })),
   ];
-  const isFree = (box: Box): boolean => isInside(box, width) && taken.every((other) => areApart(box, other));
+  const isFree = (box: Box): boolean =>
+    isInside(box, width) && takenBoxes.every((other) => areApart(box, other));
   return messages.flatMap((message) => {
     for (const text of textsOf(message)) {
       const size = { width: text.length * characterWidth + 2, height: lineHeight };
@@ -58,7 +59,7 @@ export function placeLabels<M extends Labelled>(
         .map((point) => ({ ...point, ...size }))
         .find(isFree);
       if (box === undefined) continue;
-      taken.push(box);
+      takenBoxes.push(box);
       return [{ message, text, box }];
     }
     return [];
@@ -70,10 +71,11 @@ function candidatePoints(
   { x1, y1, x2, y2 }: LineSegment,
   lanes: readonly number[],
 ): readonly Pick<Box, "x" | "y">[] {
-  // A wide label fits only midway between two lanes. Like `places`, these are shares of the arrow's length.
-  const midways = lanes.slice(1).map((x, at) => (lanes[at]! + x) / 2);
+  // A wide label fits only midway between two lanes. Like `labelPositions`, these are shares of the arrow's
+  // length.
+  const midways = lanes.slice(1).map((x, index) => (lanes[index]! + x) / 2);
   const between = midways.map((x) => (x - x1) / (x2 - x1)).filter((share) => share > 0 && share < 1);
-  return [...between.toReversed(), ...places].flatMap((share) =>
+  return [...between.toReversed(), ...labelPositions].flatMap((share) =>
     offsetsY.map((offset) => ({ x: x1 + (x2 - x1) * share, y: y1 + (y2 - y1) * share + offset })),
   );
 }
@@ -88,7 +90,7 @@ function areApart(a: Box, b: Box): boolean {
 }
 
 /** "PROPOSAL 1:2", then "PROPOSAL". A bundle says how many more it has: "DIFF +3". */
-function textsOf({ text, count }: Labelled): readonly string[] {
+function textsOf({ text, count }: LabelledArrow): readonly string[] {
   const [, type = "", zxid] = /^([^\s,(;]{0,24})( \d+:\d+)?/.exec(text) ?? [];
   if (count > 1) return [`${type} +${count - 1}`];
   return zxid === undefined ? [type] : [type + zxid, type];

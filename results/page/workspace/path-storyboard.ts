@@ -3,11 +3,11 @@ import { defaultPictures } from "./default-picture.ts";
 import { explainedAt, type ShownPath, wordsAt } from "./path.ts";
 
 /** A model's path as the workspace draws it. A model without pictures shows its variables. */
-export function storyboardOf(shown: ShownPath): Storyboard {
-  const { path, details, spaceTime } = shown;
+export function storyboardOf(shownPath: ShownPath): Storyboard {
+  const { path, details, spaceTime } = shownPath;
   const frames = (details?.pictures ?? defaultPictures(path)).map((picture, step) => ({
-    text: explainedAt(shown, step),
-    title: wordsAt(shown, step),
+    text: explainedAt(shownPath, step),
+    title: wordsAt(shownPath, step),
     lane: path.steps[step - 1]?.actor ?? "",
     isFault: path.steps[step - 1]?.fault === true,
     picture,

@@ -101,17 +101,17 @@ export function variableOf(entry: string): string {
 
 /** A step in the model's words, or its name with its parameters. */
 export function wordsAt({ path, words }: ShownPath, step: number): string {
-  const taken = path.steps[step - 1];
-  if (taken === undefined) return "The initial state";
-  return words[step - 1] ?? showCall(taken.action, taken.parameters);
+  const takenStep = path.steps[step - 1];
+  if (takenStep === undefined) return "The initial state";
+  return words[step - 1] ?? showCall(takenStep.action, takenStep.parameters);
 }
 
 /** What a step does, for readers who do not know the model; its words if there is no explanation. */
-export function explainedAt(shown: ShownPath, step: number): string {
+export function explainedAt(shownPath: ShownPath, step: number): string {
   return (
-    shown.details?.steps[step - 1]?.explanation ??
-    shown.words[step - 1] ??
-    withoutNotation(wordsAt(shown, step))
+    shownPath.details?.steps[step - 1]?.explanation ??
+    shownPath.words[step - 1] ??
+    withoutNotation(wordsAt(shownPath, step))
   );
 }
 

@@ -24,12 +24,14 @@ export function Properties({
 }): ComponentChild {
   const properties = shown.details?.properties ?? [];
   const first = properties.filter(
-    (each) => each.name === shown.path.property || (isSafetyProperty(each) && each.values[step] === false),
+    (property) =>
+      property.name === shown.path.property ||
+      (isSafetyProperty(property) && property.values[step] === false),
   );
-  const others = properties.filter((each) => !first.includes(each));
+  const otherProperties = properties.filter((property) => !first.includes(property));
   return (
     <div class="properties">
-      {[...first, ...others].map((each) => (
+      {[...first, ...otherProperties].map((each) => (
         <Property key={each.name} property={each} step={step} />
       ))}
     </div>

@@ -64,18 +64,21 @@ const laneWidth = 130;
 const wordsMax = 110;
 
 /** The diagram as a file of its own. It is rendered into the page for a moment, to learn its styles. */
-function renderSvg(shown: ShownPath): string {
-  const rows = rowsOf(shown);
+function renderSvg(shownPath: ShownPath): string {
+  const rows = rowsOf(shownPath);
   const tops = Array.from({ length: rows.length + 1 }, (_, row) => headHeight + rowHeight * row);
-  const geometry = { width: laneWidth * Math.max(1, shown.spaceTime.lanes.length), tops };
+  const geometry = { width: laneWidth * Math.max(1, shownPath.spaceTime.lanes.length), tops };
   const container = document.createElement("div");
   container.className = "measured";
   document.body.append(container);
   try {
-    const last = shown.path.steps.length;
-    render(<Diagram board={storyboardOf(shown)} rows={rows} step={last} geometry={geometry} />, container);
+    const last = shownPath.path.steps.length;
+    render(
+      <Diagram board={storyboardOf(shownPath)} rows={rows} step={last} geometry={geometry} />,
+      container,
+    );
     const picture = container.querySelector("svg")!;
-    addCaptions(picture, shown, geometry);
+    addCaptions(picture, shownPath, geometry);
     inlineStyles(picture);
     return new XMLSerializer().serializeToString(picture);
   } finally {
@@ -85,7 +88,7 @@ function renderSvg(shown: ShownPath): string {
 }
 
 /** Names the lanes, and widens the picture to the left, for the steps in words. */
-function addCaptions(picture: SVGElement, shown: ShownPath, { width, tops }: Geometry): void {
+function addCaptions(picture: SVGElement, shownPath: ShownPath, { width, tops }: Geometry): void {
   const whole = { x: -wordsWidth, y: 0, width: wordsWidth + width, height: tops.at(-1)! };
   picture.setAttribute("viewBox", `${whole.x} ${whole.y} ${whole.width} ${whole.height}`);
   picture.setAttribute("width", String(whole.width));
@@ -101,10 +104,10 @@ function addCaptions(picture: SVGElement, shown: ShownPath, { width, tops }: Geo
     element.textContent = visible(cut(text, wordsMax));
     picture.append(element);
   };
-  for (const [index, lane] of shown.spaceTime.lanes.entries())
+  for (const [index, lane] of shownPath.spaceTime.lanes.entries())
     addText(lane, laneWidth * (index + 0.5), headHeight / 2);
-  for (const [index, row] of rowsOf(shown).entries())
-    addText(captionOf(shown, row), whole.x, tops[index]! + rowHeight / 2);
+  for (const [index, row] of rowsOf(shownPath).entries())
+    addText(captionOf(shownPath, row), whole.x, tops[index]! + rowHeight / 2);
 }
 
 function svgElement(name: string, attributes: { readonly [name: string]: string | number }): SVGElement {
@@ -135,7 +138,7 @@ function inlineStyles(picture: SVGElement): void {
   }
 }
 
-function captionOf(shown: ShownPath, row: DiagramRow): string {
-  if ("step" in row) return `${row.step}. ${explainedAt(shown, row.step)}`;
+function captionOf(shownPath: ShownPath, row: DiagramRow): string {
+  if ("step" in row) return `${row.step}. ${explainedAt(shownPath, row.step)}`;
   return "remark" in row ? row.remark : "";
 }

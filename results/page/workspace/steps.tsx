@@ -167,10 +167,10 @@ function Legend({
   const parts = pictures.flat().filter(({ name, tone }) => lanes.includes(name) && tone !== undefined);
   return (
     <p class="legend">
-      {[...Map.groupBy(parts, ({ tone }) => tone)].map(([tone, same]) => (
+      {[...Map.groupBy(parts, ({ tone }) => tone)].map(([tone, sameParts]) => (
         <span key={tone}>
           <i class={`tone-${tone}`} />
-          {visible([...new Set(same.map(({ role }) => role))].join(", "))}
+          {visible([...new Set(sameParts.map(({ role }) => role))].join(", "))}
         </span>
       ))}
       {parts.some(({ epoch = 0 }) => epoch > 0) ? <span>① a new epoch</span> : null}

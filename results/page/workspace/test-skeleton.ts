@@ -6,9 +6,9 @@ import { wordsAt, type ShownPath } from "./path.ts";
  * A JavaScript test that runs the steps of a path against an implementation and compares what each step
  * changes. The user writes `start`.
  */
-export function testOf(shown: ShownPath, name: string): string {
-  const steps = shown.path.steps.flatMap(({ action, parameters, changes }, index) => [
-    `  // ${index + 1}. ${comment(wordsAt(shown, index + 1))}`,
+export function testOf(shownPath: ShownPath, name: string): string {
+  const steps = shownPath.path.steps.flatMap(({ action, parameters, changes }, index) => [
+    `  // ${index + 1}. ${comment(wordsAt(shownPath, index + 1))}`,
     `  await system.take(${[action, ...parameters.map(plain)].map(literal).join(", ")});`,
     ...changes.map(
       ({ entry, after }) =>

@@ -30,7 +30,8 @@ export function ValueView({ value }: { readonly value: EncodedValue }): Componen
 /** The elements of a set or a sequence, or the fields of a record. */
 function partsOf(value: EncodedValue): readonly (readonly [string, EncodedValue])[] {
   if (typeof value !== "object" || value === null) return [];
-  if (Array.isArray(value)) return (value as readonly EncodedValue[]).map((part, at) => [`${at + 1}.`, part]);
+  if (Array.isArray(value))
+    return (value as readonly EncodedValue[]).map((part, index) => [`${index + 1}.`, part]);
   const record = value as { readonly [name: string]: EncodedValue };
   const { "#set": set, "#map": map } = record;
   if (Array.isArray(set)) return (set as readonly EncodedValue[]).map((part) => ["", part]);

@@ -98,8 +98,8 @@ interface Frame {
 const headroom = { latency: 1.15, rate: 1.05 };
 
 function latencyChart(bins: readonly Bin[], frame: Frame): Element {
-  const points = bins.flatMap(({ at, latencies }) =>
-    quantiles.map((_, line) => ({ at, ...lines[line]!, ns: latencies[line]! })),
+  const points = bins.flatMap(({ middleNs, latencies }) =>
+    quantiles.map((_, line) => ({ at: middleNs, ...lines[line]!, ns: latencies[line]! })),
   );
   const known = points.map(({ ns }) => ns).filter((ns) => !Number.isNaN(ns));
   // The axis spans at least one doubling. Without any latency, it begins at 1 ms.
@@ -119,8 +119,8 @@ function latencyChart(bins: readonly Bin[], frame: Frame): Element {
 }
 
 function rateChart(bins: readonly Bin[], frame: Frame): Element {
-  const areas = bins.flatMap(({ at, rates }) =>
-    outcomes.map((name) => ({ at, name, colour: colourOfOutcome[name], rate: rates[name] })),
+  const areas = bins.flatMap(({ middleNs, rates }) =>
+    outcomes.map((name) => ({ at: middleNs, name, colour: colourOfOutcome[name], rate: rates[name] })),
   );
   const most = Math.max(1, ...bins.map(({ rates: { ok, fail, info } }) => ok + fail + info)) * headroom.rate;
   return chart(frame, {
@@ -146,9 +146,9 @@ function rateChart(bins: readonly Bin[], frame: Frame): Element {
 }
 
 function faultShades({ window, shades }: Frame, low: number, high: number): readonly Plot.Markish[] {
-  const seen = shades.filter(({ from, to }) => to >= window.from && from <= window.to);
+  const seenSpans = shades.filter(({ from, to }) => to >= window.from && from <= window.to);
   return [
-    Plot.rect(seen, {
+    Plot.rect(seenSpans, {
       x1: "from",
       x2: "to",
       y1: low,

@@ -6,7 +6,7 @@ import { outcomeOf, type OperationEnding } from "../timeline/lanes.ts";
 /** The operations that ended within one short interval. */
 export interface Bin {
   /** ns since the run's start, at the middle. */
-  readonly at: number;
+  readonly middleNs: number;
   /** Operations per second, by outcome. */
   readonly rates: { readonly [outcome in OperationEnding]: number };
   /** Latencies of answered operations in ns, for each of `quantiles`; NaN if nothing was answered. */
@@ -50,7 +50,7 @@ export function ratesOf(
 
   const perSecond = (operations: number): number => (operations / widthNs) * 1e9;
   return bins.map(({ ok, fail, info, histogram }, index) => ({
-    at: window.from + (index + 0.5) * widthNs,
+    middleNs: window.from + (index + 0.5) * widthNs,
     rates: { ok: perSecond(ok), fail: perSecond(fail), info: perSecond(info) },
     latencies: quantiles.map((share) => histogram.quantile(share)),
   }));

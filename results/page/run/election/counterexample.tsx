@@ -20,9 +20,9 @@ interface Props {
  */
 export function electionFindingOf(
   verdict: Verdict | undefined,
-  all: readonly Verdict[],
+  allVerdicts: readonly Verdict[],
 ): Finding | undefined {
-  const isElection = all.some(({ name }) => name === oneLeader.name || name === exclusion.name);
+  const isElection = allVerdicts.some(({ name }) => name === oneLeader.name || name === exclusion.name);
   return isElection ? verdict?.findings?.find(isAboutElection) : undefined;
 }
 
@@ -64,7 +64,7 @@ export function Counterexample({
 function Loaded({ board, verdict, parameters }: Props & { readonly board: Storyboard }): ComponentChild {
   const { frames, marked } = board;
   const step = stepOf(board, parameters);
-  const rows: DiagramRow[] = frames.map((_, at) => ({ step: at }));
+  const rows: DiagramRow[] = frames.map((_, index) => ({ step: index }));
   rows.push({ remark: `${verdict.violation?.summary ?? verdict.detail}.`, tone: "bad" });
   const content = (): ComponentChild => (
     <>

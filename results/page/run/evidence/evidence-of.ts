@@ -8,8 +8,8 @@ import { noRow } from "../../../columns/operation-table.ts";
 
 /** The violation that is in focus: the one that was chosen by name, or the worst. */
 export function violationInFocus(verdicts: readonly Verdict[], name: string | null): Verdict | undefined {
-  const violated = fromTheWorst(verdicts).filter(({ violation }) => violation !== undefined);
-  return violated.find((verdict) => verdict.name === name) ?? violated[0];
+  const violatedVerdicts = fromTheWorst(verdicts).filter(({ violation }) => violation !== undefined);
+  return violatedVerdicts.find((verdict) => verdict.name === name) ?? violatedVerdicts[0];
 }
 
 /** The operations of a violation in the order of its events, with the numbers shown to the reader, from 1. */
@@ -34,13 +34,16 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   const decisiveEvent = violation.earliest ?? violation.events.at(-1);
   if (decisiveEvent !== undefined) {
     const times = [decisiveEvent, ...violation.events].flatMap((event) => timesOf(event, history));
-    return { ...periodAround(times), at: decisiveEvent.time - read.originNs, event: decisiveEvent };
+    return { ...periodAround(times), timeNs: decisiveEvent.time - read.originNs, event: decisiveEvent };
   }
 
   const wrongMessage = messages.find(({ isUnexplained }) => isUnexplained === true);
   if (wrongMessage !== undefined) {
     const toRunTime = (seconds: number): number => seconds * 1e9 - read.originNs;
-    return { ...periodAround(messages.map(({ time }) => toRunTime(time))), at: toRunTime(wrongMessage.time) };
+    return {
+      ...periodAround(messages.map(({ time }) => toRunTime(time))),
+      timeNs: toRunTime(wrongMessage.time),
+    };
   }
 
   if (violation.time !== undefined) return focusAround(violation.time - read.originNs);
@@ -59,7 +62,7 @@ function timesOf(event: Event, history: History): readonly number[] {
 }
 
 function focusAround(timeNs: number): Focus {
-  return { from: timeNs - recoveryNs, to: timeNs + recoveryNs, at: timeNs };
+  return { from: timeNs - recoveryNs, to: timeNs + recoveryNs, timeNs };
 }
 
 /** A server goes wrong in a fault or in the recovery after it, which take seconds. */

@@ -75,11 +75,11 @@ function Proof({ verdict, history, clients, numbers }: EvidenceProps): Component
 
   return (
     <ol>
-      {[...groups].map(([number, same]) => (
+      {[...groups].map(([number, sameEvents]) => (
         <Operation
           key={number}
           number={number}
-          events={same}
+          events={sameEvents}
           earliest={earliest}
           history={history}
           clients={clients}

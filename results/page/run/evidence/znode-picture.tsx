@@ -76,7 +76,7 @@ export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): 
                 history={history}
                 operation={operation}
                 number={numbers.get(operation.row)}
-                text={texts.of(operation.row)}
+                text={texts.textOf(operation.row)}
                 path={path}
                 box={{ left, top, boxWidth }}
               />

@@ -41,7 +41,7 @@ export async function seenOperations(
     if (laneOf[row] !== noLane && end[row]! >= from && start[row]! <= to) rows.push(row);
   }
   const pairs = rows.length <= withTextMax ? await readPairs(history, rows) : undefined;
-  return rows.map((row, at) => ({
+  return rows.map((row, index) => ({
     lane: laneOf[row]!,
     start: start[row]!,
     end: end[row]!,
@@ -52,6 +52,6 @@ export async function seenOperations(
     server: servers.at(operations.server[row]!),
     zxid: operations.zxid[row]!,
     index: operations.index[row]!,
-    ...(pairs === undefined ? {} : { text: textOf(pairs[at]!) }),
+    ...(pairs === undefined ? {} : { text: textOf(pairs[index]!) }),
   }));
 }

@@ -18,7 +18,7 @@ export function Tested({
   const { untested } = groupByCause(verdicts);
   const namesWith = (outcome: string): string =>
     verdicts
-      .filter((each) => each.verdict === outcome && !untested.includes(each))
+      .filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict))
       // This check only says that the run has tested something.
       .filter(({ name, verdict }) => name !== "run-coverage" || verdict !== "holds")
       .map(({ name }) => name)

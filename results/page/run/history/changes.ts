@@ -42,7 +42,7 @@ export interface ZnodeState {
   readonly data: string | null;
   readonly stat: Stat;
   /** The last change of its data; undefined if it is not known. */
-  readonly written: Change | undefined;
+  readonly lastDataChange: Change | undefined;
 }
 
 /** The znodes as they were right after this zxid, by their paths. */
@@ -54,7 +54,7 @@ export function treeAt(changes: readonly Change[], zxid: Zxid): ReadonlyMap<stri
     if (stat === null) tree.delete(path);
     else {
       const isWrite = kind === "created" || kind === "written";
-      tree.set(path, { path, data, stat, written: isWrite ? change : tree.get(path)?.written });
+      tree.set(path, { path, data, stat, lastDataChange: isWrite ? change : tree.get(path)?.lastDataChange });
     }
   }
   return new Map([...tree].sort(([one], [other]) => (one < other ? -1 : 1)));

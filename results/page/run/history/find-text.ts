@@ -6,13 +6,13 @@ import { chunksOf } from "./file-parts.ts";
 const bytewise = new TextDecoder("latin1");
 
 /** Where the lines of the operations begin in the file. */
-export type LinePlaces = Pick<OperationTable, "count" | "invokedAt" | "completedAt">;
+export type LineOffsets = Pick<OperationTable, "count" | "invokedAt" | "completedAt">;
 
 /** The operations whose request or answer contains this text, as rows in ascending order. */
 export async function findText(
   url: string,
   text: string,
-  places: LinePlaces,
+  offsets: LineOffsets,
 ): Promise<Int32Array<ArrayBuffer>> {
   // The text as the file has it: with the escapes of JSON, in UTF-8.
   const wanted = bytewise.decode(new TextEncoder().encode(JSON.stringify(text).slice(1, -1)));
@@ -31,7 +31,7 @@ export async function findText(
   }
   search(unfinishedLine);
 
-  const rows = lineStarts.map(rowFinder(places)).filter((row) => row !== undefined);
+  const rows = lineStarts.map(rowFinder(offsets)).filter((row) => row !== undefined);
   return Int32Array.from(new Set(rows)).sort();
 }
 
@@ -60,7 +60,7 @@ function isName(text: string, at: number): boolean {
 }
 
 /** Returns a function that finds the operation whose invocation or completion has its line at a byte. */
-function rowFinder({ count, invokedAt, completedAt }: LinePlaces): (byte: number) => number | undefined {
+function rowFinder({ count, invokedAt, completedAt }: LineOffsets): (byte: number) => number | undefined {
   // The rows are in the order of their invocations. A binary search for completions needs their own order.
   const rowsByCompletion = Int32Array.from({ length: count }, (_, row) => row);
   rowsByCompletion.sort((a, b) => completedAt[a]! - completedAt[b]!);

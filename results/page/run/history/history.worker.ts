@@ -58,7 +58,7 @@ async function forEachEvent(take: (event: Event) => void): Promise<void> {
 
 async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   const observed = new ObservedTree();
-  await forEachEvent((event) => observed.take(event));
+  await forEachEvent((event) => observed.applyEvent(event));
   return { changes: observed.changes, watches: observed.watches };
 }
 

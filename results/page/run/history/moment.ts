@@ -26,7 +26,7 @@ export interface Moment {
 
 /** When a violation happened, and the event that shows it. */
 interface ViolationTime {
-  readonly at: number;
+  readonly timeNs: number;
   readonly event?: Event;
 }
 
@@ -50,7 +50,7 @@ export function readMoment(parameters: URLSearchParams, history: History, violat
   if (Number.isFinite(seconds)) return atTime("time", Math.round(seconds * 1e9));
 
   if (violation === undefined) return { kind: "end", timeNs: read.spanNs, zxid: undefined };
-  return atTime("violation", violation.at, violation.event && history.rowOf(violation.event));
+  return atTime("violation", violation.timeNs, violation.event && history.rowOf(violation.event));
 }
 
 /** The row of the selected operation; `noRow` if none is selected. */

@@ -37,7 +37,7 @@ const charactersMax = 200;
 /** Short texts of operations, which are read from the file on demand. */
 export class OperationTexts {
   readonly #history: History;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
   readonly #texts = new Map<number, string>();
   readonly #wanted = new Set<number>();
   #isReading = false;
@@ -45,11 +45,11 @@ export class OperationTexts {
   /** `changed` is called after more texts have arrived. */
   constructor(history: History, changed: () => void) {
     this.#history = history;
-    this.#changed = changed;
+    this.#onChange = changed;
   }
 
   /** "getData /a → 5, version 3"; without request and response until they have been read. */
-  of(operation: number): string {
+  textOf(operation: number): string {
     const known = this.#texts.get(operation);
     if (known !== undefined) return known;
     if (this.#wanted.size < readMax) this.#wanted.add(operation);
@@ -69,8 +69,8 @@ export class OperationTexts {
     try {
       const pairs = await readPairs(this.#history, wanted);
       if (this.#texts.size > cachedMax) this.#texts.clear();
-      wanted.forEach((operation, at) => this.#texts.set(operation, visible(textOf(pairs[at]!))));
-      this.#changed();
+      wanted.forEach((operation, index) => this.#texts.set(operation, visible(textOf(pairs[index]!))));
+      this.#onChange();
     } catch {
       // The short texts stay. Opening an operation shows why it cannot be read.
     }

@@ -3,7 +3,7 @@ import type { ElectionOptions } from "../../../../checkers/applications/index.ts
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
-import type { LinePlaces } from "./find-text.ts";
+import type { LineOffsets } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
 /** What the page asks the worker that reads the history. "open" comes first. */
@@ -13,7 +13,7 @@ export type WorkerRequest =
   | { readonly kind: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly kind: "events"; readonly positions: readonly number[] }
-  | { readonly kind: "find"; readonly text: string; readonly lines: LinePlaces }
+  | { readonly kind: "find"; readonly text: string; readonly lines: LineOffsets }
   /** What clients saw of the znodes. */
   | { readonly kind: "tree" }
   | {

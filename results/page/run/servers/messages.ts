@@ -22,7 +22,7 @@ export function messagesIn(
     const number = Number(`0x${zxid ?? 0}`);
     if (hasZxid) facts.unshift(formatZxid(number));
     const label = [type, ...facts].join(" ");
-    return [{ at: at(timeMs), from: nameOf(from), to: nameOf(to), type, zxid: number, label }];
+    return [{ timeNs: at(timeMs), from: nameOf(from), to: nameOf(to), type, zxid: number, label }];
   });
-  return messages.toSorted((one, other) => one.at - other.at);
+  return messages.toSorted((one, other) => one.timeNs - other.timeNs);
 }

@@ -50,7 +50,7 @@ const eventLabels: { readonly [kind in ServerEvent["kind"]]?: string } = {
 
 interface TimedEvent extends ServerEvent {
   /** ns since the run's start. */
-  readonly at: number;
+  readonly timeNs: number;
 }
 
 /**
@@ -66,7 +66,7 @@ export async function serverBand(
   if (log === undefined) return undefined;
   const toRunTime = (timeMs: number): number => (timeMs - zeroMs) * 1e6 - originNs;
   const placed = log.events.flatMap((event): readonly TimedEvent[] =>
-    event.timeMs === undefined ? [] : [{ ...event, at: toRunTime(event.timeMs) }],
+    event.timeMs === undefined ? [] : [{ ...event, timeNs: toRunTime(event.timeMs) }],
   );
   const complaints = log.complaints.flatMap(({ timeMs, text }) =>
     timeMs === undefined ? [] : [{ at: toRunTime(timeMs), label: text }],
@@ -80,11 +80,11 @@ export async function serverBand(
 }
 
 function momentsOf(events: readonly TimedEvent[]): Band["moments"] {
-  return events.flatMap(({ kind, at, ...event }) => {
+  return events.flatMap(({ kind, timeNs, ...event }) => {
     const details = describeDetails(event);
     const label = eventLabels[kind];
     if (label === undefined) return [];
-    return [{ at, label: details === undefined ? label : `${label}, ${details}` }];
+    return [{ at: timeNs, label: details === undefined ? label : `${label}, ${details}` }];
   });
 }
 
@@ -104,9 +104,9 @@ function spansOf(
   downtimes: readonly Downtime[],
   spanNs: number,
 ): readonly Span[] {
-  const logged = events.flatMap(({ kind, at, epoch }) => {
+  const logged = events.flatMap(({ kind, timeNs, epoch }) => {
     const state = stateAfter[kind];
-    return state === undefined ? [] : [{ state, at, epoch }];
+    return state === undefined ? [] : [{ state, at: timeNs, epoch }];
   });
   const deaths = downtimes
     .filter(({ state }) => state === "down")
@@ -163,7 +163,7 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
     );
     if (leader !== undefined && span.epoch !== undefined) return `${leader.label}, epoch ${span.epoch}`;
     const last = greetings.findLast(
-      ({ to, at }) => to === server && at < span.to && Math.max(0, at) >= span.from,
+      ({ to, timeNs }) => to === server && timeNs < span.to && Math.max(0, timeNs) >= span.from,
     );
     return last && `${last.from}, epoch ${epochOf(last.zxid ?? 0)}`;
   };

@@ -27,7 +27,7 @@ export function ServerLogs({ files, history, moment }: ServerLogsProps): Compone
   const loaded = useLoaded(() => readLogs(files, history), [files, history]);
   const [server, setServer] = useState("");
   const [text, setText] = useState("");
-  const matching = useMemo(() => {
+  const matchingLines = useMemo(() => {
     if (loaded.state !== "loaded") return [];
     return loaded.value
       .filter((line) => server === "" || line.server === server)
@@ -43,10 +43,10 @@ export function ServerLogs({ files, history, moment }: ServerLogsProps): Compone
     <div id="server-logs">
       <Show loaded={loaded} what="the server logs">
         {() =>
-          matching.length === 0 ? (
+          matchingLines.length === 0 ? (
             <p>No log line matches.</p>
           ) : (
-            <LinesAround lines={matching} moment={moment} />
+            <LinesAround lines={matchingLines} moment={moment} />
           )
         }
       </Show>

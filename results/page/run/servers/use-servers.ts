@@ -67,14 +67,14 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   }
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
 
-  let all: readonly Arrow[] = [];
+  let allArrows: readonly Arrow[] = [];
   if (messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log")) {
     const toRunNs = (timeMs: number): number => (timeMs - messagesZeroMs) * 1e6 - originNs;
-    all = (await attempt("messages.log", (text) => messagesIn(text, toRunNs, cluster.servers))) ?? [];
+    allArrows = (await attempt("messages.log", (text) => messagesIn(text, toRunNs, cluster.servers))) ?? [];
   }
   // Messages from before the run are not drawn, but they name the first leader.
-  const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
-  return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };
+  const messages = allArrows.filter(({ timeNs }) => timeNs >= 0 && timeNs <= spanNs);
+  return { bands: withLeaders(bands, allArrows).map(withPausesApart), messages, problems };
 }
 
 type ServerLogFile = Omit<ServerLogText, "text"> & { readonly path: string };

@@ -15,8 +15,8 @@ export function BandList(scene: TimelineView): ComponentChild {
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Faults, servers and messages in view, as text</summary>
       <div class="scroll mono" tabIndex={0}>
-        {lines.slice(0, linesMax).map((line, at) => (
-          <div key={at}>
+        {lines.slice(0, linesMax).map((line, index) => (
+          <div key={index}>
             <Data text={line} />
           </div>
         ))}
@@ -35,9 +35,9 @@ function linesOf({ bands, messages, window }: TimelineView): readonly string[] {
       .map(({ from, label }) => ({ at: from, text: `${name}: ${label}` })),
   );
   const sent = messages
-    .filter(({ at }) => at >= window.from && at <= window.to)
-    .map(({ at, from, to, label }) => ({
-      at,
+    .filter(({ timeNs }) => timeNs >= window.from && timeNs <= window.to)
+    .map(({ timeNs, from, to, label }) => ({
+      at: timeNs,
       text: `${from} to ${to}: ${label}`,
     }));
   return [...ofBands, ...sent]

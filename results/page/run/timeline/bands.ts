@@ -15,7 +15,7 @@ export interface Band {
 
 /** A message between two servers. */
 export interface Arrow {
-  readonly at: number;
+  readonly timeNs: number;
   /** The labels of bands. */
   readonly from: string;
   readonly to: string;
@@ -120,5 +120,5 @@ function inRows(label: string, spans: readonly Span[]): readonly Band[] {
     row.until = span.to;
     row.spans.push(span);
   }
-  return rows.map(({ spans }, at) => ({ label: at === 0 ? label : "", spans, moments: [] }));
+  return rows.map(({ spans }, index) => ({ label: index === 0 ? label : "", spans, moments: [] }));
 }

@@ -12,8 +12,8 @@ const head = { length: 5, halfWidth: 3 };
 
 /** The visible messages, or none if there are too many. */
 export function seenArrows(arrows: readonly Arrow[], { from, to }: TimeWindow): readonly Arrow[] {
-  const first = firstThat(arrows.length, (at) => arrows[at]!.at >= from);
-  const end = firstThat(arrows.length, (at) => arrows[at]!.at > to);
+  const first = firstThat(arrows.length, (at) => arrows[at]!.timeNs >= from);
+  const end = firstThat(arrows.length, (at) => arrows[at]!.timeNs > to);
   return end - first > arrowsMax ? [] : arrows.slice(first, end);
 }
 
@@ -31,10 +31,10 @@ export function drawArrows(
   context.lineWidth = 1;
   const seen = seenArrows(arrows, window);
   context.globalAlpha = seen.length > crowdMin ? 0.22 : 0.8;
-  for (const { at, from, to } of seen) {
+  for (const { timeNs, from, to } of seen) {
     const begin = rows.get(from);
     const end = rows.get(to);
-    const px = x(at);
+    const px = x(timeNs);
     if (begin === undefined || end === undefined || px < gutterOf(width)) continue;
     const base = end > begin ? end - head.length : end + head.length;
     context.beginPath();

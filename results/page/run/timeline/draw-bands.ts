@@ -93,9 +93,9 @@ export function drawViolation(
   focus: Focus | undefined,
   top = 0,
 ): void {
-  if (focus === undefined || focus.at < window.from || focus.at > window.to) return;
+  if (focus === undefined || focus.timeNs < window.from || focus.timeNs > window.to) return;
   context.fillStyle = colour("--violated");
-  context.fillRect(axisOf(window, width).x(focus.at) - 1, top, 2, height - top);
+  context.fillRect(axisOf(window, width).x(focus.timeNs) - 1, top, 2, height - top);
 }
 
 /** A dashed line at the selected moment, from `top` down. The violation has its own line. */

@@ -16,7 +16,7 @@ interface Scene {
   /** `noRow` for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. All others are pale. */
-  readonly found: Uint8Array | undefined;
+  readonly searchHits: Uint8Array | undefined;
   readonly textOf: (operation: number) => string;
 }
 
@@ -94,7 +94,7 @@ export function lanesInView(
 type Strip = Pick<Box, "y" | "height">;
 
 function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatching: CanvasPattern): void {
-  const { lanes, window, found, textOf } = scene;
+  const { lanes, window, searchHits, textOf } = scene;
   const { x } = axisOf(window, sheet.width);
   const pixels = Array.from<Style | undefined>({ length: Math.ceil(sheet.width) });
   // The columns of `lanes` hold one lane after another, each in the order of time. `at` is a position in
@@ -103,7 +103,7 @@ function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatchi
   for (let at = firstEndingFrom(lanes, lane, window.from); at < laneEnd; at++) {
     if (lanes.start[at]! > window.to) break;
     const operation = lanes.operations[at]!;
-    const style = found?.[operation] === 0 ? styles.notFound : stylesByKind[lanes.kind[at]!]!;
+    const style = searchHits?.[operation] === 0 ? styles.notFound : stylesByKind[lanes.kind[at]!]!;
     const left = Math.max(gutterOf(sheet.width) - overhang, x(lanes.start[at]!));
     const right = Math.min(sheet.width + overhang, x(lanes.end[at]!));
     if (right - left < barWidthMin) {

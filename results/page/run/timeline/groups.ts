@@ -126,10 +126,10 @@ function findWorkers(history: History, clients: number | undefined): Worker[] {
     let worker: Worker | undefined;
     if (isNumber(name) && clients !== undefined) {
       name = String(workerOf(Number(name), clients) ?? "harness");
-      worker = workers.find((each) => each.name === name);
+      worker = workers.find((worker) => worker.name === name);
     } else if (isNumber(name)) {
       // Without the number of clients, a process continues any worker that is idle by then.
-      worker = workers.find((each) => isNumber(each.name) && each.until <= from);
+      worker = workers.find((worker) => isNumber(worker.name) && worker.until <= from);
     }
     if (worker === undefined) {
       workers.push({ name, processes: [process], until: to });

@@ -17,24 +17,24 @@ interface OverviewProps {
   readonly window: TimeWindow;
   readonly marked: ReadonlyMap<number, number>;
   readonly shades: readonly Span[];
-  readonly found: Uint8Array | undefined;
+  readonly searchHits: Uint8Array | undefined;
 }
 
 /**
  * The whole run in one line, marking the part that is visible above. A click or a drag moves to another part.
  */
-export function Overview({ history, window, marked, shades, found }: OverviewProps): ComponentChild {
+export function Overview({ history, window, marked, shades, searchHits }: OverviewProps): ComponentChild {
   const { start, count } = history.operations;
   // How many operations start in each bin, relative to the busiest one. A search counts only its matches.
   const density = useMemo(() => {
     const counts = new Float64Array(bins);
     for (let row = 0; row < count; row++) {
-      if (found?.[row] === 0) continue;
+      if (searchHits?.[row] === 0) continue;
       counts[Math.min(bins - 1, Math.floor((start[row]! / window.spanNs) * bins))]!++;
     }
     const most = Math.max(1, ...counts);
     return counts.map((each) => each / most);
-  }, [history, found]);
+  }, [history, searchHits]);
 
   const canvas = useDrawing(window, ({ context, width, height, colour }) => {
     const gutter = gutterOf(width);

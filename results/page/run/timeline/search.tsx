@@ -6,7 +6,7 @@ export interface Search {
   /** Rows of the operation table, in order; undefined if there is no search, or no result yet. */
   readonly rows: Int32Array | undefined;
   /** 1 for each operation that was found. */
-  readonly found: Uint8Array | undefined;
+  readonly searchHits: Uint8Array | undefined;
   readonly error: unknown;
 }
 
@@ -29,11 +29,11 @@ export function useFound(history: History, text: string): Search {
     };
   }, [history, text]);
   const rows = text !== "" && result?.text === text ? result.rows : undefined;
-  const found = useMemo(() => {
+  const searchHits = useMemo(() => {
     if (rows === undefined) return undefined;
     const flags = new Uint8Array(history.operations.count);
     for (const row of rows) flags[row] = 1;
     return flags;
   }, [history, rows]);
-  return { text, rows, found, error: result?.text === text ? result.error : undefined };
+  return { text, rows, searchHits, error: result?.text === text ? result.error : undefined };
 }

@@ -13,7 +13,7 @@ export interface Period {
 
 /** The period with a violation's evidence, and the moment of the violation. */
 export interface Focus extends Period {
-  readonly at: number;
+  readonly timeNs: number;
   /** The first event that the checker cannot explain. */
   readonly event?: Event;
 }

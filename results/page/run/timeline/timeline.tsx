@@ -48,7 +48,7 @@ export interface TimelineView {
   /** The row of the selected operation; `noRow` for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. */
-  readonly found: Uint8Array | undefined;
+  readonly searchHits: Uint8Array | undefined;
 }
 
 /** The operations of a run as bars on a time axis, with the faults above them and the whole run below. */
@@ -187,7 +187,7 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
     const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
     drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - badgeRoom);
   }
-  drawOperations(sheet, { ...view, textOf: (operation) => texts.of(operation) }, rows);
+  drawOperations(sheet, { ...view, textOf: (operation) => texts.textOf(operation) }, rows);
   drawMoment(sheet, window, moment);
 }
 
@@ -201,7 +201,7 @@ function useLaneScroller(
   const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const atViolation =
-      focus === undefined ? noRow : history.operations.start.findIndex((at) => at >= focus.at);
+      focus === undefined ? noRow : history.operations.start.findIndex((at) => at >= focus.timeNs);
     const ofViolation = [...marked.keys()].at(-1) ?? atViolation;
     const lane = lanes.laneOf[selected === noRow ? ofViolation : selected] ?? noLane;
     const box = scroller.current;
@@ -252,12 +252,12 @@ function bandText({ bands, messages, window }: TimelineView, width: number, { x,
   const spans = band.spans.filter(({ from, to }) => from - reach <= at && at <= to + reach);
   const moments = band.moments.filter((moment) => Math.abs(moment.at - at) <= reach);
   const arrows = seenArrows(messages, window).filter(
-    (arrow) => (arrow.from === band.label || arrow.to === band.label) && Math.abs(arrow.at - at) <= reach,
+    (arrow) => (arrow.from === band.label || arrow.to === band.label) && Math.abs(arrow.timeNs - at) <= reach,
   );
   return [
     ...arrows
       .slice(0, tipMessagesMax)
-      .map((arrow) => `${timeText(arrow.at, 1e3)}: ${arrow.from} to ${arrow.to}: ${arrow.label}`),
+      .map((arrow) => `${timeText(arrow.timeNs, 1e3)}: ${arrow.from} to ${arrow.to}: ${arrow.label}`),
     ...spans.map(({ label, from, to }) => `${label}\n${timeText(from, 1e6)} to ${timeText(to, 1e6)}`),
     ...moments.map((moment) => `${timeText(moment.at, 1e6)}: ${moment.label}`),
   ].join("\n");
@@ -290,7 +290,7 @@ function operationText(operation: number, history: History, texts: OperationText
   if (zxid[operation] !== unknownZxid) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
 
   return [
-    texts.of(operation),
+    texts.textOf(operation),
     `${timeText(start[operation]!, 1e3)}, took ${latency}${completedAt[operation] === notCompleted ? " or longer" : ""}`,
     origin.join(", "),
   ].join("\n");

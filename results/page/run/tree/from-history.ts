@@ -10,8 +10,8 @@ type WatchKind = "data" | "children";
 
 /**
  * Gathers what clients' responses say about the znodes and the watches, so that the page can show them at any
- * zxid. What nobody wrote or read is missing. `take` gets the events in order. A watch that never fires or
- * ends has Infinity as that zxid.
+ * zxid. What nobody wrote or read is missing. `applyEvent` gets the events in order. A watch that never fires
+ * or ends has Infinity as that zxid.
  */
 export class ObservedTree {
   readonly #observations: TreeSighting[] = [];
@@ -23,7 +23,7 @@ export class ObservedTree {
   /** The greatest zxid so far. It dates events that have none. */
   #latest: Zxid = 0;
 
-  take(event: Event): void {
+  applyEvent(event: Event): void {
     const { process, type, f, zxid, session, value, error } = event;
     if (!isRecord(value)) return;
     this.#latest = Math.max(this.#latest, zxid ?? 0);
@@ -112,8 +112,8 @@ function partsOf({
   results,
 }: Fields): readonly { readonly op: string; readonly fields: Fields }[] {
   if (!Array.isArray(operations) || !Array.isArray(results)) return [];
-  return (operations as readonly Json[]).flatMap((operation, at) => {
-    const result = (results as readonly Json[])[at];
+  return (operations as readonly Json[]).flatMap((operation, index) => {
+    const result = (results as readonly Json[])[index];
     if (!isRecord(operation) || !isRecord(result)) return [];
     return [{ op: String(operation["op"]), fields: { ...operation, ...result } }];
   });

@@ -42,7 +42,7 @@ test("a server's log gives the tree at each zxid, with Stat, writer and ephemera
   expect([...treeAt(changes, 1).keys()]).toEqual([]);
   const then = treeAt(changes, 4);
   expect([...then.keys()].filter((path) => path !== "/")).toEqual(["/a", "/a/e"]);
-  expect(then.get("/a")).toMatchObject({ data: "new", written: { session: "0xb", zxid: 4 } });
+  expect(then.get("/a")).toMatchObject({ data: "new", lastDataChange: { session: "0xb", zxid: 4 } });
   expect(then.get("/a")!.stat).toMatchObject({ version: 1, numChildren: 1, mzxid: 4, pzxid: 3 });
   expect(then.get("/a/e")!.stat.ephemeralOwner).toBe("0xa");
   expect(treeAt(changes, 6).has("/a/e")).toBe(false);
@@ -71,7 +71,7 @@ const stat = {
 function observer() {
   const observed = new ObservedTree();
   const event = (zxid: number, f: string, value: object, process: number | string = 0): void =>
-    observed.take({
+    observed.applyEvent({
       index: 0,
       time: 0,
       process,
@@ -91,7 +91,7 @@ test("clients' responses give the znodes that they showed, and each watch from w
   event(7, "NodeDataChanged", { path: "/a" }, "watches");
   const parts = { operations: [{ op: "delete", path: "/a", version: -1 }], results: [{ op: "delete" }] };
   event(8, "multi", parts);
-  expect(treeAt(observed.changes, 4).get("/a")).toMatchObject({ data: "1", written: { zxid: 1 } });
+  expect(treeAt(observed.changes, 4).get("/a")).toMatchObject({ data: "1", lastDataChange: { zxid: 1 } });
   expect(treeAt(observed.changes, 7).get("/a")).toMatchObject({ data: "2", stat: { version: 1 } });
   expect(treeAt(observed.changes, 8).size).toBe(0);
   expect([4, 5, 6, 7].map((zxid) => watchesAt(observed.watches, zxid).length)).toEqual([0, 1, 1, 0]);

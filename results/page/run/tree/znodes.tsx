@@ -18,7 +18,7 @@ interface ZnodesProps {
 
 export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentChild {
   const [filter, setFilter] = useState("");
-  const found = znodes
+  const states = znodes
     .filter(({ path }) => path.includes(filter))
     .sort((a, b) => Number(b.path === selectedPath) - Number(a.path === selectedPath));
   return (
@@ -28,7 +28,7 @@ export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentCh
         <input type="search" value={filter} onInput={({ currentTarget }) => setFilter(currentTarget.value)} />
       </label>{" "}
       <span class="note">
-        {count(found.length)} znodes{found.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
+        {count(states.length)} znodes{states.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
       </span>
       <div class="scroll tall" tabIndex={0}>
         <table>
@@ -43,7 +43,7 @@ export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentCh
             </tr>
           </thead>
           <tbody>
-            {found.slice(0, rowsMax).map(({ path, data, stat, written }) => (
+            {states.slice(0, rowsMax).map(({ path, data, stat, lastDataChange }) => (
               <tr
                 key={path}
                 aria-current={path === selectedPath}
@@ -62,7 +62,7 @@ export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentCh
                 <td class="number">{stat.version}</td>
                 <td class="number">{stat.numChildren}</td>
                 <td class="number mono">{formatZxid(stat.mzxid)}</td>
-                <td class="mono">{written?.session ?? "unknown"}</td>
+                <td class="mono">{lastDataChange?.session ?? "unknown"}</td>
               </tr>
             ))}
           </tbody>
