@@ -66,10 +66,8 @@ function Details(props: DetailsProps): ComponentChild {
   const { result, histories = [] } = exploration;
   const paths = useMemo(() => allPathsIn(exploration), [exploration]);
   const shownPath = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
-  const alternatives = useAlternatives(
-    entry.id,
-    paths.filter((path) => path !== shownPath),
-  );
+  const otherPaths = paths.filter((path) => path !== shownPath);
+  const alternatives = useAlternatives(entry.id, otherPaths);
   const verdicts = result.verdicts.length > 0 && {
     name: "verdicts",
     title: "Verdicts",
