@@ -4,7 +4,7 @@ import { ownConstants, type Constants } from "./constants.ts";
 import { commit, logRequest } from "./follower.ts";
 import { attempt, JavaException } from "./java-exception.ts";
 import type { Packet } from "./packets.ts";
-import { crash, leave, restart } from "./quorum-peer.ts";
+import { type TermEnd, crash, leave, restart } from "./quorum-peer.ts";
 import { withSnapshotThread } from "./snapshot-thread.ts";
 import { zookeeper, type Database, type Disk, type Following, type Read, type ZooKeeper } from "./state.ts";
 import {
@@ -156,17 +156,23 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       const buffer = result.disk.log.slice(disk.log.length);
       if (buffer.length === 0) return disabled;
       const openLog = { ...database.openLog, buffer };
-      leave(constants, now, next, i, {
-        database: serverConstants.code.fixed("sync-disk-error")
-          ? loadDataBase(serverConstants, disk)
-          : { ...result.database, openLog },
-      });
+      const end = serverConstants.code.fixed("sync-disk-error")
+        ? reloadDatabase(serverConstants, disk)
+        : { database: { ...result.database, openLog } };
+      leave(constants, now, next, i, end);
       next.diskErrors = now.diskErrors + 1;
     },
     { fault: true },
   );
 
   return [SyncWithLeader, AckProposalBeforeNewLeader, CrashInNewLeader, DiskErrorInNewLeader];
+}
+
+/** Ends a term with what the disk has. If an earlier disk error has left a hole there, the process ends. */
+function reloadDatabase(constants: Constants, disk: Disk): TermEnd {
+  const database = attempt(() => loadDataBase(constants, disk));
+  if (!(database instanceof JavaException)) return { database };
+  return { exception: new JavaException(database.message, { endsProcess: true }) };
 }
 
 /** Server i, if the next packet from its leader j is NEWLEADER. */

@@ -249,7 +249,7 @@ export function restart(
 }
 
 /** How a term ends, if a lost connection is not the only cause. */
-interface TermEnd {
+export interface TermEnd {
   readonly exception?: JavaException;
   /** The server's state at that moment, if it is not that of `now`. */
   readonly peer?: Peer;

@@ -52,7 +52,8 @@ export function repaired(release: string, bounds: Parameters): Promise<Explorati
   const known = explored.get(key);
   if (known !== undefined) return known;
   const parameters = { ...bounds, release, with: repairs(release, []) };
-  const result = explore(zookeeperModel, { parameters, symmetry: true });
+  // By default, recoverability is not checked beyond a million states.
+  const result = explore(zookeeperModel, { parameters, symmetry: true, recoverability: true });
   explored.set(key, result);
   return result;
 }
