@@ -7,12 +7,11 @@ import { explore } from "../../exploration/index.ts";
  */
 export async function exchangeIdentities(model: Model<unknown>): Promise<number> {
   if (!model.identities.some(({ symmetric, members }) => symmetric && members.length > 1)) return 0;
-  const { audited } = await explore(model, {
-    mode: "simulation",
-    walksMax: 6,
-    depthMax: 40,
-    symmetry: true,
-    audit: "all",
-  });
-  return audited;
+  // A simulation ends at its first violation. So each walk is one of its own, for the sake of seeded defects.
+  let auditedStates = 0;
+  for (let seed = 1; seed <= 6; seed++) {
+    const options = { mode: "simulation", walksMax: 1, depthMax: 40, symmetry: true, audit: "all" } as const;
+    auditedStates += (await explore(model, { ...options, seed })).audited;
+  }
+  return auditedStates;
 }
