@@ -22,6 +22,8 @@ export interface ValueStage {
   readonly reads: RegisterAccess[];
   /** The stages of the cas operations that found this value. More than one is a contradiction. */
   readonly successors: ValueStage[];
+  /** For an unanswered writer: the operation whose observation proved that it happened. */
+  witness?: RegisterAccess;
 }
 
 export type StagesByValue = ReadonlyMap<string, ValueStage>;
@@ -86,8 +88,10 @@ export function buildStages(
 
     const stage = stages.get(observer.observedValue);
     if (stage === undefined) return { phantomObserver: observer };
-    if (stage.writer !== undefined && unprovenWriters.delete(stage.writer))
+    if (stage.writer !== undefined && unprovenWriters.delete(stage.writer)) {
+      stage.witness = observer;
       observersToFollow.push(stage.writer);
+    }
   }
   for (const { newValue } of unprovenWriters) stages.delete(newValue!);
 
@@ -105,13 +109,13 @@ export function buildStages(
  * *witnesses*, a reported contradiction would not stand by itself.
  */
 export function withWitnesses(accesses: readonly RegisterAccess[], stages: StagesByValue): RegisterAccess[] {
-  return [...new Set([...accesses, ...accesses.flatMap((access) => witnessesOf(access, stages))])];
-}
-
-/** A read of the written value, or else a cas that found it, with that one's own witnesses. */
-function witnessesOf(access: RegisterAccess, stages: StagesByValue): RegisterAccess[] {
-  if (isAnswered(access)) return [];
-  const { reads, successors } = stages.get(access.newValue!)!;
-  const observer = reads[0] ?? successors[0]?.writer;
-  return observer === undefined ? [] : [observer, ...witnessesOf(observer, stages)];
+  const result = new Set(accesses);
+  // The loop also visits what it adds, because a witness may be unanswered itself.
+  for (const access of result) {
+    if (isAnswered(access)) continue;
+    const { reads, witness } = stages.get(access.newValue!)!;
+    // A read needs no further witness, so it gives the smallest proof.
+    result.add(reads[0] ?? witness!);
+  }
+  return [...result];
 }
