@@ -1,4 +1,4 @@
-import { type Json, hexZxid, refusalIn } from "../../model/index.ts";
+import { type Json, epochOf, hexZxid, refusalIn } from "../../model/index.ts";
 import { names } from "../names-of.ts";
 import { omitUndefined } from "../omit-undefined.ts";
 import type { Verdict } from "../verdict.ts";
@@ -47,11 +47,13 @@ export function resolveUnanswered(joined: readonly JoinedWrite[], servers: reado
   });
 }
 
-/** True if the server's first transactions are only in a snapshot, which does not say who requested them. */
+/** True if the first transactions may be only in a snapshot, which does not say who requested them. */
 function beginsWithSnapshot(server: ServerLog): boolean {
   if (newestSnapshotZxid(server) === initialZxid) return false;
   const [firstLogged] = server.zxids;
-  return firstLogged === undefined || !isFirstInEpoch(firstLogged);
+  if (firstLogged === undefined) return true;
+  // A log that begins with 3:1 does not show what the epochs 1 and 2 had.
+  return !isFirstInEpoch(firstLogged) || epochOf(firstLogged) > 1;
 }
 
 function fateOf({ operation, entry }: JoinedWrite, mayBeInSnapshot: boolean): Fate {

@@ -228,6 +228,13 @@ test.each<readonly [string, string, readonly ServerDisk[], readonly Event[], obj
     open,
     counted(0, 1, { unresolved: 1 }),
   ],
+  [
+    "unanswered-writes",
+    "perhaps in an earlier epoch",
+    [afterSnapshot([21])],
+    request(15, { type: "info" }),
+    counted(0, 1, { unresolved: 1 }),
+  ],
   ["unanswered-writes", "without an xid", [s1([])], without("xid", open), counted(0, 1)],
   ["unanswered-writes", "without a session", [s1([])], without("session", open), counted(0, 1)],
   ["unanswered-writes", "still open", [s1([])], open.slice(0, 1), counted(0, 1)],
