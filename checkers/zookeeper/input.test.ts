@@ -16,7 +16,7 @@ test.each(["getEphemerals", "getAllChildrenNumber", "getConfig", "multiRead", "c
   (f) => {
     expect(readEvents(invoking(0, f))).toMatchObject({
       steps: [],
-      others: new Map([[f, 1]]),
+      otherOperationCounts: new Map([[f, 1]]),
       unknown: undefined,
     });
     expect([checksRequest(f), checksRequest("getData")]).toEqual([false, true]);
@@ -25,7 +25,7 @@ test.each(["getEphemerals", "getAllChildrenNumber", "getConfig", "multiRead", "c
 
 test("so is whatever a named process does", () => {
   expect(readEvents(invoking("client-1", "acquire"))).toMatchObject({
-    others: new Map([["acquire", 1]]),
+    otherOperationCounts: new Map([["acquire", 1]]),
     unknown: undefined,
   });
 });

@@ -21,7 +21,7 @@ const ending = (kind: LogEnd["kind"], offset: number): ServerDisk =>
 const behind = {
   kind: "clean",
   offset: 16,
-  behind: { records: [11, 12].map((each) => ({ ...at(each), offset: 70 + each })), more: false },
+  salvaged: { records: [11, 12].map((each) => ({ ...at(each), offset: 70 + each })), isIncomplete: false },
 } as const;
 const created = (data: string) => ({ snapshots: [snap(11, [txn(11, creation("/a", data))])] });
 
