@@ -25,33 +25,42 @@ export const diskHost: HostConfig = {
 const diskSize = "4G";
 
 /**
- * Shell functions that make disks.
- *
- * `attach_disk FILE` creates a loop device for a file and prints its name last. `losetup --detach` on an open
- * device makes the kernel free it with its last user, so nothing needs to be undone after a kill. FILE.holder
- * contains the id of the process that keeps it open until then.
- *
- * `make_disk FILE` creates an ext4 file system in a new file, and then does the same.
+ * The body of `attach_disk FILE`, which creates a loop device for a file, and leaves its name in `$loop`.
+ * The kernel frees the device with its last user, so nothing needs to be undone if zabcheck is killed.
  */
-export const makeDisk: string = `attach_disk() {
-  loop=$(losetup --find --show "$1") &&
-  { sleep infinity 3<>"$loop" >/dev/null 2>&1 & } && echo $! >"$1.holder" &&
-  while [ -z "$(ls -l /proc/$!/fd 2>/dev/null | grep " $loop$")" ]; do sleep 0.005; done &&
-  losetup --detach "$loop" &&
-  losetup --list --noheadings --output AUTOCLEAR "$loop" | grep -q 1 &&
-  echo "$loop"
-}
-make_disk() {
-  truncate -s ${diskSize} "$1" &&
-  mkfs.ext4 -q -F -m 0 -J size=4 -E lazy_itable_init=1,lazy_journal_init=1,nodiscard,root_owner=1000:1000 "$1" &&
-  attach_disk "$1" &&
-  mkdir -p /mnt/disk && mount "$loop" /mnt/disk && rmdir /mnt/disk/lost+found && umount /mnt/disk &&
-  echo "$loop"
-}`;
+const attachSteps = [
+  'loop=$(losetup --find --show "$1")',
+  // A background process, the *holder*, keeps the device open. FILE.holder gets its process id.
+  '{ sleep infinity 3<>"$loop" >/dev/null 2>&1 & }',
+  'echo $! >"$1.holder"',
+  // Wait until the device is among the holder's open files.
+  'while [ -z "$(ls -l /proc/$!/fd 2>/dev/null | grep " $loop$")" ]; do sleep 0.005; done',
+  // Detaching an open device only marks it AUTOCLEAR: to be freed with its last user. Check that it did.
+  'losetup --detach "$loop"',
+  'losetup --list --noheadings --output AUTOCLEAR "$loop" | grep -q 1',
+  'echo "$loop"',
+];
+
+/** The body of `make_disk FILE`, which creates an empty ext4 file system in a new file, and attaches it. */
+const makeSteps = [
+  `truncate -s ${diskSize} "$1"`,
+  // No blocks are reserved for root, the journal has 4 MB, and the server's user owns the top folder.
+  'mkfs.ext4 -q -F -m 0 -J size=4 -E lazy_itable_init=1,lazy_journal_init=1,nodiscard,root_owner=1000:1000 "$1"',
+  'attach_disk "$1"',
+  "mkdir -p /mnt/disk",
+  'mount "$loop" /mnt/disk',
+  "rmdir /mnt/disk/lost+found",
+  "umount /mnt/disk",
+  'echo "$loop"',
+];
+
+/** Defines the shell functions `attach_disk` and `make_disk`. Both print the device's name last. */
+export const diskFunctions: string = `attach_disk() { ${attachSteps.join(" && ")}; }
+make_disk() { ${makeSteps.join(" && ")}; }`;
 
 /**
- * Mounts a device for a moment only. When the power of a disk is cut, the server's own mount must be the last
- * one.
+ * A script that mounts a device, runs the command, unmounts the device, and fails if the command did. The
+ * mount must not stay, because the server's own mount has to be the last one when the power is cut.
  */
 function whileMounted(device: string, command: string): string {
   return `mount ${device} /mnt/disk && { ${command}; code=$?; umount /mnt/disk; [ $code = 0 ]; }`;
@@ -65,7 +74,7 @@ const copyMsMax = 60_000;
 
 /**
  * Disks for the servers, one for each, that can be full or lose power. They are file systems on loop devices.
- * One container keeps them, and is removed last. The Engine mounts them as volumes of the type ext4.
+ * One container, the *keeper*, has their files, and is removed last. The Engine mounts them as ext4 volumes.
  *
  * The Engine and the keeper both reach a server's device through a symbolic link in the keeper's volume,
  * because the device changes with each power cut. A file system whose power was cut continues to exist while
@@ -108,7 +117,7 @@ export class Disks {
       await startKeeper(engine, { name, folder, labels, image });
       const shell = await Shell.open(engine, name);
       const { Mountpoint } = await engine.getVolume(name).inspect();
-      await runOrThrow(shell, makeDisk, "prepare the servers' disks");
+      await runOrThrow(shell, diskFunctions, "prepare the servers' disks");
       for (const server of servers) {
         const disk = `${folder}/${server}`;
         await runOrThrow(
@@ -131,12 +140,14 @@ export class Disks {
 
   /** Takes every free block. The rest of a file's last block can still be written. */
   async fill(server: ServerName): Promise<void> {
-    // Leaves some blocks, because the file system needs a few for the file itself. The rest is written until
-    // the disk is full.
-    const fill = `free=$(( $(stat -f -c '(%a - 256) * %S' /mnt/disk) ))
-      [ $free -le 0 ] || fallocate -l $free ${ballast}
-      dd if=/dev/zero of=${ballast}-rest bs=4k count=4096 2>/dev/null
-      [ "$(stat -f -c %a /mnt/disk)" = 0 ]`;
+    const fill = [
+      // Allocate all free blocks (%a, of %S bytes each) but 256. The file system needs a few for the file.
+      "free=$(( $(stat -f -c '(%a - 256) * %S' /mnt/disk) ))",
+      `[ $free -le 0 ] || fallocate -l $free ${ballast}`,
+      // Write a second file until that fails, and check that no block is left.
+      `dd if=/dev/zero of=${ballast}-rest bs=4k count=4096 2>/dev/null`,
+      '[ "$(stat -f -c %a /mnt/disk)" = 0 ]',
+    ].join("\n");
     await this.#runOnDisk(server, fill, "fill");
   }
 
@@ -162,12 +173,18 @@ export class Disks {
   async replace(server: ServerName): Promise<string> {
     const disk = `${this.#folder}/${server}`;
     const mark = `.zabcheck-disk-${++this.#replacementCount}`;
-    // A second attempt finds the old device without its holder.
-    const replace = `cp ${disk}.img ${disk}.next && { kill $(cat ${disk}.img.holder) 2>/dev/null; true; } &&
-      mv ${disk}.next ${disk}.img && attach_disk ${disk}.img && ln -sfn $loop ${disk}.device`;
+    const replace = [
+      `cp ${disk}.img ${disk}.next`,
+      // Let go of the old device. If this is a second attempt, its holder is gone already.
+      `{ kill $(cat ${disk}.img.holder) 2>/dev/null; true; }`,
+      `mv ${disk}.next ${disk}.img`,
+      `attach_disk ${disk}.img`,
+      `ln -sfn $loop ${disk}.device`,
+    ].join(" && ");
     await runOrThrow(this.#shell, replace, `copy the disk of ${server} after its power cut`, copyMsMax);
-    const works = `rm -f /mnt/disk/.zabcheck-disk-* && touch /mnt/disk/${mark} && sync -f /mnt/disk`;
-    await this.#runOnDisk(server, works, "write to");
+
+    const writeMark = `rm -f /mnt/disk/.zabcheck-disk-* && touch /mnt/disk/${mark} && sync -f /mnt/disk`;
+    await this.#runOnDisk(server, writeMark, "write to");
     return mark;
   }
 

@@ -70,6 +70,7 @@ export function tableOf(filter: PacketFilter, withMarks: boolean = filter.slowTo
       `-A INPUT -s ${address}/32 -m statistic --mode random --probability ${share.toFixed(6)} -j DROP`,
   );
   return [
+    // "*" names a table. ":" gives a chain its default, here to accept. "-A" appends a rule to a chain.
     "*filter",
     ":INPUT ACCEPT [0:0]",
     ":FORWARD ACCEPT [0:0]",
@@ -87,6 +88,7 @@ export function tableOf(filter: PacketFilter, withMarks: boolean = filter.slowTo
   ].join("\n");
 }
 
+/** Marks the packets to these addresses for slow-links.pl, except those that it has already delayed. */
 function markTableOf(slowTo: readonly string[]): readonly string[] {
   return [
     "*mangle",

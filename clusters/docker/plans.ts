@@ -36,6 +36,7 @@ export interface MembersRequest {
   readonly names: readonly ServerName[];
   readonly voters: number;
   readonly spares: number;
+  /** The IP address of the server at this index of `names`. */
   addressOf(position: number): string;
   /** The Byteman rules that only this server has. */
   ownRules(server: ServerName): string;

@@ -15,8 +15,10 @@ export interface ProgramContainer {
   readonly stderr: Readable;
   /** Resolves to "exit code 1" when it is gone. */
   readonly ended: Promise<string>;
+  /** Freezes all processes in the container until `unpause`. */
   pause(): Promise<void>;
   unpause(): Promise<void>;
+  /** Sends the signal. Await `ended` to know that the program is gone. */
   kill(signal: "SIGKILL" | "SIGTERM"): Promise<void>;
 }
 

@@ -58,9 +58,13 @@ export class Shell {
     const mark = `zabcheck-${randomBytes(8).toString("hex")}`;
     const end = new RegExp(`([^]*)${mark} (\\d+)\\n`);
     this.#output = "";
-    // The mark ends the input's here-document, and then precedes the exit code in the output.
     const lines = input === "" || input.endsWith("\n") ? input : `${input}\n`;
-    this.#stream.write(`{ ${command}\n} 2>&1 <<'${mark}'\n${lines}${mark}\necho ${mark} $?\n`);
+    // The input is a here-document, which the random mark ends. The shell then prints the mark and the exit
+    // code, which is how we know that the command's output is complete.
+    const runWithInput = `{ ${command}\n} 2>&1 <<'${mark}'\n${lines}${mark}\n`;
+    const printExitCode = `echo ${mark} $?\n`;
+    this.#stream.write(runWithInput + printExitCode);
+
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       const match = end.exec(this.#output);

@@ -12,6 +12,7 @@ export interface DockerFailpoints extends Failpoints {
   readonly port: number;
   /** The Byteman rules of a server that reaches that port at `host`. */
   rulesOf(server: ServerName, host: string): string;
+  /** Stops listening. It does not release the threads that wait. */
   close(): void;
 }
 

@@ -63,12 +63,21 @@ function sitesInClass(text: string): readonly FailpointSite[] {
   });
 }
 
+/** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
 const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' -exec cp {} /jars \\;`;
 
-const disassemble = `set -e; mkdir /classes /out; cd /classes
-  for jar in /jars/*.jar; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar"; done
-  find org/apache/zookeeper/server org/apache/zookeeper/common -name '*.class' | sort |
-    xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -c | grep -E '^[^ ]|^  [^ ]|Method |monitorenter' >/out/javap.txt`;
+const jarTool = "java -m jdk.jartool/sun.tools.jar.Main";
+const javapTool = "java -m jdk.jdeps/com.sun.tools.javap.Main";
+const listClasses = "find org/apache/zookeeper/server org/apache/zookeeper/common -name '*.class' | sort";
+/** Keeps what `sitesIn` reads: the headers of classes and of members, calls, and `synchronized` blocks. */
+const keepRelevantLines = "grep -E '^[^ ]|^  [^ ]|Method |monitorenter'";
+
+/** Runs in the tools image. Unpacks the jars, and writes the server's bytecode as text. */
+const disassemble = `set -e
+  mkdir /classes /out
+  cd /classes
+  for jar in /jars/*.jar; do ${jarTool} xf "$jar"; done
+  ${listClasses} | xargs ${javapTool} -p -c | ${keepRelevantLines} >/out/javap.txt`;
 
 /**
  * The failpoints of the server's classes in an image, which is given by its id. The disassembly takes

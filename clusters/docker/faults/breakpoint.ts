@@ -1,5 +1,6 @@
 import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
+import { formatRule } from "../failpoints/byteman.ts";
 import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
 
 /*
@@ -10,19 +11,27 @@ import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
  * breakpoint can be set in a dead server.
  */
 
+const armScript = [
+  "rm -f reached",
+  // Make `gate` a named pipe, unless it is one. `releaseScript` leaves an ordinary file there.
+  "{ [ -p gate ] || { rm -f gate && mkfifo -m 666 gate; }; }",
+  // `: >FILE` creates an empty file.
+  ": >armed",
+].join(" && ");
+
+const releaseScript = [
+  "rm -f armed",
+  // `3<>gate` opens the pipe, which wakes the waiting thread. Meanwhile, an ordinary file replaces the pipe,
+  // so that a thread that is still on its way there does not wait.
+  "{ : >open && mv open gate; } 3<>gate",
+].join(" && ");
+
 export const breakpoint: FaultEntry = {
   how: "Byteman makes one thread wait at a line, or gives it the error of a full disk",
   mechanisms: [],
   needs: "breakpoints",
-  inject: (fault, ensemble) =>
-    runInFolders(
-      fault,
-      ensemble,
-      "rm -f reached && { [ -p gate ] || { rm -f gate && mkfifo -m 666 gate; }; } && : >armed",
-    ),
-  // A thread that is still on its way to the pipe finds an ordinary file, and does not wait.
-  revert: (fault, ensemble) =>
-    runInFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
+  inject: (fault, ensemble) => runInFolders(fault, ensemble, armScript),
+  revert: (fault, ensemble) => runInFolders(fault, ensemble, releaseScript),
 };
 
 /** Where a server's container has its Byteman rules. */
@@ -73,27 +82,29 @@ function bytemanLocation(at: Breakpoint["at"]): string {
 }
 
 function ruleOf(point: Breakpoint): string {
-  const { method, at, fails } = point;
-  const file = (name: string): string =>
+  const [className, method] = point.method.split(".");
+  const bindFile = (name: string): string =>
     `${name} : java.io.File = new java.io.File("${folderOf(point)}/${name}")`;
-  const [className, methodName] = method.split(".");
-  const actions = [
-    `traceln("zabcheck: ${nameOf(point)} in the thread " + Thread.currentThread().getName())`,
-    // The BufferedOutputStream keeps all of its bytes if the write fails, also those that are in the file by
-    // then.
-    ...(fails === "after a short write" ? ["$0.fos.write($0.logStream.buf, 0, $0.logStream.count / 2)"] : []),
-    fails === undefined
-      ? "new java.io.FileInputStream(gate)"
-      : `throw new java.io.IOException("No space left on device")`,
-  ];
-  return [
-    `RULE ${nameOf(point)}`,
-    `CLASS ${className}`,
-    `METHOD ${methodName}`,
-    bytemanLocation(at),
-    `BIND ${["armed", "reached", "gate"].map(file).join(";\n     ")}`,
-    "IF armed.renameTo(reached)",
-    `DO ${actions.join(";\n   ")}`,
-    "ENDRULE\n",
-  ].join("\n");
+  const logHit = `traceln("zabcheck: ${nameOf(point)} in the thread " + Thread.currentThread().getName())`;
+  return formatRule({
+    name: nameOf(point),
+    className: className!,
+    method: method!,
+    location: bytemanLocation(point.at),
+    bindings: ["armed", "reached", "gate"].map(bindFile),
+    condition: "armed.renameTo(reached)",
+    actions: [logHit, ...actionsAt(point)],
+  });
+}
+
+/** What the thread that has reached the breakpoint does, in Java. */
+function actionsAt({ fails }: Breakpoint): readonly string[] {
+  const waitAtGate = "new java.io.FileInputStream(gate)";
+  if (fails === undefined) return [waitAtGate];
+
+  const throwDiskFull = 'throw new java.io.IOException("No space left on device")';
+  // $0 is the FileTxnLog, `fos` its file, and `logStream` the BufferedOutputStream in front of that file.
+  // As after a real failure, the buffer keeps all of its bytes, also those that have reached the file.
+  const writeHalfOfBuffer = "$0.fos.write($0.logStream.buf, 0, $0.logStream.count / 2)";
+  return fails === "after a short write" ? [writeHalfOfBuffer, throwDiskFull] : [throwDiskFull];
 }

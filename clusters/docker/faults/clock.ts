@@ -65,7 +65,10 @@ export const wallClock: Mechanism = {
 async function probeClock(environment: ProbeEnvironment): Promise<string | undefined> {
   const { engine, labels, toolsImage, images, upgradeImage } = environment;
   const files = await serverTools(engine, toolsImage);
-  const script = `now=$(date +%s); later=$(LD_PRELOAD=${library} FAKETIME=+3600 date +%s) && [ $((later - now)) -ge 3590 ]`;
+  // With an offset of an hour, `date` must show a time that is about an hour later.
+  const script = `now=$(date +%s)
+    later=$(LD_PRELOAD=${library} FAKETIME=+3600 date +%s) &&
+    [ $((later - now)) -ge 3590 ]`;
   for (const image of new Set([images, upgradeImage ?? []].flat())) {
     const { code, output } = await tryOut(engine, labels, { image, script, files });
     if (code !== 0) return `libfaketime does not work in ${image}: ${oneLine(output)}`;

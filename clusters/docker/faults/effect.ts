@@ -15,15 +15,19 @@ export interface DockerEnsemble {
   readonly disks: Disks | undefined;
   /** The image of the other release, for upgrades. */
   readonly upgradeImage: string | undefined;
+  /** The server's containers. Throws InputError if the ensemble has no such server. */
   member(server: ServerName): DockerServer;
+  /** The IP address by which the other servers know it. */
   addressOf(server: ServerName): string;
+  /** The faults that should have an effect now. */
   inForce(): readonly Fault[];
-  /** Includes faults that are being undone. */
+  /** The faults in force, and also those that are being undone. */
   unfinished(): readonly Fault[];
   /** Replaces the interposer's rules. */
   setMessageRules(rules: readonly MessageRule[]): Promise<void>;
   /** Runs `work` alone: no other fault is applied or undone in the meantime. */
   inTurn<T>(work: () => Promise<T>): Promise<T>;
+  /** Asks each server for its role; "none" if it does not answer or is electing. */
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
   /** Waits until the server serves or has exited, or until the time limit. */
   awaitServing(server: ServerName, timeoutMs: number): Promise<"serves" | "ended" | "silent">;
@@ -36,6 +40,7 @@ export interface DockerEnsemble {
     except: readonly ServerName[],
     timeoutMs: number,
   ): Promise<ZnodeResponse | undefined>;
+  /** Adds to `Cluster.repairs`. It repairs nothing itself. */
   recordRepair(repair: Repair): void;
 }
 

@@ -26,8 +26,9 @@ export const threads: Mechanism = {
     if (heldDead(member.name, inForce)) return;
     for (const thread of wanted) {
       if (before.has(thread)) continue;
-      const words = [thread, "all", `inject=all:delay_enter=${endlessUs}`];
-      await member.trace(containerOf(member, thread), words);
+      // The arguments of trace-thread.sh: the thread, the system calls to watch, and what to do to them.
+      const traceArguments = [thread, "all", `inject=all:delay_enter=${endlessUs}`];
+      await member.trace(containerOf(member, thread), traceArguments);
     }
   },
 };

@@ -44,7 +44,9 @@ export const logWrites: Mechanism = {
 
 /** How many system calls have failed or were delayed. trace-thread.sh lists each as soon as it begins. */
 export async function diskFaultHits(member: DockerServer): Promise<number> {
-  return Number((await member.side.run(`cat /logs/.injected-calls 2>/dev/null | grep -c '('`)).output);
+  // strace writes a call like "fdatasync(42", so the lines with a parenthesis are counted.
+  const { output } = await member.side.run(`cat /logs/.injected-calls 2>/dev/null | grep -c '('`);
+  return Number(output);
 }
 
 /** The thread that writes the log. */
@@ -54,7 +56,10 @@ function containerOf({ plan }: DockerServer): string {
   return traceContainerOf(plan, logThread);
 }
 
-/** The arguments of trace-thread.sh after the thread: the calls to watch, then the effect on each. */
+/**
+ * The arguments of trace-thread.sh after the thread: the calls to watch, then the effect on each. A failing
+ * fsync gives ["fdatasync", "inject=fdatasync:error=EIO"]. Empty if no fault hits this server's disk.
+ */
 function traceArguments(server: ServerName, inForce: readonly Fault[]): readonly string[] {
   const fails = new Set<DiskOperation>();
   let delayMs = 0;
@@ -76,15 +81,20 @@ function traceArguments(server: ServerName, inForce: readonly Fault[]): readonly
   return [calls, ...injections.map(({ call, effects }) => `inject=${call}:${effects.join(":")}`)];
 }
 
-/** Attaches to a process that opens files, and makes it fail. */
+/** Tries strace in a temporary container. Returns the reason if it cannot make a system call fail there. */
 export async function probeTrace({
   engine,
   labels,
   toolsImage,
 }: ProbeEnvironment): Promise<string | undefined> {
-  const script = `perl -e 'for (1..3000) { open(F, ">", "/tmp/x") or exit; select(undef, undef, undef, 0.01) }' &
-strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error
-    grep -q INJECTED /tmp/trace || { cat /tmp/error; false; }`;
+  const script = [
+    // A background process opens a file every 10 ms (`select` sleeps), until that fails or 30 s are over.
+    `perl -e 'for (1..3000) { open(F, ">", "/tmp/x") or exit; select(undef, undef, undef, 0.01) }' &`,
+    // strace attaches to that process, makes its next open fail, and ends with it.
+    "strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error",
+    // Unless the trace shows the injected error, print strace's complaint and fail.
+    "grep -q INJECTED /tmp/trace || { cat /tmp/error; false; }",
+  ].join("\n");
   const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host: traceHost });
   return code === 0 ? undefined : `strace does not work in containers on this machine: ${oneLine(output)}`;
 }

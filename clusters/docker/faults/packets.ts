@@ -67,6 +67,7 @@ export function probeFilter(environment: ProbedEngine, attempt: PacketFilter): P
 
 /** The same, with a table in iptables-restore format. */
 export async function probeTable(environment: ProbedEngine, table: string): Promise<string | undefined> {
+  // Offer the table to each variant of iptables-restore, until one accepts it.
   const script = filterPrograms.map((program) => `printf '%s' "$TABLE" | ${program}`).join(" || ");
   const env = [`TABLE=${table}`];
   const host = sideHost({ slowLinks: false });

@@ -9,8 +9,14 @@ import { tryOut } from "../try-out.ts";
 import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { packetFiltering, probeFilter } from "./packets.ts";
 
-/** The process of slow-links.pl for each member, with its arguments. */
-const running = new WeakMap<DockerServer, { readonly pid: string; readonly words: string }>();
+/*
+ * The fault `delay`. Each server has a *side container*, which shares its network. There, the packet filter
+ * marks the packets for the slow links, and tools/slow-links.pl holds each marked packet before it sends it
+ * on. That program takes its delays as arguments, so it is restarted whenever they change.
+ */
+
+/** The process of slow-links.pl for each server that has one, with the arguments that it was given. */
+const processes = new WeakMap<DockerServer, { readonly pid: string; readonly delays: string }>();
 
 /**
  * Delays what a server sends, with slow-links.pl in its side container. Differs: netem is not used, even if
@@ -20,18 +26,22 @@ export const slowLinks: Mechanism = {
   // The process, its device and its route belong to the container.
   undo: (member) => [{ step: "remove", container: member.sideContainer }],
   async reconcile(member, inForce, { addressOf }) {
-    const words = delayArguments(member.name, inForce, addressOf);
-    const before = running.get(member);
-    if ((before?.words ?? "") === words) return;
-    if (before !== undefined) {
-      running.delete(member);
-      await member.side.run(`kill ${before.pid}`);
+    const delays = delayArguments(member.name, inForce, addressOf);
+    const oldProcess = processes.get(member);
+    if ((oldProcess?.delays ?? "") === delays) return;
+
+    if (oldProcess !== undefined) {
+      processes.delete(member);
+      await member.side.run(`kill ${oldProcess.pid}`);
     }
-    if (words !== "") running.set(member, { pid: await start(member, words), words });
+    if (delays !== "") processes.set(member, { pid: await startProcess(member, delays), delays });
   },
 };
 
-/** Arguments of the form ADDRESS=MIN-MAX, one for each address. Delays on the same link add up. */
+/**
+ * The range of the delay in ms for each receiver, such as "10.0.0.2=50-200 10.0.0.3=10-20". Delays on the
+ * same link add up. Empty if no link from this server is slow.
+ */
 function delayArguments(
   from: ServerName,
   inForce: readonly Fault[],
@@ -52,13 +62,26 @@ function delayArguments(
     .join(" ");
 }
 
-async function start(member: DockerServer, words: string): Promise<string> {
+/** Starts slow-links.pl in the background, waits until it is ready, and returns its process id. */
+async function startProcess(member: DockerServer, delays: string): Promise<string> {
   const log = "/tmp/slow-links";
-  const { code, output } = await member.side.run(
-    `rm -f ${log}; perl /zabcheck/slow-links.pl ${words} >${log} 2>&1 </dev/null & pid=$!
-     for i in $(seq 200); do grep -q ready ${log} 2>/dev/null && break; kill -0 $pid 2>/dev/null || break; sleep 0.01; done
-     grep -q ready ${log} && echo $pid || { cat ${log}; false; }`,
-  );
+  const isReady = `grep -q ready ${log}`;
+  const isAlive = "kill -0 $pid";
+  const script = [
+    `rm -f ${log}`,
+    `perl /zabcheck/slow-links.pl ${delays} >${log} 2>&1 </dev/null &`,
+    "pid=$!",
+    // Poll for about two seconds, until the program has printed "ready" or has died.
+    "for i in $(seq 200); do",
+    `  ${isReady} 2>/dev/null && break`,
+    `  ${isAlive} 2>/dev/null || break`,
+    "  sleep 0.01",
+    "done",
+    // Print the process id, or else print the program's output and fail.
+    `${isReady} && echo $pid || { cat ${log}; false; }`,
+  ].join("\n");
+
+  const { code, output } = await member.side.run(script);
   if (code === 0) return output.trim();
   throw new OperationError(
     "slow-links",
@@ -74,8 +97,12 @@ export const delay: FaultEntry = {
   mechanisms: [slowLinks, packetFiltering],
   needs: "slow-links",
   async probe(environment: ProbeEnvironment) {
-    const filter = await probeFilter(environment, { ...openFilter, slowTo: ["192.0.2.255"] });
-    if (filter !== undefined) return filter;
+    // First, can the kernel mark packets? No host has this address, which is reserved for documentation.
+    const filterProblem = await probeFilter(environment, { ...openFilter, slowTo: ["192.0.2.255"] });
+    if (filterProblem !== undefined) return filterProblem;
+
+    // Second, does the program work? Its text arrives in an environment variable. Without arguments, it only
+    // sets up its network device and exits.
     const { engine, labels, toolsImage } = environment;
     const script = `printf '%s' "$SLOW_LINKS" >/tmp/slow-links.pl; perl /tmp/slow-links.pl`;
     const env = [`SLOW_LINKS=${toolText("slow-links.pl")}`];

@@ -25,9 +25,12 @@ export async function debianImage(engine: Engine, progress: ProgressListener): P
   return ensureImage(engine, { tag, progress }, bootstrap);
 }
 
+/** Installs a minimal Debian in the folder `scratch` (the script's $1), and imports it as an image. */
 async function bootstrap(scratch: string): Promise<void> {
-  const script = `cd "$1" && debootstrap --variant=minbase ${suite} root &&
-    rm -f root/var/cache/apt/archives/*.deb && tar -C root -cf root.tar .`;
+  const script = `cd "$1" &&
+    debootstrap --variant=minbase ${suite} root &&
+    rm -f root/var/cache/apt/archives/*.deb &&
+    tar -C root -cf root.tar .`;
   // What debootstrap mounts disappears with this mount namespace, however it ends.
   const { code, output } = await runTool("unshare", ["--mount", "sh", "-c", script, "sh", scratch]);
   if (code !== 0) throw noBase(`debootstrap failed: ${lastErrors(output)}`);

@@ -114,9 +114,17 @@ async function gatherJars(
 }
 
 function dockerfileOf(base: string, release: string): string {
+  // The base image may have the group and the user already. If not, try Debian's command, then BusyBox's.
+  const ensureGroup = "getent group 1000 || groupadd --gid 1000 zookeeper || addgroup -g 1000 zookeeper";
+  const ensureUser = [
+    "id -u zookeeper",
+    "useradd --uid 1000 --gid 1000 --home-dir /data zookeeper",
+    "adduser -D -u 1000 -h /data -G zookeeper zookeeper",
+  ].join(" || ");
+
   return `FROM ${base}
-RUN (getent group 1000 || groupadd --gid 1000 zookeeper || addgroup -g 1000 zookeeper) >/dev/null \\
- && (id -u zookeeper || useradd --uid 1000 --gid 1000 --home-dir /data zookeeper || adduser -D -u 1000 -h /data -G zookeeper zookeeper) >/dev/null \\
+RUN (${ensureGroup}) >/dev/null \\
+ && (${ensureUser}) >/dev/null \\
  && mkdir -p /conf /data /datalog /logs && chown 1000:1000 /conf /data /datalog /logs
 COPY root/ /
 COPY lib/ /opt/zookeeper/lib/
