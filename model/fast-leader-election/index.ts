@@ -20,6 +20,15 @@ import { terms } from "./terms.ts";
 import { countingOf } from "./votes.ts";
 import { workerReceiver } from "./worker-receiver.ts";
 
+/*
+ * Assembles the model of ZooKeeper's leader election: its actions, bounds and properties. Servers send each
+ * other their votes in *notifications*, and adopt any better vote, until a quorum agrees. Each new attempt
+ * is a *round*, which a server counts in its `logicalClock`.
+ *
+ * With `--unreduced`, the actions are those of the published specification. By default, reduction.ts wraps
+ * them to save states. A property returns `vacuous` where its premise is false.
+ */
+
 /** The integer parameters, which keep the model finite. They are described at the end of the file. */
 type Bounds = Readonly<
   Record<"servers" | "rounds" | "epochs" | "transactions" | "notifications" | "messages", number>
@@ -100,7 +109,7 @@ function isWithinBounds(members: readonly Server[], bound: Bounds, now: Now<Fle>
   );
 }
 
-/** Why a leader still has to gather a quorum in the next phase. */
+/** An election alone can produce two leaders. That is why a leader must gather a quorum again afterwards. */
 function twoLeaders(members: readonly Server[]): Witness<Fle> {
   return fle.witness(
     { name: "TwoLeaders", meaning: "Two servers believe that they lead." },

@@ -22,6 +22,10 @@ import { recordVote, type Counting } from "./votes.ts";
  * The election as server i runs it. It votes for itself, adopts every better vote that a notification n
  * brings, and broadcasts each change. It ends the election when a quorum shares its vote, or when it learns
  * of a leader that the others already have. Names follow FastLeaderElection.tla; "notmsg" is a notification.
+ *
+ * `logicalClock` is the server's round. It keeps two tables of the others' votes: `receiveVotes` for its own
+ * round, and `outOfElection` for servers that already lead or follow. `waitNotmsg` is true while its vote has
+ * a quorum and it waits for a better one. An entry "NONE" in `recvQueue` stands for a timeout.
  */
 
 /** Sends a vote to all others. */
@@ -40,8 +44,8 @@ function broadcast(
     mround: round,
     mvote: vote,
   };
-  for (const v of servers.members) {
-    if (v !== i) next.electionMsgs[i][v] = [...now.electionMsgs[i][v], message];
+  for (const receiver of servers.members) {
+    if (receiver !== i) next.electionMsgs[i][receiver] = [...now.electionMsgs[i][receiver], message];
   }
 }
 

@@ -5,7 +5,7 @@ import type { RecipeResponse, RecipeRequest, RecipeWatchEvent } from "./service/
 /*
  * THE COMMON FORM OF A RECIPE'S DECISIONS: how one client reacts to each event, as a pure function of what it
  * knows. The models explore it on top of the service (service/), and a workload runs it against an ensemble
- * (harness/run/recipe-client.ts). So the code that runs is the code that was proved.
+ * (harness/clients/recipe-client.ts). So the code that runs is the code that was proved.
  *
  * - A client has at most one request in flight. Meanwhile watch events wait; only the response, the loss of
  *   the connection or the end of the session is delivered before them.
@@ -36,6 +36,7 @@ export interface Decisions<State extends Value, Command extends string = string>
   readonly start: State;
   /** The commands allowed in this state when no request is in flight. Other commands change nothing. */
   commands(state: State): readonly Command[];
+  /** Must be pure. It sends nothing itself: the caller stores the new state, and sends the request. */
   decide(state: State, event: RecipeEvent<Command>): Decision<State>;
 }
 

@@ -42,6 +42,11 @@ type Fair<State> = <P extends readonly Value[]>(
 
 /** Functions to write a model over `State` with, typed for that state. */
 export interface Vocabulary<State> {
+  /**
+   * A kind of step, which is tried with each parameter list in each state. `effect` reads `now` and assigns
+   * to `next`, or returns `disabled`. `fault` marks a failure such as a crash. `actor` says who takes the
+   * step in diagrams; by default, the first identity among the parameters.
+   */
   action<P extends readonly Value[]>(
     name: string,
     parameters: ParameterLists<State, P>,
@@ -51,6 +56,7 @@ export interface Vocabulary<State> {
       readonly actor?: (...parameters: Given<P>) => Identity | undefined;
     },
   ): Action<State>;
+  /** Must hold in every reachable state. Return `vacuous` where its premise is false. */
   invariant(name: Named, holds: (now: Now<State>) => PropertyResult): Invariant<State>;
   /** An invariant that must hold for each of these parameter lists: `\A i \in Server`. */
   invariant<P extends readonly Value[]>(
@@ -58,6 +64,7 @@ export interface Vocabulary<State> {
     parameters: readonly P[],
     holds: (now: Now<State>, ...parameters: Given<P>) => PropertyResult,
   ): Invariant<State>;
+  /** Must hold for every step. `taken` has the step's action and parameters. */
   stepProperty(
     name: Named,
     holds: (before: Now<State>, after: Now<State>, taken: Taken) => PropertyResult,
@@ -71,6 +78,7 @@ export interface Vocabulary<State> {
       ...parameters: [...Given<P>, taken: Taken]
     ) => PropertyResult,
   ): StepProperty<State>;
+  /** Should be true in some reachable state, which shows that the model gets that far. */
   witness(name: Named, seen: Witness<State>["seen"]): Witness<State>;
   /** Every behaviour reaches such a state: `<>P`. */
   eventually: TemporalOperator<State>;

@@ -1,8 +1,15 @@
 /*
+ * Adds clients to the ZAB model, and records what they see as a history, so that the checkers of real runs
+ * can check the model, too. There are two ways to get a history:
+ *
+ * - `withReader` adds a reading client to the model, and keeps the history in the state during the search.
+ * - `observedHistory` derives one afterwards, from a path of the model without a reader.
+ *
  * The clients share one znode. Each write comes from a client of its own, which is connected to the leader.
- * It gets its response when the leader delivers the write, or loses its connection when the leader stops. A
- * server answers reads from what it has delivered, without asking anybody (Hunt et al., USENIX ATC 2010,
- * section 4.4).
+ * That client gets its response when the leader *delivers* the write, which means to make it visible, or
+ * loses its connection when the leader stops. `delivered[server]` counts these writes, and is null while the
+ * server does not serve. A server answers reads from what it has delivered, without asking anybody (Hunt et
+ * al., USENIX ATC 2010, section 4.4).
  */
 import {
   complete,
@@ -108,17 +115,24 @@ export function isInSync(zab: Zab, server: Server): boolean {
 export function observedHistory(states: readonly Zab[], steps: readonly Taken[]): RecordedHistory {
   let history = setupHistory();
   let process = readerProcess;
-  for (const [at, taken] of steps.entries()) {
-    const before = states[at]!;
-    const after = states[at + 1]!;
+  for (const [index, taken] of steps.entries()) {
+    const before = states[index]!;
+    const after = states[index + 1]!;
     history = recordWrites(history, after, taken);
     for (const server of serversOf(after)) {
       if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
       const visible = deliveredBy(after, server);
       // Until its first write, a real leader answers with the start of its epoch. That dates a read after all
       // earlier epochs.
-      const start = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
-      history = recordRead(history, process++, "getData", server, visible, Math.max(start, zxidOf(visible)));
+      const epochStart = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
+      history = recordRead(
+        history,
+        process++,
+        "getData",
+        server,
+        visible,
+        Math.max(epochStart, zxidOf(visible)),
+      );
     }
   }
   return history;
@@ -126,10 +140,13 @@ export function observedHistory(states: readonly Zab[], steps: readonly Taken[])
 
 /** The creation of the znodes. */
 export function setupHistory(): RecordedHistory {
-  return [root, path].reduce<RecordedHistory>((history, created, at) => {
+  return [root, path].reduce<RecordedHistory>((history, created, index) => {
     const request = { path: created, data: "", mode: "persistent" };
     const begun = invoke(history, setupProcess, "create", request);
-    return complete(begun, setupProcess, "ok", request, { zxid: at + 1, session: sessionOf(setupProcess) });
+    return complete(begun, setupProcess, "ok", request, {
+      zxid: index + 1,
+      session: sessionOf(setupProcess),
+    });
   }, []);
 }
 
@@ -139,8 +156,10 @@ export function setupHistory(): RecordedHistory {
 function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }: Taken): RecordedHistory {
   let history = before;
   if (action === "Propose") {
-    const value = zab.everProposed.length;
-    history = invoke(history, value, "setData", writeRequest(value), { server: parameters[0] as Server });
+    const writeNumber = zab.everProposed.length;
+    history = invoke(history, writeNumber, "setData", writeRequest(writeNumber), {
+      server: parameters[0] as Server,
+    });
   }
   // A write is still open if the last event of its process is an invocation.
   const lastEvents = new Map(history.flatMap((events) => [...events]).map((event) => [event.process, event]));
@@ -150,19 +169,24 @@ function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }:
   return history;
 }
 
-/** Completes write number `value` if its server has delivered it, or has stopped serving. */
-function recordResponse(history: RecordedHistory, zab: Zab, value: number, server: Server): RecordedHistory {
-  const request = writeRequest(value);
-  const evidence: RecordedEvidence = { server, session: sessionOf(value) };
+/** Completes a write if its server has delivered it, or has stopped serving. Its number is its process. */
+function recordResponse(
+  history: RecordedHistory,
+  zab: Zab,
+  writeNumber: number,
+  server: Server,
+): RecordedHistory {
+  const request = writeRequest(writeNumber);
+  const evidence: RecordedEvidence = { server, session: sessionOf(writeNumber) };
   if (zab.delivered[server] === null)
-    return complete(history, value, "info", request, { ...evidence, error: "the connection was lost" });
-  const { zxid } = zab.everProposed.at(value - 1)!;
+    return complete(history, writeNumber, "info", request, { ...evidence, error: "the connection was lost" });
+  const { zxid } = zab.everProposed.at(writeNumber - 1)!;
   const index = [...deliveredBy(zab, server)].findIndex((each) => isSameZxid(each.zxid, zxid));
   if (index === -1) return history;
   // Every transaction writes the one znode, so its version is the position in the log.
   const version = index + 1;
   const stat = statOf(makeZxid(...zxid), version, request.data);
-  return complete(history, value, "ok", { ...request, stat }, { ...evidence, zxid: makeZxid(...zxid) });
+  return complete(history, writeNumber, "ok", { ...request, stat }, { ...evidence, zxid: makeZxid(...zxid) });
 }
 
 function recordRead(
@@ -179,8 +203,8 @@ function recordRead(
   return complete(begun, process, "ok", result, { zxid, server, session: sessionOf(process) });
 }
 
-function writeRequest(value: number): { path: string; data: string; version: number } {
-  return { path, data: `w${value}`, version: -1 };
+function writeRequest(writeNumber: number): { path: string; data: string; version: number } {
+  return { path, data: `w${writeNumber}`, version: -1 };
 }
 
 function statOf(mzxid: Zxid, version: number, data: string): Value {

@@ -1,6 +1,9 @@
 /*
- * Each sentence comes from the difference between two states. So it stays true if a variant does something
- * else than ZAB.
+ * Puts a counterexample of the ZAB model into words: each step (`describeStep`), and what is wrong at the end
+ * (`describeHarm`). A transaction is shown as epoch:counter. To *deliver* it is to let clients see it.
+ *
+ * The sentences come from the difference between the states before and after a step. So they stay true for a
+ * *variant*, which is ZAB with a deliberate change, even if its step does something else than its name says.
  */
 import { inWords } from "../plural.ts";
 import {
@@ -21,14 +24,14 @@ import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protoco
 export function describeStep(before: Zab, after: Zab, taken: Taken): string {
   const servers = serversOf(before);
   const actor = taken.parameters[0] as Server;
-  const left = servers.filter(
+  const newlyLooking = servers.filter(
     (each) => each !== actor && before.leader[each] !== null && after.leader[each] === null,
   );
   const sentences = [
     describeActor(before, after, taken),
     ...servers.map((leader) => describeTermChange(before, after, leader)),
     ...describeDeliveries(before, after),
-    left.length === 0 ? undefined : `${withVerb(left, "look")} for a leader again`,
+    newlyLooking.length === 0 ? undefined : `${withVerb(newlyLooking, "look")} for a leader again`,
   ].filter((sentence) => sentence !== undefined);
   return sentences.length === 0
     ? `${nameOf(actor)} has nothing to do for this message.`
@@ -39,20 +42,20 @@ export function describeStep(before: Zab, after: Zab, taken: Taken): string {
 function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): string | undefined {
   const [actor, other] = parameters as readonly [Server, Server];
   const name = nameOf(actor);
-  const written = inWords(diskChanges(before, after, actor));
+  const diskClause = inWords(diskChanges(before, after, actor));
   switch (action) {
     case "Follow":
       return `${name} follows ${nameOf(other)}`;
     case "AcceptEpoch":
       return `${name} ${responseToEpoch(before, after, actor)}`;
     case "AcceptHistory":
-      return `${name} ${written || "changes nothing"}; its log is ${showLog(after.log[actor])}`;
+      return `${name} ${diskClause || "changes nothing"}; its log is ${showLog(after.log[actor])}`;
     case "AcceptProposal":
-      return `${name} ${written}`;
+      return `${name} ${diskClause}`;
     case "Crash":
-      return written === "" ? `${name} crashes and restarts` : `${name} crashes, and ${written}`;
+      return diskClause === "" ? `${name} crashes and restarts` : `${name} crashes, and ${diskClause}`;
     case "CrashInSync":
-      return `${name} ${written || "writes nothing"}, and crashes before it has finished its synchronization`;
+      return `${name} ${diskClause || "writes nothing"}, and crashes before it has finished its synchronization`;
     case "DropFollower":
       return `${name} gives up on ${nameOf(other)} after a timeout`;
     case "LoseFollower":

@@ -11,6 +11,13 @@ import { isMoreRecent, rulesOfZab, type Rules } from "./protocol/rules.ts";
 import { deliveredBy, type ToFollower, type Zab } from "./protocol/state.ts";
 import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
 
+/*
+ * Deliberate changes of ZAB, most of them mistakes. They show why a rule is needed, and that the properties
+ * can fail. A variant replaces a *rule*, which is one decision such as the size of a quorum, or a whole
+ * *step*. Three helpers at the end of the file derive a wrong step from the right one: `after` adds a mistake
+ * to it, `withWrongLog` changes the log that it writes, and `withoutMessage` drops what it sends.
+ */
+
 /** ZAB with one change. The files of the protocol know nothing of variants. */
 export interface Variant {
   readonly summary: string;

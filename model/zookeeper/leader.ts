@@ -16,6 +16,20 @@ import {
 import { append } from "./zk-database.ts";
 import { counterMax, counterOf, epochOf, isStartOfEpoch, makeZxid, type Zxid } from "./zxid.ts";
 
+/*
+ * What an elected leader does. It waits until a quorum has acknowledged NEWLEADER, and then serves. Each
+ * write passes through these stages:
+ *
+ *     proposed    it is in `outstandingProposals`, where it collects the followers' ACKs
+ *     logged      at once; with `bounds.slowLeaderDisk`, after a wait in `queuedRequests`
+ *     committed   when it is the oldest proposal, and a quorum has logged it
+ *     applied     at once; with `bounds.slowCommits`, after a wait in `toBeApplied`
+ *
+ * An action reads the state `now` and assigns to `next`. Throughout this file, i is the leading server,
+ * `leader` is its state, and j is a follower. Names such as `Leader.propose` are the Java methods that a step
+ * models. `remember` records what clients have seen, which only the invariants read.
+ */
+
 const refusedAck = "Leader.waitForNewLeaderAck: the first ACK of a follower is not that of NEWLEADER";
 
 /** What a leader does. */
@@ -90,7 +104,10 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
   return [Propose, ProposeInStartZkServer, LeaderSyncRequestProcessor, ProcessAck, LeaderCommitProcessor];
 }
 
-/** `Leader.propose`. False if server i, in the state `leader`, cannot take a write. */
+/**
+ * `Leader.propose`: proposes one write in `next`, and returns true. If server i cannot take a write, it
+ * changes nothing and returns false. Pass `leader` if this step has already changed the server's state.
+ */
 export function propose(
   { bounds }: Constants,
   now: Read,
@@ -171,10 +188,10 @@ function tryToCommit(
   zxid: Zxid,
 ): void {
   const { bounds, isQuorum } = constants;
-  const [first, ...others] = leader.outstandingProposals;
+  const [oldest, ...others] = leader.outstandingProposals;
   // The leader counts itself once it has logged the proposal.
   const ownAck = leader.queuedRequests.includes(zxid) ? 0 : 1;
-  if (first === undefined || first.zxid !== zxid || !isQuorum(ownAck + first.acks.size)) {
+  if (oldest === undefined || oldest.zxid !== zxid || !isQuorum(ownAck + oldest.acks.size)) {
     next.peer[i] = leader;
     return;
   }

@@ -31,9 +31,9 @@ interface Sync {
 
 /**
  * `LearnerHandler.syncFollower`: the packets that bring a learner from its last zxid to the leader's applied
- * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers read them if the
- * files after the one with the learner's last transaction are small compared with the last snapshot, and
- * always if there are no such files.
+ * transactions. The model's leader reads its log files only if they have at most `bounds.logSync`
+ * transactions. Differs: a real leader looks at the files after the one with the learner's last transaction.
+ * It uses its log if those files are small compared with its last snapshot, or if there are none.
  */
 export function syncFollower(
   { code, bounds }: Pick<Constants, "code"> & { readonly bounds: { readonly logSync: number } },
@@ -62,10 +62,10 @@ export function syncFollower(
   if (code.fixed("ZOOKEEPER-2846") || peerLastZxid > minCommittedLog) return snap;
 
   // The learner is older than committedLog, so the log files must supply what lies in between.
-  const edits = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
+  const fromLogFiles = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
   // There must be no gap between the end of the log files and the start of committedLog.
-  if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;
-  return queueCommittedProposals([...edits, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
+  if (!fromLogFiles.some((zxid) => zxid >= minCommittedLog)) return snap;
+  return queueCommittedProposals([...fromLogFiles, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
 }
 
 /**
@@ -79,7 +79,9 @@ export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver:
 }
 
 /**
- * True if a repaired leader lets this learner wait, because TRUNC would remove a write that a quorum needs.
+ * True if a leader with a fix lets this learner wait. The learner has logged a write that the leader has not
+ * applied yet, so the leader would send TRUNC. That would remove a copy which counted towards the quorum.
+ *
  * Differs: a real leader must wait for every proposal that the learner has, because it can still read an ACK
  * from the learner's old connection.
  */
@@ -108,10 +110,12 @@ export function firstSyncPacket(
   lastProcessedZxid: number,
   peerLastZxid: number,
 ): { readonly type: string; readonly zxid: number | undefined } {
-  const real = [...new Set([...committedLog, lastProcessedZxid, peerLastZxid])].toSorted((a, b) => a - b);
+  const realZxids = [...new Set([...committedLog, lastProcessedZxid, peerLastZxid])].toSorted(
+    (a, b) => a - b,
+  );
   // A zxid's rank replaces its counter. That keeps the order, the epochs, and the starts of epochs.
   const toModelZxid = (zxid: number): Zxid =>
-    makeZxid(realEpochOf(zxid), realCounterOf(zxid) === 0 ? 0 : real.indexOf(zxid) + 1);
+    makeZxid(realEpochOf(zxid), realCounterOf(zxid) === 0 ? 0 : realZxids.indexOf(zxid) + 1);
   const leader = {
     committedLog: committedLog.map(toModelZxid),
     lastProcessedZxid: toModelZxid(lastProcessedZxid),
@@ -121,7 +125,7 @@ export function firstSyncPacket(
   const packet = syncFollower(constants, leader, { log: [] }, toModelZxid(peerLastZxid)).packets[0]!;
   return {
     type: packet.type,
-    zxid: real.find((zxid) => "zxid" in packet && toModelZxid(zxid) === packet.zxid),
+    zxid: realZxids.find((zxid) => "zxid" in packet && toModelZxid(zxid) === packet.zxid),
   };
 }
 

@@ -20,6 +20,9 @@ import {
 import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
 /*
+ * How a *learner*, which is a follower or an observer, adopts its leader's history (Learner.syncWithLeader).
+ * In every action here, i is the learner and j its leader. `serverConstants` have the release that i runs.
+ *
  * A learner gets DIFF, TRUNC or SNAP, then proposals and commits, then NEWLEADER, and at last UPTODATE. It
  * collects proposals in `packetsNotLogged`, and commits in `packetsCommitted`. Releases differ in when these
  * reach the disk and the database. `code.fixed(id)` selects the code after a fix; each id has a record in
@@ -169,18 +172,19 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
 }
 
 /** Ends a term with what the disk has. If an earlier disk error has left a hole there, the process ends. */
-function reloadDatabase(constants: Constants, disk: Disk): TermEnd {
-  const database = attempt(() => loadDataBase(constants, disk));
+function reloadDatabase(serverConstants: Constants, disk: Disk): TermEnd {
+  const database = attempt(() => loadDataBase(serverConstants, disk));
   if (!(database instanceof JavaException)) return { database };
   return { exception: new JavaException(database.message, { endsProcess: true }) };
 }
 
-/** Server i, if the next packet from its leader j is NEWLEADER. */
-function learnerAtNewLeader(now: Read, i: Server, j: Server): Learner | undefined {
-  const peer = now.peer[i];
-  if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION") return undefined;
-  if (nextPacket(now, j, i)?.type !== "NEWLEADER") return undefined;
-  return { isObserver: now.isObserver[i], disk: now.disk[i], database: now.database[i], peer };
+/** The server as a learner, if it follows this leader and its next packet is NEWLEADER. */
+function learnerAtNewLeader(now: Read, server: Server, leader: Server): Learner | undefined {
+  const peer = now.peer[server];
+  if (peer.state !== "FOLLOWING" || peer.leader !== leader || peer.phase !== "SYNCHRONIZATION")
+    return undefined;
+  if (nextPacket(now, leader, server)?.type !== "NEWLEADER") return undefined;
+  return { isObserver: now.isObserver[server], disk: now.disk[server], database: now.database[server], peer };
 }
 
 function ackPackets(zxids: Transactions): readonly Packet[] {
@@ -188,8 +192,8 @@ function ackPackets(zxids: Transactions): readonly Packet[] {
 }
 
 /** `Learner.syncWithLeader`, one packet of it. Throws JavaException. */
-function syncWithLeader(constants: Constants, learner: Learner, packet: Packet): Result {
-  const { code } = constants;
+function syncWithLeader(serverConstants: Constants, learner: Learner, packet: Packet): Result {
+  const { code } = serverConstants;
   const { disk, database, peer } = learner;
   const { zxid } = packet;
   switch (packet.type) {
@@ -204,25 +208,25 @@ function syncWithLeader(constants: Constants, learner: Learner, packet: Packet):
       return { disk, database: received, peer: { ...peer, syncMode: "SNAP" } };
     }
     case "TRUNC": {
-      const truncated = truncateLog(constants, disk, zxid);
-      const loaded = { ...loadDataBase(constants, truncated), lastProcessedZxid: zxid };
+      const truncated = truncateLog(serverConstants, disk, zxid);
+      const loaded = { ...loadDataBase(serverConstants, truncated), lastProcessedZxid: zxid };
       return { disk: truncated, database: loaded, peer: { ...peer, syncMode: "TRUNC" } };
     }
     case "PROPOSAL": {
-      enforceContinuousProposal(constants, peer, zxid);
+      enforceContinuousProposal(serverConstants, peer, zxid);
       return { disk, database, peer: { ...peer, packetsNotLogged: [...peer.packetsNotLogged, zxid] } };
     }
     case "COMMIT":
-      return commitInSync(constants, learner, zxid);
+      return commitInSync(serverConstants, learner, zxid);
     case "INFORM": {
-      enforceContinuousProposal(constants, peer, zxid);
+      enforceContinuousProposal(serverConstants, peer, zxid);
       const proposed = { ...peer, packetsNotLogged: [...peer.packetsNotLogged, zxid] };
-      return commitInSync(constants, { ...learner, peer: proposed }, zxid);
+      return commitInSync(serverConstants, { ...learner, peer: proposed }, zxid);
     }
     case "NEWLEADER":
-      return newLeader(constants, learner);
+      return newLeader(serverConstants, learner);
     case "UPTODATE":
-      return upToDate(constants, learner);
+      return upToDate(serverConstants, learner);
     default:
       throw new RangeError(`a leader does not send ${packet.type}`);
   }
@@ -242,36 +246,42 @@ function enforceContinuousProposal({ code }: Constants, { packetsNotLogged }: Fo
  * `case Leader.COMMIT`. Between SNAP or TRUNC and NEWLEADER, the transaction is applied at once, because a
  * snapshot will save it. Otherwise it has to be logged, and its commit waits.
  */
-function commitInSync(constants: Constants, { disk, database, peer }: Learner, zxid: Zxid): Result {
-  const { code } = constants;
+function commitInSync(serverConstants: Constants, { disk, database, peer }: Learner, zxid: Zxid): Result {
+  const { code } = serverConstants;
   const writeToTxnLog = peer.syncMode === "DIFF" || peer.phase === "ACKNOWLEDGED";
-  const [first, ...others] = peer.packetsNotLogged;
+  const [oldestProposal, ...others] = peer.packetsNotLogged;
   // In 3.4, a commit that only waits does not look at its proposal.
   const readsProposal = !code.is34 || !writeToTxnLog;
-  if (first === undefined && readsProposal)
+  if (oldestProposal === undefined && readsProposal)
     throw new JavaException("NullPointerException in Learner.syncWithLeader");
   if (writeToTxnLog)
     return { disk, database, peer: { ...peer, packetsCommitted: [...peer.packetsCommitted, zxid] } };
   // A commit that is not for the oldest proposal is ignored.
-  if (first !== zxid) return { disk, database, peer };
-  return { disk, database: apply(constants, database, zxid), peer: { ...peer, packetsNotLogged: others } };
+  if (oldestProposal !== zxid) return { disk, database, peer };
+  return {
+    disk,
+    database: apply(serverConstants, database, zxid),
+    peer: { ...peer, packetsNotLogged: others },
+  };
 }
 
 /** `ZooKeeperServer.processTxn` as `syncWithLeader` calls it. */
-function apply(constants: Constants, database: Database, zxid: Zxid): Database {
+function apply(serverConstants: Constants, database: Database, zxid: Zxid): Database {
   const applied = processTxn(database, zxid);
-  return constants.code.fixed("ZOOKEEPER-4925") ? addCommittedProposal(constants, applied, zxid) : applied;
+  return serverConstants.code.fixed("ZOOKEEPER-4925")
+    ? addCommittedProposal(serverConstants, applied, zxid)
+    : applied;
 }
 
 /**
  * `case Leader.NEWLEADER`: the follower saves what it has received, and the new epoch, and acknowledges the
  * leader.
  */
-function newLeader(constants: Constants, learner: Learner): Result {
-  const { code, bounds } = constants;
+function newLeader(serverConstants: Constants, learner: Learner): Result {
+  const { code, bounds } = serverConstants;
   const { disk, database, peer } = learner;
-  const history = historyToLog(constants, learner);
-  const disks = writesAtNewLeader(constants, learner, history);
+  const history = historyToLog(serverConstants, learner);
+  const disks = writesAtNewLeader(serverConstants, learner, history);
 
   const usesLogThread = !code.fixed("ZOOKEEPER-4646");
   const commitsBeforeAck = code.fixed("ZOOKEEPER-4785");
@@ -293,7 +303,7 @@ function newLeader(constants: Constants, learner: Learner): Result {
   return {
     disk: disks.at(-1)!,
     intermediateDisks: disks.slice(0, -1),
-    database: applied.reduce((result, zxid) => apply(constants, result, zxid), database),
+    database: applied.reduce((result, zxid) => apply(serverConstants, result, zxid), database),
     peer: after,
     acks: [makeZxid(disk.acceptedEpoch, 0)],
   };
@@ -309,11 +319,11 @@ function historyToLog({ code }: Constants, { isObserver, peer }: Learner): Trans
 
 /** The disk after each write at NEWLEADER, in order. There is always one, for the epoch. */
 function writesAtNewLeader(
-  constants: Constants,
+  serverConstants: Constants,
   { disk, database, peer }: Learner,
   history: Transactions,
 ): readonly Disk[] {
-  const { code } = constants;
+  const { code } = serverConstants;
   const disks: Disk[] = [];
   const latest = (): Disk => disks.at(-1) ?? disk;
 
@@ -321,9 +331,9 @@ function writesAtNewLeader(
     // The fix of ZOOKEEPER-2872 syncs only a snapshot that the leader sent. That of 2310 syncs every one.
     const isSynced =
       code.fixed("ZOOKEEPER-2310") || (peer.syncMode === "SNAP" && code.fixed("ZOOKEEPER-2872"));
-    const halfWritten = isSynced ? undefined : duringSnapshot(constants, disk, database);
+    const halfWritten = isSynced ? undefined : duringSnapshot(serverConstants, disk, database);
     if (halfWritten !== undefined) disks.push(halfWritten);
-    disks.push(takeSnapshot(constants, disk, database, isSynced));
+    disks.push(takeSnapshot(serverConstants, disk, database, isSynced));
   }
 
   const writesEpochFirst = !code.fixed("ZOOKEEPER-4643");
@@ -338,7 +348,7 @@ function writesAtNewLeader(
  * `case Leader.UPTODATE` and what follows the loop: the follower starts to serve, and logs and commits what
  * is left.
  */
-function upToDate(constants: Constants, learner: Learner): Result {
+function upToDate(serverConstants: Constants, learner: Learner): Result {
   const { packetsNotLogged, packetsCommitted, pendingTxns, queuedRequests } = learner.peer;
   const serving: Following = {
     ...learner.peer,
@@ -349,11 +359,11 @@ function upToDate(constants: Constants, learner: Learner): Result {
   };
   const logged = packetsNotLogged.reduce(logRequest, serving);
   const result = packetsCommitted.reduce(
-    ({ database, peer }, zxid) => commit(constants, database, peer, zxid),
+    ({ database, peer }, zxid) => commit(serverConstants, database, peer, zxid),
     { database: learner.database, peer: logged },
   );
   // What was logged at NEWLEADER without the log thread is acknowledged only now.
-  const usesLogThread = !constants.code.fixed("ZOOKEEPER-4646");
+  const usesLogThread = !serverConstants.code.fixed("ZOOKEEPER-4646");
   const acks = usesLogThread ? [] : pendingTxns.filter((zxid) => !queuedRequests.includes(zxid));
   return { disk: learner.disk, ...result, acks };
 }

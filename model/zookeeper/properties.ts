@@ -183,9 +183,9 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
   ];
 }
 
-/** The numbers of the moving client's writes, in the order in which server i has logged them. */
-export function loggedWrites(now: Read, i: Server): readonly number[] {
-  return now.disk[i].log.flatMap(
+/** The numbers of the writes of the client that moves between servers, in the order of this server's log. */
+export function loggedWrites(now: Read, server: Server): readonly number[] {
+  return now.disk[server].log.flatMap(
     (zxid) => now.sessionWrites.findLast((each) => each.zxid === zxid)?.write ?? [],
   );
 }
@@ -226,12 +226,12 @@ export function witnesses({ eachServer }: Constants): Witness<ZooKeeper>[] {
   return [TwoEpochsCommit, synchronizes("DIFF"), synchronizes("TRUNC"), synchronizes("SNAP")];
 }
 
-function serves(now: Read, i: Server): boolean {
-  const peer = now.peer[i];
+function serves(now: Read, server: Server): boolean {
+  const peer = now.peer[server];
   return (peer.state === "LEADING" || peer.state === "FOLLOWING") && peer.phase === "BROADCAST";
 }
 
-function leads(now: Read, i: Server): boolean {
-  const peer = now.peer[i];
+function leads(now: Read, server: Server): boolean {
+  const peer = now.peer[server];
   return peer.state === "LEADING" && peer.phase === "BROADCAST" && !peer.isDeposed;
 }

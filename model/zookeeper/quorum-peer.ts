@@ -28,10 +28,16 @@ import { epochOf, makeZxid } from "./zxid.ts";
  * with `lead` or `follow`. It ends with `leave`, after which the process and its database remain, or with
  * `crash` or `restart`, after which only the disk remains.
  *
- * An action reads the state `now` and assigns to `next`. Where two servers take part, i leads and j follows.
- * Names such as `Leader.lead` are the Java methods that a step models. During an upgrade, servers run
- * different releases: `constants` belong to the ensemble, and `serverConstants` have the `code` of one
- * server.
+ * An action reads the state `now` and assigns to `next`. In every action here, i leads and j follows. Names
+ * such as `Leader.lead` are the Java methods that a step models.
+ *
+ * During an upgrade, servers run different releases. So `constants` are always those of the whole ensemble,
+ * and `serverConstants` are those of one server (`ownConstants`). Ask only the latter what the code does:
+ * `code.fixed(id)` is true if it has the fix of that defect, and `code.is34` if it is a release 3.4.
+ *
+ * `bounds.rounds` chooses between two models of the election. With 0, there are no votes: any server may lead
+ * another whose history is not more recent. With more, the servers first exchange votes for up to that many
+ * rounds (votes.ts), and `isElected` must confirm the pair.
  */
 
 /** Election and discovery, in one step, and how servers go back to it. */
@@ -145,13 +151,21 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
   ];
 }
 
-/** `Leader.getEpochToPropose`, if server i can be elected by j. */
-function epochToPropose({ bounds }: Constants, now: Read, i: Server, j: Server): number | undefined {
-  if (now.peer[i].state !== "LOOKING" || now.peer[j].state !== "LOOKING") return undefined;
+/** `Leader.getEpochToPropose`. Undefined if this follower cannot elect this leader, or no epoch is left. */
+function epochToPropose(
+  { bounds }: Constants,
+  now: Read,
+  leader: Server,
+  follower: Server,
+): number | undefined {
+  if (now.peer[leader].state !== "LOOKING" || now.peer[follower].state !== "LOOKING") return undefined;
   // `Leader.waitForEpochAck` refuses a follower that is ahead of the leader.
-  if (now.isObserver[i] || now.isObserver[j] || isMoreRecent(now, j, i)) return undefined;
-  if (bounds.rounds > 0 && !isElected(now, i, j)) return undefined;
-  const epoch = Math.max(now.disk[i].acceptedEpoch, now.disk[j].acceptedEpoch) + 1;
+  if (now.isObserver[leader] || now.isObserver[follower] || isMoreRecent(now, follower, leader))
+    return undefined;
+  const electsByVotes = bounds.rounds > 0;
+  if (electsByVotes && !isElected(now, leader, follower)) return undefined;
+
+  const epoch = Math.max(now.disk[leader].acceptedEpoch, now.disk[follower].acceptedEpoch) + 1;
   return epoch > bounds.epochs ? undefined : epoch;
 }
 
@@ -160,41 +174,53 @@ function lead(
   constants: Constants,
   now: Read,
   next: Draft,
-  i: Server,
-  j: Server,
+  leader: Server,
+  follower: Server,
   epochs: Pick<Disk, "acceptedEpoch" | "currentEpoch">,
 ): void {
-  const serverConstants = ownConstants(constants, now.isUpgraded, i);
-  const disk = loadData(serverConstants, now, i);
-  next.snapshotThread[i] = null;
-  next.disk[i] = { ...disk, ...epochs };
-  follow(constants, now, next, i, j, electedLeader(epochs.currentEpoch));
+  const serverConstants = ownConstants(constants, now.isUpgraded, leader);
+  const disk = loadData(serverConstants, now, leader);
+  next.snapshotThread[leader] = null;
+  next.disk[leader] = { ...disk, ...epochs };
+  follow(constants, now, next, leader, follower, electedLeader(epochs.currentEpoch));
 }
 
 /** `Learner.registerWithLeader`, and `LearnerHandler.run` until the packets for the learner are queued. */
-function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Server, leading: Leading): void {
+function follow(
+  constants: Constants,
+  now: Read,
+  next: Draft,
+  leader: Server,
+  follower: Server,
+  leading: Leading,
+): void {
   const { bounds } = constants;
-  if (bounds.rounds > 0) endElection(next, i, j);
+  const electsByVotes = bounds.rounds > 0;
+  if (electsByVotes) endElection(next, leader, follower);
+
   const epoch = epochOf(leading.lastProposed);
-  next.disk[j] = { ...now.disk[j], acceptedEpoch: epoch };
-  next.peer[j] = following(i);
-  // A late NEWLEADER is sent by the action QueueNewLeader.
-  const isLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
-  next.peer[i] = {
+  next.disk[follower] = { ...now.disk[follower], acceptedEpoch: epoch };
+  next.peer[follower] = following(leader);
+
+  // A leader that serves may forward new proposals before it queues NEWLEADER. In that case, the action
+  // QueueNewLeader sends that packet later.
+  const isNewLeaderLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
+  next.peer[leader] = {
     ...leading,
-    forwardingFollowers: leading.forwardingFollowers.with(j),
-    withoutNewLeader: isLate ? leading.withoutNewLeader.with(j) : leading.withoutNewLeader,
+    forwardingFollowers: leading.forwardingFollowers.with(follower),
+    withoutNewLeader: isNewLeaderLate ? leading.withoutNewLeader.with(follower) : leading.withoutNewLeader,
   };
+
   const { packets, currentZxid } = syncFollower(
-    ownConstants(constants, now.isUpgraded, i),
-    now.database[i],
-    now.disk[i],
-    now.database[j].lastProcessedZxid,
+    ownConstants(constants, now.isUpgraded, leader),
+    now.database[leader],
+    now.disk[leader],
+    now.database[follower].lastProcessedZxid,
   );
-  send(next, i, j, [
+  send(next, leader, follower, [
     ...packets,
-    ...startForwarding(leading, currentZxid, now.isObserver[j]),
-    ...(isLate ? [] : [newLeaderPacket(leading)]),
+    ...startForwarding(leading, currentZxid, now.isObserver[follower]),
+    ...(isNewLeaderLate ? [] : [newLeaderPacket(leading)]),
   ]);
 }
 
@@ -202,9 +228,9 @@ function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Serv
  * `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not
  * (ZOOKEEPER-1558).
  */
-function loadData(serverConstants: Constants, now: Read, i: Server): Disk {
-  const disk = withSnapshotThread(serverConstants, now, i);
-  return serverConstants.code.is34 ? disk : takeSnapshot(serverConstants, disk, now.database[i]);
+function loadData(serverConstants: Constants, now: Read, leader: Server): Disk {
+  const disk = withSnapshotThread(serverConstants, now, leader);
+  return serverConstants.code.is34 ? disk : takeSnapshot(serverConstants, disk, now.database[leader]);
 }
 
 function newLeaderPacket({ lastProposed }: Leading): Packet {
@@ -228,24 +254,27 @@ export function crash(
   constants: Constants,
   now: Read,
   next: Draft,
-  i: Server,
-  disk: Disk = now.disk[i],
+  server: Server,
+  disk: Disk = now.disk[server],
 ): void {
-  restart(constants, now, next, i, ownConstants(constants, now.isUpgraded, i), disk);
+  restart(constants, now, next, server, ownConstants(constants, now.isUpgraded, server), disk);
   next.crashes = now.crashes + 1;
 }
 
-/** The same without counting it as a crash. `serverConstants` has the code that starts. */
+/**
+ * Like `crash`, but not counted as one. `serverConstants` has the code of the new process, which after an
+ * upgrade is not the code that `now` gives this server.
+ */
 export function restart(
   constants: Constants,
   now: Read,
   next: Draft,
-  i: Server,
+  server: Server,
   serverConstants: Constants,
-  disk: Disk = now.disk[i],
+  disk: Disk = now.disk[server],
 ): void {
-  endConnections(constants, now, next, i);
-  start(serverConstants, next, i, disk, null);
+  endConnections(constants, now, next, server);
+  start(serverConstants, next, server, disk, null);
 }
 
 /** How a term ends, if a lost connection is not the only cause. */
@@ -257,41 +286,48 @@ export interface TermEnd {
 }
 
 /** A server goes back to looking for a leader, in the same process. */
-export function leave(constants: Constants, now: Read, next: Draft, i: Server, end: TermEnd = {}): void {
+export function leave(constants: Constants, now: Read, next: Draft, server: Server, end: TermEnd = {}): void {
   const { exception } = end;
-  endConnections(constants, now, next, i);
+  endConnections(constants, now, next, server);
   if (exception?.endsProcess === true)
-    start(ownConstants(constants, now.isUpgraded, i), next, i, now.disk[i], exception.message);
-  else lookForLeader(constants, now, next, i, end);
+    start(ownConstants(constants, now.isUpgraded, server), next, server, now.disk[server], exception.message);
+  else lookForLeader(constants, now, next, server, end);
 }
 
 /** `QuorumPeer.loadDataBase`, at the start of a process. `exception` ended the previous one, if any did. */
-function start(constants: Constants, next: Draft, i: Server, disk: Disk, exception: string | null): void {
-  next.orphanedRequests[i] = [];
-  next.orphanedCommit[i] = null;
-  next.snapshotThread[i] = null;
+function start(
+  serverConstants: Constants,
+  next: Draft,
+  server: Server,
+  disk: Disk,
+  exception: string | null,
+): void {
+  next.orphanedRequests[server] = [];
+  next.orphanedCommit[server] = null;
+  next.snapshotThread[server] = null;
   const database = attempt(() => {
     if (disk.acceptedEpoch < disk.currentEpoch)
       throw new JavaException(
         "IOException in QuorumPeer.loadDataBase: the accepted epoch is older than the current one",
       );
-    return loadDataBase(constants, disk);
+    return loadDataBase(serverConstants, disk);
   });
   if (database instanceof JavaException) {
-    next.disk[i] = disk;
-    next.peer[i] = { state: "DOWN", exception: database.message };
+    next.disk[server] = disk;
+    next.peer[server] = { state: "DOWN", exception: database.message };
     return;
   }
 
   // A crash between writing a new leader's data and writing its epoch leaves the epoch behind the data.
   const epochOfZxid = epochOf(database.lastProcessedZxid);
-  const isBehind = epochOfZxid > disk.currentEpoch;
-  // In 3.4, a file says that the server was about to write the epoch.
-  const isRepaired = constants.code.is34 || constants.code.fixed("ZOOKEEPER-1653");
-  next.disk[i] = isBehind && isRepaired ? { ...disk, currentEpoch: epochOfZxid } : disk;
-  next.database[i] = database;
-  next.peer[i] =
-    isBehind && !isRepaired
+  const isEpochStale = epochOfZxid > disk.currentEpoch;
+  // A release with the fix then raises the epoch. So does 3.4, in which a marker file says that the server
+  // was about to write the epoch. All others refuse to start.
+  const repairsEpoch = serverConstants.code.is34 || serverConstants.code.fixed("ZOOKEEPER-1653");
+  next.disk[server] = isEpochStale && repairsEpoch ? { ...disk, currentEpoch: epochOfZxid } : disk;
+  next.database[server] = database;
+  next.peer[server] =
+    isEpochStale && !repairsEpoch
       ? {
           state: "DOWN",
           exception: "IOException in QuorumPeer.loadDataBase: the epoch is older than the last zxid",
@@ -299,24 +335,24 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
       : looking(exception);
 }
 
-/** The servers that were connected to i notice that it is gone. A leader without a quorum ends its term. */
-function endConnections(constants: Constants, now: Read, next: Draft, i: Server): void {
-  const peer = now.peer[i];
-  if (peer.state === "LEADING") dropFollowers(constants, now, next, i, peer.forwardingFollowers);
-  if (peer.state === "FOLLOWING") loseFollower(constants, now, next, peer.leader, i);
+/** Those who were connected to this server notice that it is gone. */
+function endConnections(constants: Constants, now: Read, next: Draft, server: Server): void {
+  const peer = now.peer[server];
+  if (peer.state === "LEADING") dropFollowers(constants, now, next, server, peer.forwardingFollowers);
+  if (peer.state === "FOLLOWING") loseFollower(constants, now, next, peer.leader, server);
 }
 
-/** The leader continues without follower i, if it and the remaining voters are still a quorum. */
-function loseFollower(constants: Constants, now: Read, next: Draft, leader: Server, i: Server): void {
-  disconnect(next, leader, i);
+/** The leader continues without this follower if it still has a quorum. Otherwise its term ends, too. */
+function loseFollower(constants: Constants, now: Read, next: Draft, leader: Server, follower: Server): void {
+  disconnect(next, leader, follower);
   const leading = now.peer[leader] as Leading;
-  const forwardingFollowers = leading.forwardingFollowers.without(i);
+  const forwardingFollowers = leading.forwardingFollowers.without(follower);
   if (constants.isQuorum(1 + votersIn(now, forwardingFollowers).size)) {
     next.peer[leader] = {
       ...leading,
       forwardingFollowers,
-      withoutNewLeader: leading.withoutNewLeader.without(i),
-      acknowledged: leading.acknowledged.without(i),
+      withoutNewLeader: leading.withoutNewLeader.without(follower),
+      acknowledged: leading.acknowledged.without(follower),
     };
     return;
   }
@@ -338,12 +374,12 @@ function dropFollowers(
   }
 }
 
-/** The followers of leader i look for another one, and it does not notice. */
-export function depose(constants: Constants, now: Read, next: Draft, i: Server, leader: Leading): void {
-  dropFollowers(constants, now, next, i, leader.forwardingFollowers);
+/** The followers look for another leader, and their old leader does not notice. */
+export function depose(constants: Constants, now: Read, next: Draft, leader: Server, leading: Leading): void {
+  dropFollowers(constants, now, next, leader, leading.forwardingFollowers);
   const none = setOf<Server>();
-  next.peer[i] = {
-    ...leader,
+  next.peer[leader] = {
+    ...leading,
     forwardingFollowers: none,
     withoutNewLeader: none,
     acknowledged: none,
@@ -360,28 +396,28 @@ function lookForLeader(
   constants: Constants,
   now: Read,
   next: Draft,
-  i: Server,
-  { exception, peer = now.peer[i], database = now.database[i] }: TermEnd = {},
+  server: Server,
+  { exception, peer = now.peer[server], database = now.database[server] }: TermEnd = {},
 ): void {
-  const serverConstants = ownConstants(constants, now.isUpgraded, i);
+  const serverConstants = ownConstants(constants, now.isUpgraded, server);
   const waitsForSnapshot =
     serverConstants.code.fixed("growing-snapshot") || serverConstants.code.locksSnapshots;
-  const disk = waitsForSnapshot ? withSnapshotThread(serverConstants, now, i) : now.disk[i];
-  if (waitsForSnapshot) next.snapshotThread[i] = null;
+  const disk = waitsForSnapshot ? withSnapshotThread(serverConstants, now, server) : now.disk[server];
+  if (waitsForSnapshot) next.snapshotThread[server] = null;
   const process = {
     disk,
     database,
-    orphanedRequests: now.orphanedRequests[i],
-    orphanedCommit: now.orphanedCommit[i],
+    orphanedRequests: now.orphanedRequests[server],
+    orphanedCommit: now.orphanedCommit[server],
   };
   const after = attempt(() => shutdown(serverConstants, process, peer));
   if (after instanceof JavaException) {
-    start(serverConstants, next, i, process.disk, after.message);
+    start(serverConstants, next, server, process.disk, after.message);
     return;
   }
-  next.disk[i] = after.disk;
-  next.database[i] = after.database;
-  next.orphanedRequests[i] = after.orphanedRequests;
-  next.orphanedCommit[i] = after.orphanedCommit;
-  next.peer[i] = looking(exception?.message);
+  next.disk[server] = after.disk;
+  next.database[server] = after.database;
+  next.orphanedRequests[server] = after.orphanedRequests;
+  next.orphanedCommit[server] = after.orphanedCommit;
+  next.peer[server] = looking(exception?.message);
 }

@@ -3,6 +3,12 @@ import { describePacket } from "./packets.ts";
 import type { Peer, Read } from "./state.ts";
 import { describeZxid } from "./zxid.ts";
 
+/*
+ * Puts the steps of a counterexample into words. A step has only its action's name and parameters, so the
+ * details come from the states `before` and `after` it. The model has no znodes: a write is shown as its
+ * zxid, epoch:counter, and a server's data as the list of the writes that it has applied.
+ */
+
 /** A step, with the phrases that many sentences need. */
 interface Step extends Taken {
   readonly before: Read;

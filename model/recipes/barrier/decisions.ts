@@ -137,7 +137,9 @@ function decide(
 }
 
 /**
- * The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest.
+ * The next step of a participant that leaves, given the barrier's children. The participant with the lowest
+ * name keeps its znode until it is the only one, and meanwhile watches the highest. Every other participant
+ * removes its own znode, and then watches the lowest. So the last deletion wakes all of them together.
  */
 function leave(participant: Participant, children: readonly string[], again: boolean): ParticipantDecision {
   const { path, name } = participant;

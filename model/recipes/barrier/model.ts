@@ -32,6 +32,15 @@ import {
 import { participantDecisions, type ParticipantDecisions, type ParticipantState } from "./decisions.ts";
 import { entersEarly, joinsTooLate, leavesEarly, watchesNothing, worksOn } from "./mistakes.ts";
 
+/*
+ * The model of the double barrier. At the first barrier, clients wait until all have joined, and then work.
+ * At the second, they wait until all have finished. decisions.ts has the client, and service/ the ZooKeeper
+ * that it talks to. This file adds the properties, and *variants*: clients with a known mistake.
+ *
+ * `again` is true once a client has lost a session in which it had begun to join. A client is *unaware* if
+ * its session has expired and it does not know yet.
+ */
+
 type Barrier = ServiceState<ParticipantState>;
 const { invariant, witness } = vocabulary<Barrier>();
 

@@ -60,14 +60,20 @@ export function candidateDecisions(path: string): CandidateDecisions {
   };
 }
 
-/** A candidate's steps below one path. */
+/**
+ * A candidate's steps below one path. Each returns its next state and the request to send. `guid` identifies
+ * the candidacy, and `node` is the name of the candidate's own znode.
+ */
 export interface Election {
   readonly path: string;
+  /** Creates its ephemeral sequential znode, whose name begins with the GUID. */
   create(guid: string): CandidateDecision;
   /** Syncs first if a create may have taken effect that this server has not yet applied. */
   list(guid: string, node: string | null): CandidateDecision;
   watch(guid: string, node: string, predecessor: string): CandidateDecision;
+  /** Checks that its own znode exists, as the last step before it leads. */
   claim(guid: string, node: string): CandidateDecision;
+  /** Deletes its own znode. */
   leave(guid: string, node: string): CandidateDecision;
 }
 

@@ -14,10 +14,16 @@ import {
 } from "./mistakes.ts";
 import { inMemory, singleNode } from "./other-elections.ts";
 
+/*
+ * The election recipe, and known ways to get it wrong. In each entry, `change` is how it differs from the
+ * recipe, `property` is what it violates, and `parameters` are bounds within which that shows.
+ */
+
 /** Who checks the fencing token of a write: the resource, the client before it writes, or nobody. */
 export type Guard = "resource" | "client" | "nobody";
 
 interface ElectionChange {
+  /** Derives the variant's client from the correct one. `path` is the parent of the candidates' znodes. */
   readonly candidate: (recipe: CandidateDecisions, path: string) => CandidateDecisions;
   /** The resource by default. */
   readonly guard?: Guard;

@@ -65,10 +65,15 @@ export function lockDecisions(
   };
 }
 
-/** A client's steps for one lock. */
+/**
+ * A client's steps for one lock. Each returns its next state and the request to send. `tag` identifies the
+ * attempt, and `node` is the name of the client's own znode.
+ */
 interface LockSteps {
   readonly create: (tag: string, mode: LockMode) => LockDecision;
+  /** Reads the queue. `node` is null if the client does not know whether its create took effect. */
   readonly list: (tag: string, mode: LockMode, node: string | null) => LockDecision;
+  /** Sets a watch on the first znode in `state.ahead`. */
   readonly watch: (state: Extract<LockState, { phase: "watching" }>) => LockDecision;
   readonly release: (tag: string, mode: LockMode, node: string) => LockDecision;
   /** Finds the client in the queue: it has no znode, holds the lock, or has znodes to watch. */

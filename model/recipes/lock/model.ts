@@ -43,6 +43,15 @@ import {
 import { modeOf, type LockState } from "./decisions.ts";
 import { locks, readWriteLocks, type LockChange } from "./variants.ts";
 
+/*
+ * The models of the exclusive lock and of the read-write lock. decisions.ts has the client, and service/ the
+ * ZooKeeper that it talks to. This file puts them together, and states three kinds of property:
+ *
+ * - A writer holds the lock alone, apart from *zombies*: holders whose session has expired unnoticed.
+ * - There is no *herd*: a client that leaves does not wake several others needlessly.
+ * - Clients that wait get their turn.
+ */
+
 type Locks = ServiceState<LockState>;
 const { invariant, stepProperty, witness, leadsTo } = vocabulary<Locks>();
 
@@ -69,7 +78,7 @@ function waits(now: Now<Locks>, client: Client): boolean {
   return phase !== "free" && phase !== "releasing" && !isUnaware(now, client);
 }
 
-/** The model's lock is the workload's lock with this key. */
+/** How a path of this model is recorded as a history of the workload, in which the lock has this key. */
 function roleOf(key: string): Recipe<LockState>["role"] {
   const path = `/zabcheck/${key}`;
   return {

@@ -3,6 +3,14 @@ import type { Variants } from "../recipe.ts";
 import { lockDecisions, modeOf, recipeBlockers, type LockMode, type LockState } from "./decisions.ts";
 import { fixedPath, releasesNever, waitsForNobody } from "./mistakes.ts";
 
+/*
+ * The lock recipes, and known ways to get them wrong. In each entry, `change` builds the client, `property`
+ * is what it violates, and `parameters` are bounds within which that shows.
+ *
+ * Clients queue up with sequential znodes. The third argument of `lockDecisions` chooses a client's
+ * *blockers*: those of the znodes `ahead` of its own that it waits for. Without any, it holds the lock.
+ */
+
 /** The decisions of a variant's client for the lock at a path. */
 export type LockChange = (path: string) => Decisions<LockState>;
 

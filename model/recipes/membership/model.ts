@@ -44,12 +44,20 @@ import {
 } from "./decisions.ts";
 import { watchesLate } from "./mistakes.ts";
 
+/*
+ * The model of group membership. The first client is the *consumer*, which keeps the list of members with a
+ * watch (`MembersState`). All others are *members*, which join by creating an ephemeral znode
+ * (`MemberState`). The list may lag while a notification is under way, so the invariants apply only when none
+ * is (`isQuiet`).
+ */
+
 type Membership = ServiceState<MemberState | MembersState>;
 const { invariant, witness } = vocabulary<Membership>();
 
 const path = "/members";
 
 interface MembershipChange {
+  /** Derives the variant's consumer from the correct one. */
   readonly consumer: (recipe: MembersDecisions) => MembersDecisions;
   /** The mistake: members are persistent znodes, which outlive their sessions. */
   readonly persistent?: boolean;

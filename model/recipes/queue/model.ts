@@ -41,6 +41,18 @@ import {
 import { consumerDecisions, type ConsumerDecisions, type ConsumerState, type Delivery } from "./decisions.ts";
 import { takesAny } from "./mistakes.ts";
 
+/*
+ * The model of the queue recipe. Each element is a sequential znode, and each client both adds and consumes
+ * elements. Deleting an element and processing it are two steps, and a client can fail between them. So the
+ * *delivery*, which is their order, decides what the queue can guarantee:
+ *
+ *     at-most-once    delete, then process                       an element may be lost
+ *     at-least-once   process, then delete                       an element may be processed twice
+ *     multi           move it to /done in a single transaction   neither
+ *
+ * Each variant chooses a delivery, and the guarantees that are checked for it.
+ */
+
 interface Queue extends ServiceState<ConsumerState> {
   /** What each client has processed, in order. These are external effects, which no crash undoes. */
   processed: PerClient<readonly string[]>;
@@ -53,6 +65,7 @@ const paths = { queue: "/queue", done: "/done" } as const;
 interface QueueChange {
   readonly delivery: Delivery;
   readonly guarantees: readonly ("NothingTwice" | "NothingLost" | "FirstInFirstOut")[];
+  /** Derives a faulty client from the correct one. `queue` is the parent of the elements' znodes. */
   readonly mistake?: (recipe: ConsumerDecisions, queue: string) => ConsumerDecisions;
 }
 
@@ -62,6 +75,7 @@ function processed(now: Now<Queue>, all: IdentitySet<Client>, { delivery }: Queu
   return all.members.flatMap((client) => now.processed[client]);
 }
 
+/** Names the element that violates a property. `before` and `now` are the states around the last step. */
 function finding(
   { property, before, now }: Breach<Now<Queue>>,
   all: IdentitySet<Client>,

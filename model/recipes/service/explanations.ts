@@ -12,6 +12,12 @@ import type { RecipeResponse, RecipeRequest } from "./requests.ts";
 import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
 import { responseTo, deliveredEvent, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
 
+/*
+ * Explains the steps of a recipe's model to readers who do not know ZooKeeper's API; words.ts has the terse
+ * form. An explanation has up to three sentences: what happens, whose watches that fires, and how the step's
+ * client reacts. Each is derived from the states `before` and `after` the step.
+ */
+
 type State = Now<ServiceState>;
 
 const recipes = "https://zookeeper.apache.org/doc/r3.9.4/recipes.html";

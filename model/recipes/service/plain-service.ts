@@ -183,9 +183,9 @@ function applyNext(next: PlainState, client: Client): void {
   next.backlog[client] = later;
 }
 
-/** The client's server applies transactions until it lags by at most `behind`. */
-function catchUp(next: PlainState, client: Client, behind: number): void {
-  while (next.backlog[client].length > behind) applyNext(next, client);
+/** The client's server applies transactions until at most `lagMax` are left in its backlog. */
+function catchUp(next: PlainState, client: Client, lagMax: number): void {
+  while (next.backlog[client].length > lagMax) applyNext(next, client);
 }
 
 /** Changes the tree, and queues the transaction at the server of each connected client. */

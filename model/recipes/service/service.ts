@@ -101,6 +101,7 @@ export interface ServiceBounds {
 /** Who the clients are, and what their users want. */
 export interface Players<S extends Value, Command extends string = string> {
   readonly all: IdentitySet<Client>;
+  /** The recipe that this client runs. Clients may have different roles, such as writer and reader. */
   decisions(client: Client): Decisions<S, Command>;
   /** How often each client's user may give one of these commands. Other commands are unlimited. */
   readonly begins: { readonly commands: readonly Command[]; readonly times: number };

@@ -20,6 +20,13 @@ import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
 import { apply, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
 import { trigger, type Watch } from "./watches.ts";
 
+/*
+ * Describes the steps of a recipe's model (service.ts) for counterexamples. The first parameter of each step
+ * is its client. States keep neither responses nor delivered events, so these are computed again from the
+ * state `before` the step. There, `replica` is the tree at the client's server, and `backlog` has the
+ * committed transactions that this server has yet to apply.
+ */
+
 type State = Now<ServiceState>;
 
 /**

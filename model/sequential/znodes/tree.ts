@@ -18,7 +18,10 @@ import {
 } from "./transactions.ts";
 import { type Znode, type PersistedZnode, statOf } from "./znode.ts";
 
-/** Is notified of changes, in the order in which ZooKeeper triggers watches. */
+/**
+ * Is notified of changes, in the order in which ZooKeeper triggers watches. It gets the ACLs because some
+ * releases hide an event from a client that may not read the znode.
+ */
 export interface TreeListener {
   created(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void;
   deleted(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void;

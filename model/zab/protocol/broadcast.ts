@@ -1,6 +1,11 @@
 /*
  * Phase 3: the leader proposes transactions, and commits each one when a quorum has logged it. Nothing is
  * ever aborted.
+ *
+ * Each step changes `zab` in place, or returns `disabled` if it cannot be taken. "l.3.1" and "f.3.1" are the
+ * paper's numbers for the steps of the leader and of a follower. A leader is in this phase when its term
+ * `awaits` "ACK", and `term.open` has its uncommitted proposals. `followersAt` selects followers by how far
+ * they have come: at "ACK-E" they were sent the leader's history, and at "ACK-LD" they have adopted it.
  */
 import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { extended, isLater, isSameZxid, lastZxid, type Transaction, type ZabZxid } from "./log.ts";

@@ -10,8 +10,11 @@ export type Transaction = { readonly zxid: ZabZxid; readonly value: number };
  */
 export interface Log extends Iterable<Transaction> {
   readonly length: number;
+  /** As for an array: -1 is the last transaction. */
   at(index: number): Transaction | undefined;
+  /** The first `end` transactions. Only prefixes can be taken. */
   slice(start: 0, end: number): Log;
+  /** A longer log. This one stays as it is. */
   concat(transactions: readonly Transaction[]): Log;
 }
 
@@ -42,8 +45,8 @@ export function commonLength(one: Log, other: Log): number {
 }
 
 /**
- * The first log, with what the second has beyond it. Unchanged if the second has something else in place of
- * its last transaction.
+ * Continues `log` with the rest of `other`: [a b] and [a b c] give [a b c]. If `other` does not have the last
+ * transaction of `log` at the same position, as with [a] or [a x c], the result is `log`.
  */
 export function extended(log: Log, other: Log): Log {
   if (log.length > 0 && !isSameTransaction(log.at(-1)!, other.at(log.length - 1))) return log;
