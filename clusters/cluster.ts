@@ -71,6 +71,7 @@ export interface ConnectOptions {
   /** Moves an existing session to this server instead of opening a new one. */
   readonly resume?: SessionCredentials;
   readonly readOnly?: boolean;
+  /** Called when a watch of this connection fires. */
   readonly onEvent?: (event: WatchEvent) => void;
   /**
    * Called once when the connection has ended, with the reason. `breach` is set if the server broke the
@@ -86,6 +87,10 @@ export interface ClusterClient {
   readonly connected: boolean;
   /** True if the server has said that it has no leader, and only answers reads. */
   readonly isReadOnly?: boolean;
+  /**
+   * Several requests may be open at once. An error from ZooKeeper or a lost connection is an outcome, and
+   * does not reject the promise.
+   */
   request(request: ClientRequest): Promise<RequestOutcome>;
   /** Closes the session, then the connection. */
   close(): Promise<void>;
@@ -176,6 +181,7 @@ export interface Cluster {
   diskFaultHits?(server: ServerName): Promise<number>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
+  /** Makes one attempt to open or resume a session. A refusal or a timeout is a result, not an error. */
   connect(options: ConnectOptions): Promise<ConnectResult>;
   /** The role that each server reports; "none" if it does not answer or is electing. */
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
@@ -193,6 +199,7 @@ export interface Cluster {
   hindrance(): Promise<string | undefined>;
   /** The servers whose processes have ended. Absent if the servers are not our processes. */
   exited?(): Promise<readonly ServerName[]>;
+  /** Resolves when the fault is in force. It stays so until its `undo`, or `heal`. */
   apply(fault: Fault): Promise<AppliedFault>;
   /** Undoes every fault that is still in force. */
   heal(): Promise<void>;

@@ -10,8 +10,17 @@ import { newestOf } from "../zxids.ts";
 import { type StartConditions, type StartProblem, hasStartBehavior, refuseStart } from "./start-outlook.ts";
 
 /*
- * Predicts how a starting server reads its transaction logs (FileTxnIterator). That needs no transactions,
- * only each log's *runs*, which are ranges of consecutive zxids.
+ * Predicts whether a server can read its transaction logs when it starts. A server loads a snapshot, and then
+ * *replays* the transactions that were logged after it (FileTxnIterator). Three things can stop it:
+ *
+ * - An *oversized* record, which is longer than the setting jute.maxbuffer allows.
+ * - A *hole*: zxids are missing within an epoch. Only some releases check that.
+ * - A log that ends badly. A *torn* end was not written completely, and a *damaged* one has wrong bytes.
+ *
+ * The prediction needs no transactions, only each log's *runs*, which are ranges of consecutive zxids. A log
+ * with the zxids 1, 2, 3, 7 and 8 has the runs 1-3 and 7-8, with a hole between them.
+ *
+ * Each `check...` function returns the problem that it finds, or undefined if there is none.
  */
 
 /** All logs in their order. A malformed file with the name of a log counts as damaged at its first byte. */
@@ -67,10 +76,12 @@ export function checkReplay(
 
 /** The longest record that the server reads. */
 function recordBytesMax(logs: readonly LogRuns[], maxBufferBytes: number | undefined): number {
-  // Jute allows an extra size, which equals jute.maxbuffer by default.
+  // ZooKeeper's decoder accepts jute.maxbuffer plus a margin, and by default the margin is as large again.
   if (maxBufferBytes !== undefined) return 2 * maxBufferBytes;
-  // By default, no request is long enough for an oversized record, so one shows that the limit was raised.
-  // The end of a session is the exception, because no request limits its size.
+
+  // We do not know the setting, so we infer it. With the default, a server refuses any request that would
+  // make an oversized record. If a log has such a record, the limit must have been raised. A record that ends
+  // a session proves nothing, because its size does not depend on the size of a request.
   const isRaised = logs.some(({ oversized = [] }) => oversized.some(({ isSessionEnd }) => !isSessionEnd));
   return isRaised ? Infinity : recordBytesUsualMax;
 }
@@ -96,10 +107,12 @@ function checkLogEnd(
 ): StartProblem | undefined {
   if (end.kind === "clean") return undefined;
   const { offset, reason } = end;
+  // We could not read this log to its end, so we cannot tell what the server would find there.
   if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
   const badLog = { starts: "no", kind: "bad-log", file, offset, reason } as const;
   if (end.kind === "damaged") return badLog;
 
+  // The log is torn. If that is in its file header, only a release that deletes an empty last log starts.
   const isHeaderTorn = offset === 0;
   if (isHeaderTorn) {
     if (deletesIfEmpty && end.isEmpty === true) return undefined;
@@ -107,13 +120,15 @@ function checkLogEnd(
     return hasLaterRecords ? badLog : { ...badLog, kind: "empty-log" };
   }
 
+  // A record is torn. The server takes that as the end of the log, unless the length field is impossible.
   if (end.length === undefined) return undefined;
   return end.length < 0 || end.length > bytesMax ? badLog : undefined;
 }
 
 /**
- * A long record shows that jute.maxbuffer was raised once, but not that it still is. So the start is unknown,
- * unless we know the setting, or the server serves with it.
+ * Reports the start as unknown if it depends on a jute.maxbuffer that we do not know. An oversized record
+ * shows that the limit was higher when the record was written, but the operator may have lowered it since.
+ * There is no such doubt if we were given the setting, or if the server is serving with these logs.
  */
 export function checkUnknownLimit(
   logs: readonly LogRuns[],

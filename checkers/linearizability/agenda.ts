@@ -3,6 +3,10 @@ import { UsedSets } from "./used-sets.ts";
 
 /** Configurations that wait to be expanded. A strategy determines their order. */
 export interface Agenda {
+  /**
+   * Adds configurations, given by their numbers in `store`. None may have a lower level than the last one
+   * that was popped, because the breadth-first agenda never returns to a level.
+   */
   push(configurations: readonly number[], store: Configurations, used: UsedSets): void;
   /** The next configuration; `noConfiguration` if none is left. */
   pop(): number;

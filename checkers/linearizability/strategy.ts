@@ -8,6 +8,21 @@ import { Usefulness } from "./usefulness.ts";
 import { nothingUsed, UsedSets } from "./used-sets.ts";
 import type { Agenda } from "./agenda.ts";
 
+/*
+ * The search for a linearization goes through a history's completions in order. Its terms:
+ *
+ * - A *configuration* (row.ts) has the object's state and a *level*, the number of completions passed.
+ * - A *move* linearizes one answered operation, or one of a class of unanswered ones. Each configuration has
+ *   the multiset of the classes that its path has *used*.
+ * - An open operation is *required* until it is discharged. If an overwrite discharges it, it is *optional*:
+ *   it may have happened just before, but a move can still *consume* it.
+ * - A *class* is a set of equal calls. An *overwrite*, such as a write, leads to one state from every state
+ *   that allows it.
+ *
+ * For example, write(1) and write(2) are open and required. The move write(2) discharges both. When write(1)
+ * completes, the search can *pass* it, which means the order 1, 2, or consume it, which means the order 2, 1.
+ */
+
 /** What a search may spend. */
 export interface Budget {
   /** `performance.now()` at which to stop. */
@@ -44,17 +59,6 @@ const expansionsPerBudgetCheck = 256;
 /**
  * Explores configurations in the order of an agenda, until one has passed all completions. This class chooses
  * the moves that are worth trying, and `SuccessorBuilder` computes where they lead.
- *
- * - A *configuration* (row.ts) has the object's state and a *level*, the number of completions passed.
- * - A *move* linearizes one answered operation, or one of a class of unanswered ones. Each configuration has
- *   the multiset of the classes that its path has *used*.
- * - An open operation is *required* until it is discharged. If an overwrite discharges it, it is *optional*:
- *   it may have happened just before, but a move can still *consume* it.
- * - A *class* is a set of equal calls. An *overwrite*, such as a write, leads to one state from every state
- *   that allows it.
- *
- * For example, write(1) and write(2) are open and required. The move write(2) discharges both. When write(1)
- * completes, the search can *pass* it, which means the order 1, 2, or consume it, which means the order 2, 1.
  */
 export class SearchStrategy<State> {
   /** True once the agenda is empty, which refutes the history. */

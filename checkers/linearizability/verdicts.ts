@@ -8,6 +8,12 @@ import { explain, type Explanation } from "./explanation.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 
+/*
+ * A history is checked in parts. Each *object*, such as one register among many, has a *key* and is checked
+ * by itself. The history is linearizable if all its objects are. This file turns each object's raw result
+ * (`ObjectFinding`) into an `ObjectVerdict`, and combines those into one verdict, in which the worst counts.
+ */
+
 /** The verdict on one independent object of the history. */
 export interface ObjectVerdict {
   /** Undefined when the history is one object. */

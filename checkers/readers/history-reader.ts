@@ -11,6 +11,7 @@ export type Format = (typeof formats)[number];
  */
 export interface HistoryReader {
   write(chunk: Uint8Array): void;
+  /** Call it once, after the last chunk. */
   end(): ParsedHistory;
 }
 

@@ -27,6 +27,7 @@ export function unpackedBytesOf(path: string): number {
 }
 
 interface PackedSource {
+  /** The compressed bytes. Call it once, because a stream cannot be read again. */
   open(): AsyncIterable<Uint8Array>;
   /** The most that it can have unpacked to by now, if it is a history. */
   plausibleBytes(): number;

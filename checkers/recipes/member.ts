@@ -2,6 +2,13 @@ import type { Event, Operation, Zxid } from "../../model/index.ts";
 import { firstAtLeast, firstThat } from "../ascending.ts";
 import type { DetailsOf } from "../sentences/index.ts";
 
+/*
+ * Decides whether a *list* of a group's members, as a client has read it, may contain one particular member.
+ * Two things are uncertain. A join or leave takes effect somewhere between its call and its response, and
+ * without a response at any later time. And a list may be stale, so it shows any one of a range of states.
+ * A list is wrong only if no choice of these moments explains it.
+ */
+
 /** The states that a list of members may show. */
 export interface VisibleStates {
   /** No state from before this event. */

@@ -121,6 +121,7 @@ async function readEmbeddedLines(
 /** A state machine that finds the triggers of some known defects in the entries of one log. */
 interface TriggerDetector {
   readonly triggers: readonly LoggedTrigger[];
+  /** Gets each entry in order, with the events that were recognized in it, and may add to `triggers`. */
   read(entry: LogEntry, events: readonly ServerEvent[]): void;
 }
 

@@ -10,6 +10,18 @@ import { type CapturedEvent, HeldEvents } from "./held-events.ts";
 import { type SequenceRange, isInRange, signedDistance } from "./sequence-numbers.ts";
 import type { TrafficAccount } from "./traffic-account.ts";
 
+/*
+ * Turns a packet capture into the events of a history.
+ *
+ * Each packet gives a TCP *segment*, which goes to the *flow* of its connection, whose decoder records
+ * events. The same traffic can appear twice in three ways, and must be recorded once:
+ *
+ * - Two hosts have captured it. Each byte belongs to the capture that has claimed it first.
+ * - One host has captured it before and after translating its addresses. The later flow is ignored.
+ * - A proxy has forwarded it on another connection, the *second leg*. That shows only after decoding, so
+ *   events are held back for a while.
+ */
+
 export interface CaptureOptions extends Pick<
   RecordingOptions,
   "disguise" | "disguiseName" | "processes" | "legs"
@@ -40,14 +52,6 @@ const flowsToForget = flowsMax / 10;
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's
  * clients on any port. Its bytes are hostile: whatever they are, it throws nothing.
- *
- * Each packet gives a TCP *segment*, which goes to the *flow* of its connection, whose decoder records
- * events. The same traffic can appear twice in three ways, and must be recorded once:
- *
- * - Two hosts have captured it. Each byte belongs to the capture that has claimed it first.
- * - One host has captured it before and after translating its addresses. The later flow is ignored.
- * - A proxy has forwarded it on another connection, the *second leg*. That shows only after decoding, so
- *   events are held back for a while.
  */
 export class CaptureReader {
   #packets = new PacketReader((packet) => this.#handlePacket(packet));

@@ -1,7 +1,15 @@
 import { isCapture } from "../../model/history/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
 
-/* The file formats pcap and pcapng: draft-ietf-opsawg-pcap and draft-ietf-opsawg-pcapng. */
+/*
+ * Reads the two file formats of packet captures (draft-ietf-opsawg-pcap and draft-ietf-opsawg-pcapng):
+ *
+ * - pcap has one file header, and then a record for each packet.
+ * - pcapng is a series of typed *blocks*. A section block sets the byte order, interface blocks describe the
+ *   network interfaces, and each packet block belongs to one of those.
+ *
+ * Both count time in *ticks*, whose length the file gives. A *link type* says which header precedes IP.
+ */
 
 /** One captured frame. Its bytes are valid only during the call that receives it. */
 export interface Packet {

@@ -1,5 +1,10 @@
 import type { Packet } from "./packets.ts";
 
+/*
+ * Unwraps a captured packet layer by layer: the link header (such as Ethernet), then IPv4 or IPv6, then TCP.
+ * Each layer returns undefined if the packet is of another kind, or too short for that layer's header.
+ */
+
 /** A TCP segment. */
 export interface Segment {
   /** "10.0.0.1:2181", "[fe80:0:0:0:0:0:0:1]:2181". */

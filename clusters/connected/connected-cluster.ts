@@ -28,6 +28,14 @@ import { FaultCommand } from "./fault-command.ts";
 import { toClientEvent, inFolder } from "./folder.ts";
 import { Keeper } from "./keeper.ts";
 
+/*
+ * Runs workloads on an ensemble that somebody else operates (`--connect`), and leaves nothing behind there.
+ *
+ * Each run has a *folder*, a znode that its clients see as their root. In it is an ephemeral *liveness
+ * marker*, which a separate session, the *keeper*, holds. If a run is killed, its marker disappears, and a
+ * later run can tell that the folder is abandoned. A *dialect* is the version of the client protocol.
+ */
+
 export interface ConnectedOptions {
   /** In the order of the servers' names: the first is s1. */
   readonly endpoints: readonly Endpoint[];

@@ -21,6 +21,7 @@ export interface Learners {
   readonly hasJoiningLearner: boolean;
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void;
+  /** Call it after raising `zab.lastCommitted`. The leader applies them, and tells its learners. */
   onCommitted(transactions: readonly HistoryEntry[]): void;
   linkWith(learner: ServerId): LearnerLink | undefined;
 }
@@ -153,6 +154,7 @@ export class Broadcast {
     for (const session of sessions) this.#sessions.touch(session, now);
   }
 
+  /** True if the session is alive. In that case, its timeout restarts, and it moves to the server `owner`. */
   revalidate(session: string, owner: ServerId): boolean {
     const valid = this.#sessions.touch(session, this.#server.localNs());
     if (valid) this.#preparation.moveSession(session, this.#server.nameOf(owner));

@@ -22,7 +22,9 @@ export interface ServingProcess {
   readonly tree: ZnodeServer<ClientConnection>;
   readonly timing: Timing;
   readonly variant: ServerVariant | undefined;
+  /** The server's wall clock, in ms since 1970. */
   wallMs(): number;
+  /** What a client must show to resume this session. All servers give the same answer. */
   passwordOf(session: string): string;
   /** Sends a request to the leader, which has to answer it. */
   submit(request: LeaderRequest): void;

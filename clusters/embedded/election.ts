@@ -9,8 +9,11 @@ export interface ElectingServer {
   readonly voters: readonly ServerId[];
   readonly timing: Timing;
   isVoter(id: ServerId): boolean;
+  /** True if this many voters are a majority. */
   isQuorum(count: number): boolean;
+  /** Calls `done` after a delay. A crash cancels the call, but the end of the election does not. */
   after(ms: number, done: () => void): void;
+  /** Sends a datagram, which may be lost. */
   notify(to: ServerId, notification: Notification): void;
   /** The election has ended: this server leads, or follows another one. */
   lead(): void;

@@ -10,13 +10,15 @@ export interface LinkEnd {
   readonly id: ServerId;
   readonly name: ServerName;
   readonly host: Host;
+  /** A message arrives at the leader. It is ignored if the leader has closed its end. */
   receiveFromLearner(link: LearnerLink, message: LinkMessage): void;
+  /** A message arrives at the learner. It is ignored if the learner has closed its end. */
   receiveFromLeader(link: LearnerLink, message: LinkMessage): void;
   /** The network has reset the learner's connection. */
   resetFromLeader(link: LearnerLink): void;
   /** The network has reset the leader's connection with a learner. */
   resetFromLearner(link: LearnerLink): void;
-  /** The leader closes its end of this learner's link. */
+  /** Called on the learner just before the leader closes its end, while the link still has its messages. */
   linkBreaks(link: LearnerLink): void;
 }
 

@@ -69,7 +69,7 @@ export class Route {
     this.#stalled.push(task);
   }
 
-  /** The additional delay of a connection's message, in ns. */
+  /** Draws the additional delay of a connection's message, in ns. Each call gives another one. */
   extraNs(): number {
     const { loss } = this.#conditions;
     let ns = this.#delayNs();
@@ -113,7 +113,9 @@ export interface PipeOptions<M> {
   readonly host: Host | undefined;
   /** Absent between clients and servers, because no fault affects these connections. */
   readonly route?: Route;
+  /** Draws the travel time of one message, in ns. */
   readonly latency: () => number;
+  /** Called for each message that arrives, and never from within `send`. */
   readonly receive: (message: M) => void;
   /** Called at the sender when the network has reset the connection. */
   readonly reset?: () => void;

@@ -30,7 +30,11 @@ export interface ServerContext {
   readonly clock: VirtualClock;
   readonly settings: EnsembleSettings;
   readonly servers: readonly EmbeddedServer[];
+  /**
+   * Tries to connect a learner to its leader. Success calls `caller.onConnected` later; failure is silent.
+   */
   dial(from: EmbeddedServer, to: ServerId, caller: Learner): void;
+  /** Sends an election's datagram, which may be lost. */
   notify(from: ServerId, to: ServerId, notification: Notification): void;
   passwordOf(session: string): string;
   /** True if a listener for steps is registered. */

@@ -135,6 +135,9 @@ export function describeTally({ reproduction }: NamedReproduction, tally: RunTal
 
 /** Adds series to the track record in one checkout of zabcheck. */
 export interface TrackRecorder {
+  /**
+   * Appends a series to the file NAME.json at once. An excerpt replaces the stored one; undefined keeps it.
+   */
   add(name: string, series: Omit<Series, "date" | "commit">, excerpt: RunExcerpt | undefined): void;
 }
 

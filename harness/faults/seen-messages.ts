@@ -4,6 +4,7 @@ import { type MessageEvent, type MessageType, type Link, serverName } from "../.
 /** The messages that one script has seen, as far as it may wait for them. */
 export interface MessageLog {
   events: MessageEvent[];
+  /** Selects the messages that are appended to `events`. Without it, none are. */
   readonly wants?: (event: MessageEvent) => boolean;
 }
 

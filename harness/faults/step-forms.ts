@@ -31,6 +31,7 @@ interface StepForm {
   /** For hints. */
   readonly example: string;
   readonly pattern: string;
+  /** Builds the step from the groups that `pattern` has captured. */
   readonly parse: (parts: CapturedGroups) => ScheduleStep;
 }
 

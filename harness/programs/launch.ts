@@ -9,6 +9,7 @@ export interface ProcessHandle {
   readonly stderr: Readable;
   /** Resolves to the reason ("exit code 1") once all its output has been read. */
   readonly ended: Promise<string>;
+  /** Suspends the program until `thaw`. Neither method waits until it has taken effect. */
   freeze(): void;
   thaw(): void;
   /** Sends SIGKILL to the program and to every process that it has started. */

@@ -24,6 +24,7 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   readonly clusters?: readonly Cluster["kind"][];
   readonly default?: Written | DerivedDefault<Written>;
   readonly schema: z.ZodType<NonNullable<Value>>;
+  /** The inverse of `schema`: turns 60000 back into a form such as "60s". */
   write(value: NonNullable<Value>): Written & Json;
   /**
    * The written form of an argument on the command line; by default, the text. `before` is from earlier

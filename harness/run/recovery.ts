@@ -12,6 +12,16 @@ import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
 
+/*
+ * The end of a run, which gives the verdict `recovery`:
+ *
+ * 1. *Heal*: undo all faults.
+ * 2. Wait until every server serves. Only this step can find a violation, and only if the servers are to
+ *    blame. A failure in step 1 or 4 makes the verdict unknown.
+ * 3. *Settle*: each worker finishes what it has begun.
+ * 4. Make the workload's *final reads* through each server in turn.
+ */
+
 /** How long the ensemble may take to serve again after every fault was undone. */
 export const recoveryMs = 60_000;
 const pollMs = 250;

@@ -15,6 +15,19 @@ import {
 } from "../../model/index.ts";
 import { padToBytes, root, anyVersion } from "./workload.ts";
 
+/*
+ * Random requests for the workload `api`. Many are meant to fail, because errors are checked, too. Each part
+ * of the API has its own znode in `rootPaths`:
+ *
+ *     tree      a few paths that all clients read, write and watch, so that their requests collide
+ *     queue     sequential znodes, called *items*
+ *     leases    containers and TTL znodes, which the leader deletes by itself
+ *     counted   has a soft quota
+ *     full      has a hard quota
+ *     large     one large value
+ *     ballast   znodes that only make the tree large
+ */
+
 export const apiRoot: string = `${root}/api`;
 
 /** The znodes below which the workload `api` works. */
@@ -52,7 +65,7 @@ const anyone = { scheme: "world", id: "anyone" };
 const { read, write, create, delete: remove, admin } = permission;
 const allPermissions = read | write | create | remove | admin;
 
-/** With each of them, some client can still delete the children. */
+/** Restrictive ACLs. Whichever of them a znode gets, some client can still delete that znode's children. */
 const acls: readonly (readonly Acl[])[] = [
   [{ permissions: allPermissions, ...alice }],
   [
@@ -76,7 +89,7 @@ const acls: readonly (readonly Acl[])[] = [
 /** The number of its own znodes with unique names that a client remembers. */
 const rememberedMax = 8;
 
-/** Draws the requests of one client. It draws only what the servers have. */
+/** Draws the requests of one client, but only those that the servers' release and settings support. */
 export class ApiRequests {
   readonly #random: Random;
   readonly #traits: ServerTraits;

@@ -9,6 +9,14 @@ import { progress } from "./checks.ts";
 import { count } from "./options.ts";
 import { type Workload, root, anyVersion } from "./workload.ts";
 
+/*
+ * Exercises the whole client API. Each client sends *bursts*: several random requests (api-requests.ts)
+ * without waiting between them. During or after a burst, it may move to another server or end its session.
+ *
+ * After all faults are undone, each client waits for the *collection*: the servers must by themselves delete
+ * empty containers, expired TTL znodes, and the ephemeral znodes of ended sessions.
+ */
+
 export interface ApiOptions {
   /** The number of znodes that only make the tree large. */
   readonly nodes: number;
@@ -21,13 +29,13 @@ export interface ApiOptions {
    */
   readonly loneCheck: number;
   /**
-   * If 1, local sessions close often, and create ephemeral znodes behind their close. Stock servers keep
-   * those (`upgrade-after-close`).
+   * If 1, sessions close often, and even local ones (which only their own server knows) ask for ephemeral
+   * znodes right after their closeSession. Stock servers keep those znodes: the defect `upgrade-after-close`.
    */
   readonly lateUpgrade: number;
 }
 
-/** The first clients have these identities; every third has none. */
+/** The clients use these credentials in turn, so every third client has none. */
 const digests = ["alice:a", "bob:b", undefined];
 
 const creationsPerMulti = 100;
@@ -220,8 +228,8 @@ async function createExpiringZnodes(
   session: Session,
 ): Promise<readonly string[]> {
   const { features, extendedTypes } = context.traits;
-  // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has
-  // caught up.
+  // The leader's timer for these deletions follows the wall clock. If a fault has set that clock back, the
+  // timer does not fire until the clock has caught up, so we cannot expect a deletion in time.
   if (!features.extendedOperations || context.tally.hasClockFaults) return [];
   const container = `${rootPaths.leases}/last-${number}-container`;
   const ttl = `${rootPaths.leases}/last-${number}-ttl`;

@@ -7,6 +7,12 @@ import { writesLinearizable } from "./checks.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
+/*
+ * Clients append unique elements to lists. A list keeps every write and their order, so a later read shows
+ * whether one was lost or reordered. Each list is the data of one znode, such as "0.0 2.0 0.1", where 2.0 is
+ * the first element of client 2. A *key* stands for a series of lists: when one is full, the next begins.
+ */
+
 const listPrefix = `${root}/list-`;
 
 export interface AppendListOptions {

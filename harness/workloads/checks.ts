@@ -13,7 +13,7 @@ import { programOf, type TurnGuarantees } from "../../model/recipes/index.ts";
 import { findingSchema } from "../../results/index.ts";
 import type { Check, Workload } from "./workload.ts";
 
-/* The checks that several workloads share. */
+/* The checks that several workloads share, and the code that selects and runs any workload's checks. */
 
 /** Nobody waits forever once all faults are undone. */
 export const progress: Check = { name: "progress", run: (history) => checkProgress(history) };

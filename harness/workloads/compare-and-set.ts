@@ -9,6 +9,14 @@ import { count, dataBytes, weight } from "./options.ts";
 import { checkRegister, registerTask, writtenValue } from "./register.ts";
 import { type Workload, padToBytes, initialValue, root, type Check } from "./workload.ts";
 
+/*
+ * Clients *exchange* values by compare-and-set ("cas"): they write a new value only if the old one is still
+ * there. There are two modes:
+ *
+ * - Normally, zabcheck's own clients do that on several znodes (`work`).
+ * - If a third-party program is tested, its copies are the clients, and share one value (`programTask`).
+ */
+
 const casPrefix = `${root}/cas-`;
 
 export interface CompareAndSetOptions {
@@ -44,7 +52,7 @@ const isExchanged: ResponseShape = {
 const restMs = 20;
 
 /** All clients replace what they have read, unless somebody else was faster. */
-const task: ProgramTask = {
+const programTask: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, restMs));
     const read = await client.perform("read", null, writtenValue);
@@ -110,7 +118,11 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
     writesLinearizable((path) => path.startsWith(casPrefix)),
     { ...exchangesLinearizable, isCrossCheck: true },
   ],
-  programs: { task, functions: ["read", "cas"], check: { name: "linearizable", run: checkRegister } },
+  programs: {
+    task: programTask,
+    functions: ["read", "cas"],
+    check: { name: "linearizable", run: checkRegister },
+  },
   hasManyKeys: true,
 };
 
@@ -129,6 +141,7 @@ async function exchange(
       operations.ok(session.id);
       return { value, version: performed.response.result.stat?.version ?? old.version + 1 };
     case "fail":
+      // In the history, a failed cas claims that the znode had another value. Only BadVersion shows that.
       if (performed.error === "BadVersion") operations.fail(performed.error);
       else operations.info(performed.error);
       return undefined;

@@ -17,6 +17,16 @@ import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
 import { type Settle, type Workload, padToBytes, root, type Check } from "./workload.ts";
 
+/*
+ * One client keeps writing increasing numbers to a configuration, and all others read it. After all faults
+ * are undone, the writer makes a last update, and each reader must *catch up* with it. There are two modes:
+ *
+ * - Normally, zabcheck's own clients take part (`runWriter`, `runReader`). A state machine from model/recipes
+ *   chooses their requests, and a `RecipeClient` sends them. A reader is in the phase "settled" when it has
+ *   read a value and waits for its watch.
+ * - If a third-party program is tested, its copies are the clients (`programTask`).
+ */
+
 const configurationParent = `${root}/configuration`;
 
 const configurationPath = `${configurationParent}/current`;
@@ -52,7 +62,7 @@ const readResponse: ResponseShape = {
 };
 
 /** What somebody else's programs do: the first writes increasing numbers, and all others read them. */
-const task: ProgramTask = {
+const programTask: ProgramTask = {
   async turn(client, { number, random, context }) {
     await context.sleep(random.between(0, turnRestMs));
     if (number === writerNumber) await client.perform("write", client.count());
@@ -111,7 +121,7 @@ export const configuration: Workload<ConfigurationOptions> = {
   functions: ["write", "read", "catch-up"],
   checks: [configurationSeen, progress],
   programs: {
-    task,
+    task: programTask,
     functions: ["write", "read", "catch-up"],
     check: { name: "configuration", run: checkConfiguration },
   },

@@ -17,6 +17,18 @@ import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
+/*
+ * A *double barrier* lets a group of clients begin their work together, and end it together. Each barrier is
+ * used once, so a group passes a series of them. A client's *round* is its position in that series.
+ *
+ * A state machine from model/recipes chooses a client's requests, and a `RecipeClient` sends them. This file
+ * gives the commands, and records the operations in the history. These phases matter here:
+ *
+ *     outside --"enter"--> ... --> working --"leave"--> ... --> done
+ *
+ * A client ends as "expelled" instead if its session has expired and the others continue without it.
+ */
+
 const barrierPrefix = `${root}/barrier-`;
 
 export interface DoubleBarrierOptions {

@@ -25,6 +25,19 @@ import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root, anyVersion } from "./workload.ts";
 
+/*
+ * Clients compete to be the leader of an application. A state machine from model/recipes chooses a client's
+ * requests, and a `RecipeClient` sends them. This file gives the commands. One *candidacy* has these phases:
+ *
+ *     out --"join"--> ... --> leading --"resign"--> leaving --> out
+ *
+ * A leader may stall, lose its session, and still write afterwards. So each leader has a *fencing token*, a
+ * number greater than its predecessor's, and appends it to the *guarded znode*, which stands for the resource
+ * that leaders use. A former leader's late write to that znode must fail.
+ *
+ * If a third-party program is tested, its copies are the candidates. `programs` has their task and checks.
+ */
+
 export interface LeaderElectionOptions {
   /** The longest time that a leader leads before it resigns or crashes, in ms. */
   readonly leadMs: number;
@@ -46,9 +59,7 @@ const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history
 
 /**
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign
- * and crash. The recipe's pure functions, which the model also explores, decide what to do on each event
- * (model/recipes/leader-election). As in the model, a new leader first writes its fencing token to the
- * resource that it guards. It appends the token to a znode, by a versioned write.
+ * and crash. They run the same state machine that the model explores (model/recipes/leader-election).
  */
 export const leaderElection: Workload<LeaderElectionOptions> = {
   name: "leader-election",
@@ -160,18 +171,18 @@ class Candidate {
     const { random, context } = this.#worker;
     // The recipe keeps the same state object for as long as this leadership lasts.
     const isOver = (state: CandidateState): boolean => state !== leading;
-    const writtenWrite = await this.#append(leading);
+    const acknowledgedWrite = await this.#append(leading);
     const hasEndedEarly = await this.#client.run(isOver, random.between(1, leadMs));
     if (hasEndedEarly) return;
-    if (!context.stopping && random.chance(crash)) await this.#stall(writtenWrite);
+    if (!context.stopping && random.chance(crash)) await this.#stall(acknowledgedWrite);
     else if (this.#client.commands.includes("resign")) this.#client.command("resign");
     else await this.#client.run(isOver);
   }
 
   /**
-   * Pauses a leader before its next write, until its session has expired. Only the guarded znode can refuse
-   * that write. It expects the version that the leader's last `write` produced, so it fails if a successor
-   * has written since.
+   * Imitates a leader that pauses until its session has expired, and then writes as if it still led. The late
+   * write expects the version that the leader's previous `write` produced. So ZooKeeper refuses the late
+   * write if a successor has changed the guarded znode in between.
    */
   async #stall(write: GuardedWrite | undefined): Promise<void> {
     const { context } = this.#worker;
@@ -206,7 +217,7 @@ class Candidate {
     return type === "ok";
   }
 
-  /** The operation `lead` lasts while it waits for its turn. */
+  /** Records the operation `lead`, which begins when the candidate starts to wait, and ends when it leads. */
   #recordTransition({ phase }: CandidateState): void {
     const operations = this.#operations;
     if (operations.open === undefined) {

@@ -27,6 +27,19 @@ import { turns } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
+/*
+ * Two workloads: an exclusive lock, and one that readers can share. A state machine from model/recipes
+ * chooses a client's requests, and a `RecipeClient` sends them. This file gives the commands. One *turn* is:
+ *
+ *     free --"acquire-write" or "acquire-read"--> ... --> holding --"release"--> releasing --> free
+ *
+ * Each lock protects a *guarded znode*. A writer stores its *fencing token* there, a number that grows from
+ * one holder to the next, so the history shows if two holders overlap. A *variant* is a client with a seeded
+ * bug, and may lack the command "release" or have the additional command "give-up".
+ *
+ * If a third-party program is tested, its copies are the clients. `programs` has their task and checks.
+ */
+
 /** The znode whose children are the queue of a lock. */
 function lockPath(name: string): string {
   return `${root}/${name}`;

@@ -23,6 +23,18 @@ import { catchUpPauseMs, consume, groupPath } from "./membership-consumer.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
+/*
+ * Clients have one of two roles. A *member* joins a group by creating an ephemeral znode, and later leaves or
+ * crashes. A *consumer* watches the list of members (membership-consumer.ts). The event "gone" tells the
+ * checks that a member has ended without leaving.
+ *
+ * A state machine from model/recipes chooses a member's requests, and a `RecipeClient` sends them:
+ *
+ *     outside --"join"--> joining --> member --"leave"--> leaving --> outside
+ *
+ * If a third-party program is tested, its copies are the clients, and `checkPrograms` checks their history.
+ */
+
 export interface MembershipOptions {
   /** The number of clients that follow the list. All others are members. */
   readonly consumers: number;
@@ -41,8 +53,8 @@ const members: Check = {
 
 function checkPrograms(events: readonly Event[]): readonly Verdict[] {
   const { system, sessionMs = 0 } = programOf(events) ?? {};
-  // With another system, the programs are ours, and ask a server for each list. A user's program may keep a
-  // copy, which can be stale, so its lists need not be current.
+  // If a system other than ZooKeeper is tested, the programs are our own. They ask a server for each list, so
+  // their lists must be current. A user's program may answer from a cache, so its lists may be stale.
   const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
   return [...current, ...checkMembership(events), checkFinalMembers(membersGone(events))];
 }

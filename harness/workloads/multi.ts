@@ -7,6 +7,16 @@ import type { Worker } from "../clients/worker.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
+/*
+ * Tests that a multi is atomic, with bank accounts whose total must never change. Each account is a znode.
+ *
+ * - A *transfer* is one multi. It writes two accounts on the versions that were read, and checks a third.
+ * - An *audit* reads the accounts one by one, and then checks with a multi that none has changed since.
+ * - A *forgery* adds money to an account, in a multi whose check must fail.
+ *
+ * The variant `two-writes` seeds a bug: it sends the writes of a transfer separately.
+ */
+
 const accountPrefix = `${root}/account-`;
 
 const balanceAtFirst = 100;
@@ -38,12 +48,7 @@ const accounts: Check = {
   run: (history) => checkAccounts(history, { prefix: accountPrefix, initial: balanceAtFirst }),
 };
 
-/**
- * Accounts, each in a znode. A transfer is one multi, which writes two of them on the versions that were read
- * and checks a third. ZooKeeper cannot read several znodes at once. So an audit reads all accounts, and then
- * checks with a multi that none has changed since. A forgery adds money to an account in a multi whose check
- * fails.
- */
+/** Transfers, audits and forgeries on a few accounts. */
 export const multi: Workload<MultiOptions> = {
   name: "multi",
   summary:

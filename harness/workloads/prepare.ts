@@ -13,8 +13,11 @@ export interface PreparedWorkload {
   readonly name: string;
   /** The seeded bug of its clients, if any. */
   readonly variant?: string | undefined;
+  /** Creates what the workers need, before the first fault. */
   setup(session: Session): Promise<void>;
+  /** Runs one worker until the run stops. Returns what it does after all faults are undone, if anything. */
   work(worker: Worker): Promise<Settle | void>;
+  /** Makes the final reads on one server. It is called again if none of them gets a response. */
   read(session: Session, server: ServerName): Promise<void>;
   /** True if the clients are third-party programs. */
   readonly hasPrograms?: true;

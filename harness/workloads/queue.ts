@@ -24,6 +24,16 @@ import { progress } from "./checks.ts";
 import { count, weight, choice } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
+/*
+ * Clients add unique elements to one queue, and take them out. There are two modes:
+ *
+ * - Normally, each of zabcheck's own clients is a `Consumer`. A state machine from model/recipes chooses its
+ *   requests. That machine calls the commands "put" and "take"; the history has "enqueue" and "dequeue".
+ * - If a third-party program is tested, its copies are the clients (`programTask`).
+ *
+ * In both, `settle` empties the queue after all faults are undone, so that a lost element shows.
+ */
+
 const queuePaths = { queue: `${root}/queue`, done: `${root}/queue-done` };
 
 export interface QueueOptions {
@@ -66,7 +76,7 @@ const element: ResponseShape = {
   accepts: (value) => value === null || typeof value === "string",
 };
 
-const task: ProgramTask = {
+const programTask: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, turnRestMs));
     if (random.chance(0.5)) await client.perform("enqueue", client.uniqueName());
@@ -95,7 +105,7 @@ export const queue: Workload<QueueOptions> = {
     take: weight(60),
     length: count(50, 1, 10_000),
   },
-  // Both are the same client. The model shows another violation with each.
+  // Both names seed the same bug here (`takesAny`). They differ only in the property that the model checks.
   variants: ["careless", "last-first"],
 
   async setup(session) {
@@ -118,7 +128,11 @@ export const queue: Workload<QueueOptions> = {
 
   functions: ["enqueue", "dequeue"],
   checks: [queueElements, queueRemains, progress],
-  programs: { task, functions: ["enqueue", "dequeue"], check: { name: "queue", run: checkQueue } },
+  programs: {
+    task: programTask,
+    functions: ["enqueue", "dequeue"],
+    check: { name: "queue", run: checkQueue },
+  },
 };
 
 /** One client of the queue. */
@@ -162,6 +176,7 @@ class Consumer {
     await this.#client.close();
   }
 
+  /** Runs the current command to its end. Processing an element takes no time here. */
   async #untilIdle(): Promise<void> {
     while (await this.#client.run(({ phase }) => phase === "idle" || phase === "processing")) {
       if (this.#client.state.phase !== "processing") return;
@@ -169,6 +184,7 @@ class Consumer {
     }
   }
 
+  /** Ends the open operation if this event decides it. `before.phase` tells which request was under way. */
   #recordTransition(state: ConsumerState, before: ConsumerState, event: RecipeEvent): void {
     const operations = this.#operations;
     const session = this.#client.session.id;

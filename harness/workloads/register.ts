@@ -3,11 +3,21 @@ import { casRegister, type Event } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { performScripted } from "../clients/scripted-client.ts";
 import type { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
 import type { ResponseShape } from "../programs/lines.ts";
 import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { type Workload, padToBytes, initialValue, root, anyVersion } from "./workload.ts";
+
+/*
+ * Clients read and write *registers*: single values that each write replaces. There are three modes:
+ *
+ * - Normally, zabcheck's own clients send random requests to several znodes (`workAtRandom`).
+ * - If the run's schedule has steps for clients, they do only what those steps say (`performScripted`).
+ * - If a third-party program is tested, its copies are the clients. `registerTask` tells them what to do, and
+ *   `checkRegister` checks their answers.
+ */
 
 const registerPrefix = `${root}/register-`;
 
@@ -23,22 +33,24 @@ export interface RegisterOptions {
   readonly syncGetData: number;
   readonly watch: number;
   readonly move: number;
-  /** 1 if the step `read at` also accepts a server in read-only mode. */
+  /** 1 if a read that a schedule asks for may go to a server in read-only mode; otherwise 0. */
   readonly readOnly: number;
 }
 
 const pathOf = (key: number): string => `${registerPrefix}${key}`;
 
-/** The longest pause between two operations, in ms. */
+/** The longest pause between two operations of a program. */
 const restMs = 20;
 
+/** What a program must answer to "read". */
 export const writtenValue: ResponseShape = {
   expected: 'what was written last, such as {"value": "1.7"}, or {"value": null} if nothing was',
   accepts: (given) => given !== undefined,
 };
 
 /**
- * All clients read and write one register. Each value is written once, so that a read identifies its write.
+ * All copies of a program read and write one register. `turn` is repeated during the run, and `settle` runs
+ * once after all faults are undone. Each value is written once, so that a read identifies its write.
  */
 export const registerTask: ProgramTask = {
   async turn(client, { random, context }) {
@@ -93,37 +105,7 @@ export const register: Workload<RegisterOptions> = {
   async work(worker, options) {
     const { scripted } = worker.context.options;
     if (scripted !== undefined) return performScripted(worker, scripted, pathOf, options.readOnly === 1);
-    const session = worker.session();
-    const versions = new Map<string, number>();
-    let writes = 0;
-    const { keys, size, readOnly: _, ...weights } = options;
-    while (await worker.pace()) {
-      const path = pathOf(worker.random.below(keys));
-      const value = padToBytes(`${worker.number}.${writes}`, size);
-      switch (worker.random.weighted(weights)) {
-        case "getData":
-          await read(session, path, versions);
-          break;
-        case "watch":
-          await read(session, path, versions, { watch: true });
-          break;
-        case "syncGetData":
-          await read(session, path, versions, { synced: true });
-          break;
-        case "setData":
-          writes++;
-          await write(session, path, value, anyVersion, versions);
-          break;
-        case "setDataVersion":
-          writes++;
-          await write(session, path, value, versions.get(path) ?? 0, versions);
-          break;
-        case "move":
-          session.move();
-          break;
-      }
-    }
-    await session.close();
+    await workAtRandom(worker, options);
   },
 
   async read(session, _server, { keys }) {
@@ -140,6 +122,40 @@ export const register: Workload<RegisterOptions> = {
   },
   hasManyKeys: true,
 };
+
+async function workAtRandom(worker: Worker, options: RegisterOptions): Promise<void> {
+  const { keys, size, readOnly: _, ...weights } = options;
+  const session = worker.session();
+  // By path: the last version that this client has seen. `read` and `write` update it.
+  const versions = new Map<string, number>();
+  let writes = 0;
+  const nextValue = (): string => padToBytes(`${worker.number}.${writes++}`, size);
+
+  while (await worker.pace()) {
+    const path = pathOf(worker.random.below(keys));
+    switch (worker.random.weighted(weights)) {
+      case "getData":
+        await read(session, path, versions);
+        break;
+      case "watch":
+        await read(session, path, versions, { watch: true });
+        break;
+      case "syncGetData":
+        await read(session, path, versions, { synced: true });
+        break;
+      case "setData":
+        await write(session, path, nextValue(), anyVersion, versions);
+        break;
+      case "setDataVersion":
+        await write(session, path, nextValue(), versions.get(path) ?? 0, versions);
+        break;
+      case "move":
+        session.move();
+        break;
+    }
+  }
+  await session.close();
+}
 
 async function read(
   session: Session,

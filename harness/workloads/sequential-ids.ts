@@ -16,6 +16,12 @@ import { progress } from "./checks.ts";
 import { choice } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
+/*
+ * Clients generate ids, which must be unique and increasing. A state machine from model/recipes chooses the
+ * requests, and a `RecipeClient` sends them. The command "generate" puts it into the phase "taking", which
+ * ends in "given" if it has got an id. `recordTransition` writes that outcome into the history.
+ */
+
 const idsParent = `${root}/ids`;
 
 const idsCounter = `${root}/ids-counter`;

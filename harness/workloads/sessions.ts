@@ -7,6 +7,13 @@ import { progress } from "./checks.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check, anyVersion } from "./workload.ts";
 
+/*
+ * Tests that an ephemeral znode exists exactly as long as its session. Each client is an `Owner`, which
+ * creates such znodes, looks for them, and ends its sessions in different ways. After all faults are undone,
+ * it waits until no znode is left (`settle`). The history records that wait as the operation "catch-up", so a
+ * znode that stays shows as a lack of progress. The variant `persistent` seeds that bug.
+ */
+
 const sessionsPath = `${root}/sessions`;
 
 export interface SessionsOptions {
@@ -29,8 +36,7 @@ const ownEphemerals: Check = {
 };
 
 /**
- * The session lifecycle. They create ephemeral znodes and watch those of others, move between servers,
- * expire, and are closed. Their znodes must exist as long as they do, and be gone at the end.
+ * Sessions create ephemeral znodes, watch those of others, move between servers, expire, and are closed.
  */
 export const sessions: Workload<SessionsOptions> = {
   name: "sessions",

@@ -13,6 +13,15 @@ import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 import { root, type Workload } from "./workload.ts";
 
+/*
+ * Replaces a workload's own clients with *copies* of a program, one process for each worker. The program is
+ * the user's, or our built-in client of a *system* other than ZooKeeper. There are two modes:
+ *
+ * - Normally, each copy repeats the workload's *task*, such as to acquire a lock and release it.
+ * - *Directed* copies do only what the steps of the schedule say, and a `Stage` takes those steps. That needs
+ *   a task with `turns`, which are the operations that take and give up a lock or the leadership.
+ */
+
 interface ProgramOptions {
   /** How long a client holds an exclusive resource, in ms; 0 for a random time. */
   readonly keepMs: number;

@@ -28,6 +28,7 @@ export interface AuditQuestion {
 /** A condition on a state that must be true for each of its parameter lists. */
 export interface Condition {
   readonly name: string;
+  /** The function that the model's author wrote. */
   readonly author: unknown;
   readonly parameters: readonly (readonly Value[])[];
   readonly test: (now: Now<unknown>, ...parameters: readonly Value[]) => PropertyResult;

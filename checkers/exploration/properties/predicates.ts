@@ -18,6 +18,17 @@ import { Projections } from "./checked-projections.ts";
 import { outcome, Outcomes, resultNumber } from "./outcomes.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 
+/*
+ * Checks a model's invariants and other *predicates*, which are conditions on one state, during a search.
+ *
+ * - A *component* is a variable, or an entry of a table. A state is given as `ids`: the number of each
+ *   component's value.
+ * - An *effect* is what a step writes. It is given as `record`, its position in `Effects.records`.
+ * - `Knowledge` is shared by all workers. It has the components that each predicate has read, and the
+ *   *flags*, which say that a property had a certain result in some state.
+ * - An *audit* runs the model's function without shortcuts, and compares the results.
+ */
+
 /** A condition on a state: a property with one of its parameter lists. */
 export interface Predicate {
   readonly name: string;
@@ -68,13 +79,6 @@ type AuditCondition = (condition: Condition, ids: Ids, urgency: Urgency, reads: 
  * 3. If no predicate reads `log[s1]`, states that differ only there are checked once (`projections`).
  *
  * Shortcuts 2 and 3 rely on all reads so far, so `catchUp` resets them when there are new ones.
- *
- * - A *component* is a variable, or an entry of a table. A state is given as `ids`: the number of each
- *   component's value.
- * - An *effect* is what a step writes. It is given as `record`, its position in `Effects.records`.
- * - `Knowledge` is shared by all workers. It has the components that each predicate has read, and the
- *   *flags*, which say that a property had a certain result in some state.
- * - An *audit* runs the model's function without shortcuts, and compares the results.
  */
 export class Predicates {
   /** Which states need not be checked. */

@@ -24,6 +24,12 @@ import type { Rows, Steps } from "../steps/step-finder.ts";
 import type { Instance, Transitions } from "../steps/transitions.ts";
 import { Revisits } from "./revisits.ts";
 
+/*
+ * The engine runs a function of the model once, and reuses the result wherever the same values are read. That
+ * is wrong if the function depends on anything else, such as a clock or the identity of an object. An *audit*
+ * runs it as plain JavaScript and compares the results. A *condition* is a predicate, such as an invariant.
+ */
+
 /**
  * Which states are audited as a whole: a sample, all of them, or none, if the result is confirmed in another
  * way.
@@ -40,6 +46,7 @@ export interface AuditedProgram {
   readonly knowledge: Knowledge;
   readonly predicates: Predicates;
   readonly stepProperties: StepProperties;
+  /** The state as the model sees it, from the ids of its components' values. */
   stateOf(ids: Ids): unknown;
 }
 
@@ -57,10 +64,6 @@ const orderFlag = { varies: 0, matters: pairNumbers } as const;
 const rowsPerWork = 200;
 
 /**
- * The engine runs a function of the model once, and reuses the result wherever the same values are read. That
- * is wrong if the function depends on anything else, such as a clock or the identity of an object. An *audit*
- * runs it as plain JavaScript and compares the results. A *condition* is a predicate, such as an invariant.
- *
  * This class chooses what to audit, collects what the engine claims, and turns a difference into an error:
  * ModelError if the model is to blame, and OperationError otherwise.
  *

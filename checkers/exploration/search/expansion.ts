@@ -9,6 +9,14 @@ import { InstanceCounts } from "./instance-counts.ts";
 import { NextLevel, type NumberedRows } from "./next-level.ts";
 import type { Program } from "./program.ts";
 
+/*
+ * The inner loop of the breadth-first search. To *expand* a state is to compute its successors.
+ *
+ * - A *row* is a packed state of `stride` ints, and a *chunk* is a block of rows.
+ * - A *step* is an index into `Steps`, which has the offset of its row and the record of its effect.
+ * - A *record* says what a step writes, and to which *instance* (an action with its parameters) it belongs.
+ */
+
 /** The number of successors that are looked up together, so that their cache misses overlap. */
 export const batchMax = 512;
 
@@ -48,10 +56,6 @@ interface ChunkSteps {
  * For a chunk, it finds all steps and the fingerprints of their successors, checks the step properties, and
  * audits a sample. Then it inserts the fingerprints into the table in batches. Only the successors that prove
  * new are built, and checked against the invariants.
- *
- * - A *row* is a packed state of `stride` ints, and a *chunk* is a block of rows.
- * - A *step* is an index into `Steps`, which has the offset of its row and the record of its effect.
- * - A *record* says what a step writes, and to which *instance* (an action with its parameters) it belongs.
  */
 export class Expansion {
   readonly counts: InstanceCounts = new InstanceCounts();

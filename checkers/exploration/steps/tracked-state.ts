@@ -33,6 +33,7 @@ export interface Tracker {
   readonly isClonable: boolean;
   /** `offset` says which of several states is read. */
   read(component: number, offset: number): Value;
+  /** Called by `reportWrites` for an assigned component, and not at the moment of the assignment. */
   write(component: number, value: Value): void;
   /** Notes that the state after the step has this table under this name. */
   noteTable(table: Value, name: string): void;

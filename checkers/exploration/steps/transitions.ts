@@ -21,6 +21,25 @@ import type { Recorder } from "./read-recorder.ts";
 import { untracked } from "./tracked-state.ts";
 import { missing, Trie } from "./trie.ts";
 
+/*
+ * How the engine avoids running a model's actions again and again.
+ *
+ * A state is a row of *components*, such as `role[s1]`, each with the *id* of its value. An *instance* is an
+ * action with its parameters, and its *effect* is the ids that it writes. Actions are pure, so equal reads
+ * give equal effects. Each instance therefore has a trie that *remembers* its runs by what they have read:
+ *
+ *     Vote(s1):  role[s1] ─ "leader"  → disabled
+ *                         └ "looking" → epoch[s1] ─ 1 → effect 7
+ *                                                 └ 2 → missing: run the function, and add the leaf
+ *
+ * If the values rarely repeat, the trie only costs time and memory. Such an action is made *direct*: it runs
+ * in every state.
+ *
+ * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
+ * the state, and its results are remembered in the same way. Each run of a function also informs `#novelty`,
+ * which chooses the direct actions, and `#firsts`, which chooses the `suspects` for the audit.
+ */
+
 /** An action with its parameters. */
 export interface Instance {
   readonly action: Action<unknown>;
@@ -84,24 +103,7 @@ const firstChoice = 2000;
  */
 const auditedInstances = 256;
 
-/**
- * Computes the steps that are possible in a state, mostly without running the model's code.
- *
- * A state is a row of *components*, such as `role[s1]`, each with the *id* of its value. An *instance* is an
- * action with its parameters, and its *effect* is the ids that it writes. Actions are pure, so equal reads
- * give equal effects. Each instance therefore has a trie that *remembers* its runs by what they have read:
- *
- *     Vote(s1):  role[s1] ─ "leader"  → disabled
- *                         └ "looking" → epoch[s1] ─ 1 → effect 7
- *                                                 └ 2 → missing: run the function, and add the leaf
- *
- * If the values rarely repeat, the trie only costs time and memory. Such an action is made *direct*: it runs
- * in every state.
- *
- * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
- * the state, and its results are remembered in the same way. Each run of a function also informs `#novelty`,
- * which chooses the direct actions, and `#firsts`, which chooses the `suspects` for the audit.
- */
+/** Computes the steps that are possible in a state, mostly without running the model's code. */
 export class Transitions {
   readonly instances: Instance[] = [];
   readonly effects: Effects;

@@ -1,5 +1,12 @@
 import { lock, unlock } from "../states/growable-memory.ts";
 
+/*
+ * The shared memory through which the worker threads of a breadth-first search coordinate. They expand one
+ * *level*, all states at the same depth, and then wait for each other at a *barrier*. A *pause* calls them
+ * there early, so that the table of visited states can grow or be *spilled* to disk. A *stop* ends the
+ * search.
+ */
+
 /** The largest number of workers. */
 export const workersMax = 64;
 

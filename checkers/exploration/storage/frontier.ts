@@ -5,6 +5,14 @@ import { ControlBlock } from "./control.ts";
 import type { SharedMemory } from "./shared-memory.ts";
 import { ChunkFile, chunkFile } from "./spill.ts";
 
+/*
+ * The *frontier* of a breadth-first search has the states that still have to be expanded.
+ *
+ * A state is a *row* of ints. Its format is a *packing*, and its length a *stride*. A *chunk* is a block of
+ * rows with one packing. A worker calls `allocate`, fills the chunk, and calls `publish`. In the next level,
+ * some worker calls `takeChunk`, expands the chunk, and releases it to the `pool`.
+ */
+
 /**
  * A worker takes one chunk at a time. A chunk has at least this many ints, and room for at least this many of
  * the widest rows.
@@ -44,10 +52,6 @@ export interface FrontierOptions {
 /**
  * The states of the current and the next level of a breadth-first search. Each worker has its own Frontier on
  * the same shared memory.
- *
- * A state is a *row* of ints. Its format is a *packing*, and its length a *stride*. A *chunk* is a block of
- * rows with one packing. A worker calls `allocate`, fills the chunk, and calls `publish`. In the next level,
- * some worker calls `takeChunk`, expands the chunk, and releases it to the `pool`.
  *
  * A worker first takes the chunks that it filled itself. Then it takes the last ones of others (as in work
  * stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states, for which it

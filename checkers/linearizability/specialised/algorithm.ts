@@ -26,6 +26,7 @@ export type SpecialisedDecision =
  * unanswered operation that it can't account for). The search then has to decide.
  */
 export interface SpecialisedAlgorithm extends Algorithm {
+  /** `initial` is the object's first value or elements. The decision names operations by their indexes. */
   decide(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined;
 }
 

@@ -5,9 +5,15 @@ import { SuffixMinimum } from "./suffix-minimum.ts";
 import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
 
 /*
- * A container, such as a queue, has operations that *put* values in and *take* them out. An *open take* was
- * never answered, so it may have removed any value, or none. Operations are given by their indexes, and times
- * as ranks: positions in the order of the history's events.
+ * Decides whether the history of a container is linearizable although some responses are missing.
+ *
+ * A *container*, such as a queue, has operations that *put* values in and *take* them out. An *empty take*
+ * found nothing. An *open take* was never answered, so it may have removed any value, or none. Operations are
+ * given by their indexes, and times as *ranks*: positions in the order of the history's events. A value's
+ * *lifetime* has the ranks between which it was put (`putFrom`, `putUntil`), and the same for its take.
+ *
+ * Each kind of container can *arrange* its operations in a valid order once it is known which take removed
+ * which value. So this file *assigns* open takes to the values that must have been removed.
  *
  * For example, a queue gets a and then b, and the only answered take returns b at rank 9. Something must have
  * removed a first, so a has the *deadline* 9. An open take that was called before rank 9 can have done that.
@@ -26,7 +32,7 @@ export type Deadlines = (value: ValueLifetime) => number;
  */
 export type DeadlineKind = "necessary" | "likely";
 
-/** The result for a history with unanswered takes, or the first deadline that can't be met. */
+/** All values, now with the open takes that removed them; or the first deadline that can't be met. */
 type Assignment = { readonly values: readonly ValueLifetime[] } | { readonly missed: number };
 
 /**
@@ -80,15 +86,17 @@ export interface ContainerKind {
     empties: readonly number[],
     operations: readonly TimedOperation[],
   ): Arrangement;
+  /** By when each value must be gone, so that the answered takes can return what they did. */
   deadlines(container: Container, operations: readonly TimedOperation[], kind: DeadlineKind): Deadlines;
 }
 
 /**
  * Decides on a container that may have unanswered takes; undefined if it can't decide.
  *
- * It finds a violation in two cases. Either the history still fails without the values that no answered take
- * returned, or a necessary deadline can't be met. Then the operations called before that deadline form a
- * contradiction. Other cases stay undecided.
+ * With open takes, it can prove a violation in two ways:
+ *
+ * - The values that answered takes returned cannot be arranged, even if all other values are left out.
+ * - A necessary deadline can't be met. The operations called before that deadline are the contradiction.
  */
 export function decideContainer(
   kind: ContainerKind,
@@ -104,8 +112,10 @@ export function decideContainer(
   const firstTry = toDecision(kind.arrange(container.values, container.empties, operations));
   if (firstTry?.verdict === "holds" || container.openTakes.length === 0) return firstTry;
 
-  // In a prefix of a history, a take may be open although its later response is known. Another open take may
-  // have removed that value first. Forgetting the response allows more, so it can only prove a violation.
+  // If we check only a prefix of a history, a take may be open in it although we know what it returns later.
+  // We cannot simply give it that value, because another open take may have removed the value first. So we
+  // forget the later response and decide again. That permits more orders than the real history does:
+  // a violation is then a real one, but an order that we find may not be.
   const isAnsweredLater = (operation: TimedOperation): boolean =>
     operation.f === kind.take && !isAnswered(operation) && operation.result !== undefined;
   if (operations.some(isAnsweredLater)) {
@@ -152,7 +162,7 @@ function calledBefore(rank: number, operations: readonly TimedOperation[]): numb
   return [...operations.keys()].filter((index) => operations[index]!.call < rank);
 }
 
-/** A bound above every rank and its successor, which deadlines look up. */
+/** The size of a table by rank in which `rank + 1` can be looked up, even for the last rank. */
 export function rankAfterAll(operations: readonly TimedOperation[]): number {
   let lastRank = rankBeforeAll;
   for (const operation of operations) {
@@ -162,8 +172,9 @@ export function rankAfterAll(operations: readonly TimedOperation[]): number {
 }
 
 /**
- * If a container was found empty, no earlier value can still be in it. Likely deadlines also count values
- * that were added while that operation was open.
+ * The deadlines that follow from empty takes. If a value's put had returned before an empty take was called,
+ * the value must be gone before that take returns. If the put returned while the empty take was running, the
+ * take may have come first, so the same deadline is only likely.
  */
 export function emptinessDeadlines(
   empties: readonly number[],

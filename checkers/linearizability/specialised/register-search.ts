@@ -12,6 +12,24 @@ import { usefulMoves } from "./register-moves.ts";
 import type { Move } from "./register-order.ts";
 import { noUses, Uses } from "./register-uses.ts";
 
+/*
+ * Searches for a linearization of a register's history. A *configuration* is a node of that search.
+ *
+ * A configuration has passed `level` completions. Each answered operation has a bit while it is open. That is
+ * set in `pending` if it must still be linearized, and in `consumed` if it is a write that cannot be used
+ * again. A *move* linearizes one write or cas. The search ends when a configuration has passed all levels.
+ *
+ * An open write that is neither pending nor consumed is optional: it can have happened just before
+ * another write, which *covers* it. When an optional write completes, the search either passes it, or
+ * *commits* to using it first. A move made without that commitment could as well come after the completion,
+ * so the commitment keeps the search from trying it twice.
+ *
+ * For example, write(1) and write(2) are both pending. The move write(2) consumes that write and covers
+ * write(1). When write(1) completes, passing it means the order 1, 2, and using it means the order 2, 1.
+ *
+ * Unanswered operations never complete, so they have no bits. `used` says which of them a path has spent.
+ */
+
 /**
  * The deepest configuration goes first, but each unanswered operation that it has used costs this many
  * levels.
@@ -39,23 +57,7 @@ export type RegisterResult =
       readonly unexplained: number;
     };
 
-/**
- * The search of `registerByCompletions`, which explains why it is complete.
- *
- * A configuration has passed `level` completions. Each answered operation has a bit while it is open. That is
- * set in `pending` if it must still be linearized, and in `consumed` if it is a write that cannot be used
- * again. A *move* linearizes one write or cas. The search ends when a configuration has passed all levels.
- *
- * An open write that is neither pending nor consumed is optional: it can have happened just before
- * another write, which *covers* it. When an optional write completes, the search either passes it, or
- * *commits* to using it first. A move made without that commitment could as well come after the completion,
- * so the commitment keeps the search from trying it twice.
- *
- * For example, write(1) and write(2) are both pending. The move write(2) consumes that write and covers
- * write(1). When write(1) completes, passing it means the order 1, 2, and using it means the order 2, 1.
- *
- * Unanswered operations never complete, so they have no bits. `used` says which of them a path has spent.
- */
+/** The search of `registerByCompletions`, which explains why it is complete. */
 export class RegisterSearch {
   readonly #layout: RegisterLayout;
   readonly #uses: Uses;

@@ -29,6 +29,7 @@ export interface LogReaderOptions {
   readonly salvagedMax?: number;
   /** Records that were decoded before. Servers log the same ones, so one copy of each is kept. */
   readonly decodedRecords?: KnownRecords;
+  /** Called for each record that is longer than a server with default settings can read. */
   readonly onOversized?: (record: OversizedRecord) => void;
 }
 

@@ -63,6 +63,7 @@ export function consulClient({ servers, firstServer, sessionMs, settings }: Clie
 /** The requests and settings with which a client manages its sessions. */
 interface Sessions {
   readonly put: <Reply>(path: string, body?: string) => Promise<Reply>;
+  /** Reads a key in Consul's mode "consistent"; undefined if it does not exist. */
   readonly readLatest: (key: string) => Promise<Pair | undefined>;
   readonly sessionMs: number;
   readonly lockDelay: string | undefined;

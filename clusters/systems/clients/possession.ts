@@ -7,6 +7,7 @@ const pollMs = 50;
 const extensions = 4;
 
 export interface PossessionOptions {
+  /** One attempt to get the grant. If it gives undefined or rejects, it is repeated after a pause. */
   take(): Promise<Grant | undefined>;
   /** How long a grant lasts after it was given or extended. */
   readonly sessionMs: number;

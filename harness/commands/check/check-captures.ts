@@ -12,6 +12,14 @@ import { type CheckFlags, needsAllEvents } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
 import { WindowCheck } from "./window-check.ts";
 
+/*
+ * `zabcheck check` for packet captures. `CaptureInput` decodes them into events, and `WindowCheck` checks
+ * those as they come. Input from a pipe is *live*: each violation is printed as soon as it is found.
+ *
+ * Captures may hold private data. So a *disguise* replaces the znodes' data unless `--keep-data` is given,
+ * and a second one replaces their names if `--hash-paths` is.
+ */
+
 const tickMs = 500;
 
 /**
@@ -136,7 +144,7 @@ async function buildOutcome(
 
 const textCharactersMax = 1 << 20;
 
-/** A file that gets its name when it is complete. */
+/** A file that gets its name in `complete`. Always call `close` last, which removes an incomplete file. */
 class PartialFile {
   readonly #path: string;
   readonly #descriptor: number;

@@ -3,6 +3,12 @@ import type { ActionTranslations, LocatedTransition, TranslationContext } from "
 import { hasAction } from "./transitions.ts";
 import { shortPause } from "./slow-threads.ts";
 
+/*
+ * Translates what clients do in a path of the model into steps of a schedule for real servers. `out` collects
+ * the steps. `actor` is the server that takes the model's action, and `partner` the one whose message it
+ * handles. The schedule holds the messages between servers, and a `pass` step lets one through.
+ */
+
 /** How long a schedule waits for a response that may come only after later steps. */
 const responseWaitMs = 500;
 
@@ -30,7 +36,7 @@ function write(
   { out, transitions, writes, busy }: TranslationContext,
   { index, actor, after }: LocatedTransition,
 ): void {
-  // Two clients would race for the earlier zxid.
+  // Without a pause between two writes, their clients would race, and the second might get the earlier zxid.
   if (transitions[index - 1]?.action === "Propose") out.emit(shortPause);
   // A write that is applied late only shows if another one has changed the same znode.
   const overwrites = writes.size > 0 && hasAction(transitions, "OrphanedCommitProcessor");

@@ -5,6 +5,11 @@ import { type PathTransition, elections } from "./transitions.ts";
 import type { ScheduleWriter } from "./schedule-writer.ts";
 import { shortPause } from "./slow-threads.ts";
 
+/*
+ * A *path* is a counterexample of the model, and a *transition* is one action in it, with the states before
+ * and after. The translation turns each transition into *steps* of a schedule, which real servers then take.
+ */
+
 /** What the translation of one path remembers between its transitions. */
 export interface TranslationContext {
   readonly out: ScheduleWriter;
@@ -61,7 +66,11 @@ export const externalActions: ReadonlySet<string> = new Set([
   "NoticeLostQuorum",
 ]);
 
-/** Waits until the real servers have caught up with this state of the model. */
+/**
+ * Emits steps that wait until the real servers have caught up with this state of the model, and empties
+ * `busy`. A server has caught up if it has sent the first message that the model has on each of its links.
+ * Work that leads to no message cannot be observed, so the schedule pauses for it.
+ */
 export function awaitState(
   { out, servers, busy, joining }: TranslationContext,
   { msgs }: ZooKeeperState,

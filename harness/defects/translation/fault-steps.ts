@@ -19,6 +19,16 @@ import {
 import { stopInNewLeader } from "./protocol-steps.ts";
 import { keepFromLogging } from "./thread-steps.ts";
 
+/*
+ * Translates the failures in a path of the model into steps of a schedule for real servers. `out` collects
+ * the steps. `actor` is the server that fails, and `before` and `after` are the model's states around that.
+ *
+ * A failure must hit at the same moment as in the model. So the schedule first waits for the real servers to
+ * catch up (`awaitState`), or stops the actor with a breakpoint or a held message. The failure then ends the
+ * actor's *term*: its time as a leader, or as the follower of one. The actor stays dead (`out.kill`) or cut
+ * off (`out.cut`) until the path needs it again (`out.restore`).
+ */
+
 /** How a server leaves its term. */
 type Removal = "kill" | "power-cut" | "disconnect";
 

@@ -3,12 +3,18 @@ import type { Server, Parameters } from "../../../model/index.ts";
 import { performablePath } from "./performable-path.ts";
 import { elections, serversIn, type PathTransition, Obstacle } from "./transitions.ts";
 
+/*
+ * Decides which real server plays which server of the model. A schedule calls the real servers by letters:
+ * L is the leader when the run begins, A and B are its followers, and C is an observer. The choice matters
+ * because the model lets either of two equal servers win an election, whereas real servers compare their ids.
+ */
+
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
 
 /**
- * The letters of the model's first leader and its followers. The first ones need the fewest steps before the
- * path begins.
+ * The possible assignments. "BAL" means that B plays the model's first leader, and A and L its followers.
+ * Earlier entries are preferred, because it takes extra steps to make B the leader, and more for A.
  */
 const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
 

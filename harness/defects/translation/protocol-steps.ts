@@ -11,6 +11,16 @@ import {
 import { serves } from "./transitions.ts";
 import { keepFromLogging, lateMs } from "./thread-steps.ts";
 
+/*
+ * Translates the protocol's actions in a path of the model into steps of a schedule for real servers. `out`
+ * collects the steps, and `before` and `after` are the model's states around an action.
+ *
+ * The schedule holds the messages between servers. Where a server of the model processes a message, a `pass`
+ * step lets the real one through. The receiver then counts as `busy` until it shows that it is done. Where
+ * the model pauses in the middle of a method, a breakpoint stops the real thread. A *handler* is the leader's
+ * thread for one follower (LearnerHandler).
+ */
+
 /** The actions of election, synchronization and broadcast. */
 export const protocolActions: ActionTranslations = {
   // Real servers exchange their votes by themselves, once they can reach each other.
@@ -93,7 +103,7 @@ function passToFollower(context: TranslationContext, transition: LocatedTransiti
   if (type === "NEWLEADER") out.dropPasses(from, to);
   out.emit(step.pass(type, from, to));
   busy.add(follower);
-  // The follower acknowledges it once more. The leader ignores that, and the model leaves it out.
+  // A real follower answers UPTODATE with an ACK. The leader ignores that ACK, and the model leaves it out.
   if (type === "UPTODATE") out.emit(step.pass("ACK", to, from));
 }
 

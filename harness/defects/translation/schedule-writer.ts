@@ -33,7 +33,10 @@ export class ScheduleWriter {
     return this.#letters.get(server)!;
   }
 
-  /** A client's operation, and the wait for its response. */
+  /**
+   * The steps for a client's operation and the wait for its response, which ends after `orMs` if that is
+   * given. Each call uses up an operation's number, so emit all results, in the order of the calls.
+   */
   requestSteps(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
     return [{ do: what, server }, step.awaitResponse(++this.operations, orMs)];
   }
@@ -48,7 +51,7 @@ export class ScheduleWriter {
     while (isPassed(this.steps.at(-1)!)) this.steps.pop();
   }
 
-  /** Servers find each other, up to the first message of the synchronization. */
+  /** Restores the `returning` servers, and waits until the leader begins to synchronize the follower. */
   connectServers(leader: Server, follower: Server, returning: readonly Server[]): void {
     for (const server of returning) this.restore(server);
     this.emit(step.awaitMessage(firstOfSynchronization, this.name(leader), this.name(follower)));

@@ -24,6 +24,8 @@ const queues: { readonly [action: string]: (peer: Peer) => number } = {
  * action of the same name, and it may leave its work undone for many steps. A real thread would do the work
  * at once, so the schedule stops it at a breakpoint until the path takes that action.
  *
+ * The methods record at once that a thread waits or continues, so the caller must emit the returned steps.
+ *
  * The imitation is not exact: a real thread that continues does all of its work at once, and so does every
  * other thread of its server.
  */

@@ -5,8 +5,11 @@ import type { Arrival } from "./striker.ts";
 const newThreadsMin = 3;
 
 /**
- * Recognizes code that gets a new thread for each task, such as the writing of a snapshot. Code is known by
- * its outermost frame.
+ * Recognizes *background* code, which gets a new thread for each task, such as the writing of a snapshot.
+ *
+ * We only see *arrivals*: threads that stop at a failpoint, with their ids and call stacks. The outermost
+ * frame tells which code a thread runs, and a newer thread has a higher id. So background code keeps arriving
+ * with the highest id so far, whereas a long-lived thread keeps arriving with an old one.
  */
 export class BackgroundThreads {
   /** By server: the highest number of a thread in its current term. */

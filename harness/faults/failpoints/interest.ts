@@ -1,6 +1,11 @@
 import type { FailpointKind, FailpointSite, ServerRole } from "../../../clusters/index.ts";
 import type { StrikeAction } from "./strike.ts";
 
+/*
+ * Weights for the random choice of *strikes*. A strike applies an action, such as a kill, while a thread is
+ * stopped at a *site* in the server's code. 1 is the normal weight, and a higher one is chosen more often.
+ */
+
 /**
  * Locks are many, but a crash or a cut link matters most between two things that disks and other servers can
  * see.

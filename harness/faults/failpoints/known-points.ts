@@ -5,17 +5,30 @@ import { type StrikeAction, type StrikePoint, breaksDisk, isApplicable } from ".
 import { interestOf } from "./interest.ts";
 import type { Arrival } from "./striker.ts";
 
-/** How choosy a strike is. */
+/*
+ * Chooses the stopped thread at which the next fault is applied.
+ *
+ * A *site* is a call in the server's code at which threads can be stopped. A *point* is a site together with
+ * a call stack and the server's role. An *arrival* is a thread that waits at a point. A *strike* applies an
+ * action, such as a kill, while the thread waits.
+ *
+ * If we struck the first arrival, we would nearly always hit the busiest code. So a run remembers the points
+ * that it has seen, and gives each a *weight*, which is high if the point is promising and was seldom struck.
+ * A *sampler* then lets a random amount of weight pass before it accepts an arrival.
+ */
+
+/** How many arrivals a sampler lets pass before it accepts one. */
 export interface Skipping {
-  /** It lets at most this share of the known points pass, by weight. */
+  /** The most weight that passes, as a share of the weight of all candidate points. */
   readonly share: number;
-  /** Rare points may not come again, so the share halves each time that the strike has waited this long. */
+  /** Rare points may not come again, so the share halves each time that the sampler has waited this long. */
   readonly halvesMs: number;
 }
 
 /**
- * The sampler assumes at least this many points. Before its first recovery, a run knows none, and would
- * always strike the first. That does not apply to actions that break a disk, which really have few points.
+ * A sampler assumes at least this many candidate points, and gives each missing one the weight 1. Otherwise
+ * a run that has not seen a recovery yet would have no weight to let pass, and would always strike the first
+ * point of the recovery. Actions that break a disk are exempt, because they really have few points.
  */
 const candidatesMin = 15;
 
@@ -33,11 +46,7 @@ interface SamplingInput {
   readonly actions: readonly StrikeAction[];
 }
 
-/**
- * The points at which a run has seen threads, and the choice among them. A *point* is a site in the server's
- * code with a call stack and the server's role. An *arrival* is a thread that waits at a point, and a
- * *strike* applies an action, such as a kill, while it waits.
- */
+/** The points at which a run has seen threads. `add` each arrival before `isRoutine` or a sampler gets it. */
 export class KnownPoints {
   readonly #input: SamplingInput;
   readonly #nowMs: () => number;
@@ -64,7 +73,9 @@ export class KnownPoints {
     for (const action of actions) if (isApplicable(action, site)) counts.add(action, point, 0);
   }
 
-  /** Notes that a background thread takes a lock at this site. */
+  /**
+   * Notes that a background thread takes a lock here. Delays in this class may show a race, so weigh more.
+   */
   markContested(site: FailpointSite): void {
     this.#contestedClasses.add(site.className);
   }

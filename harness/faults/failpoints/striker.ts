@@ -9,6 +9,11 @@ import type { FaultContext } from "../../clients/run-context.ts";
 import { faultOfStep } from "../step.ts";
 import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, isApplicable } from "./strike.ts";
 
+/*
+ * A *failpoint* is a call in the server's code at which a thread stops and waits for us. A *point* is a
+ * failpoint with a call stack and the server's role. A *strike* applies a fault while a thread waits there.
+ */
+
 /** A thread that waits at a point. */
 export type Arrival = FailpointHit & { readonly point: StrikePoint };
 
@@ -59,7 +64,8 @@ export class Striker {
   /** Receives threads, and keeps track of the servers' roles, until the run ends. */
   async watch(): Promise<void> {
     const context = this.#context;
-    // The workload's first requests must not silence their failpoints before the roles are known.
+    // A server reports each call stack only once in a period. Until the roles are known we cannot use a
+    // report, so `recall` asks the server to make it again.
     this.#failpoints.listen((hit) => {
       hit.recall();
       hit.release();
@@ -88,8 +94,8 @@ export class Striker {
   }
 
   /**
-   * The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it
-   * to `strike`.
+   * The next thread that is wanted, and that this action may strike; undefined if `isOver` becomes true or
+   * the run ends first. The caller must pass the result to `strike`, or else the thread is never released.
    */
   async next(
     action: StrikeAction,

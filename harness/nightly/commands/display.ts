@@ -8,6 +8,7 @@ import type { JobListener } from "../scheduler/job-scheduler.ts";
 
 /** Shows a plan's progress on standard error. */
 export interface Display extends JobListener {
+  /** Stops the bars and their timer. Call it last. */
   done(): void;
 }
 

@@ -11,6 +11,12 @@ import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
 import { type KeptRun, hasBegun, lastLine, logOf, newestRun } from "./job-files.ts";
 
+/*
+ * In a nightly run, a *supervisor* starts each *job* as a child process, and the job stores its own run with
+ * a manifest. This file combines the process's exit and that manifest into a result with two parts: the
+ * *status* says how the process ended, and the *verdict* what it found. Only a job that is "done" can hold.
+ */
+
 /** What to do with a job whose process has ended. */
 export type JobOutcome =
   | { readonly kind: "ended"; readonly result: JobResult }

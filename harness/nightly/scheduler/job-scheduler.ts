@@ -15,8 +15,11 @@ import type { NightlyRun } from "./nightly.ts";
 
 /** Receives notifications about jobs, for the display. */
 export interface JobListener {
+  /** Called for each attempt, so possibly several times for one job. */
   started(job: Job): void;
+  /** The job could not start, and will be tried again after a pause. */
   postponed(job: Job, reason: string): void;
+  /** The job has its final result, which is already in the journal. */
   ended(job: Job, result: JobResult): void;
   note(line: string): void;
 }
