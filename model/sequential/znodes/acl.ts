@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Acl, AuthId, ClientRequest, SubRequest } from "./operations.ts";
+import type { ServerFeatures } from "./server-version.ts";
 
 /** The bits of `Acl.permissions`, as in ZooDefs.Perms. */
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
@@ -44,9 +45,12 @@ function appliesTo({ scheme, id }: Acl, identities: readonly AuthId[]): boolean 
 export function resolveAcl(
   acl: readonly Acl[] | undefined,
   identities: readonly AuthId[],
+  features: ServerFeatures,
 ): readonly Acl[] | undefined {
   if (acl === undefined || acl === openAcl) return openAcl;
   if (acl.length === 0) return undefined;
+  const namesBlock = acl.some(({ scheme, id }) => scheme === "ip" && id.includes("/"));
+  if (namesBlock && !features.addressBlocks) return undefined;
 
   const resolved: Acl[] = [];
   const unique = acl.filter((entry, i) => acl.findIndex((other) => sameEntry(entry, other)) === i);

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SubRequest } from "./operations.ts";
 import { RequestPreparation, type WriteRequest } from "./prepare.ts";
+import { serverFeatures } from "./server-version.ts";
 import { ZnodeTree } from "./tree.ts";
 
 const path = fc.oneof(
@@ -56,4 +57,21 @@ test("applying at once, without responses, gives the same transactions and tree 
     ),
     { numRuns: 150 },
   );
+});
+
+test.each([
+  ["3.4.14", "10.0.0.0/8", "InvalidACL"],
+  ["3.4.14", "10.0.0.1/32", "InvalidACL"],
+  ["3.4.14", "10.0.0.1", "NoNode"],
+  ["3.5.3", "10.0.0.0/8", "NoNode"],
+])("on %s, the ACL ip:%s for a znode without a parent gives %s", (release, id, error) => {
+  const features = serverFeatures(release);
+  const leader = new RequestPreparation(new ZnodeTree(), { features, checkSessions: false });
+  const header = { session: "0xa", cxid: 1, zxid: 1, timeMs: 0 };
+  const target = { path: "/a/b", acl: [{ permissions: 31, scheme: "ip", id }] };
+  const writes: readonly WriteRequest[] = [
+    { op: "setACL", ...target, version: -1 },
+    { op: "create", ...target, data: "", mode: "persistent" },
+  ];
+  for (const write of writes) expect(leader.prepare(header, write)).toEqual({ type: "error", error });
 });

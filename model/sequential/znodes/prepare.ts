@@ -221,7 +221,7 @@ export class RequestPreparation {
     const { mode } = request;
     if (mode === "container" && !this.#features.extendedOperations) return "Unimplemented";
     if (isMalformed(request.path)) return "BadArguments";
-    const acl = resolveAcl(request.acl, identities);
+    const acl = resolveAcl(request.acl, identities, this.#features);
     if (acl === undefined) return "InvalidACL";
 
     const parent = this.#outstanding.node(parentPath(request.path));
@@ -267,7 +267,7 @@ export class RequestPreparation {
 
   #setAcl(request: RequestOf<"setACL">, { header, identities }: RequestContext): PreparationResult {
     if (!isValidPath(request.path)) return "BadArguments";
-    const acl = resolveAcl(request.acl, identities);
+    const acl = resolveAcl(request.acl, identities, this.#features);
     if (acl === undefined) return "InvalidACL";
     const node = this.#outstanding.node(request.path);
     if (node === undefined) return "NoNode";

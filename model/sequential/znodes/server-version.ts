@@ -7,6 +7,8 @@ export interface ServerFeatures {
   readonly version: string;
   /** create answers with a Stat; containers, TTL nodes, removeWatches, reconfig exist (3.5). */
   readonly extendedOperations: boolean;
+  /** An ACL can name a block of addresses, such as ip:10.0.0.0/8 (3.5). Before, that is InvalidACL. */
+  readonly addressBlocks: boolean;
   /** addWatch, setWatches2, multiRead, getEphemerals and getAllChildrenNumber exist (3.6). */
   readonly persistentWatches: boolean;
   /** The transaction of a closed session lists the paths that it deletes (3.6). */
@@ -47,6 +49,7 @@ export function serverFeatures(version: string): ServerFeatures {
   return {
     version,
     extendedOperations: since("3.5.0"),
+    addressBlocks: since("3.5.0"),
     persistentWatches: since("3.6.0"),
     closeSessionListsPaths: since("3.6.0"),
     deleteChecksAclFirst: since("3.6.0"),
