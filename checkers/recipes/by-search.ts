@@ -100,7 +100,7 @@ function withZnodePaths(verdict: LinearizabilityVerdict, pathOf: (argument: Json
 }
 
 /** The events at the positions of their indexes. The indexes of an excerpt do not begin at 0. */
-function byIndex(history: readonly Event[]): readonly Event[] {
+export function byIndex(history: readonly Event[]): readonly Event[] {
   const placed: Event[] = [];
   for (const event of history) placed[event.index] = event;
   return placed;

@@ -1,7 +1,7 @@
 export { checkAccounts } from "./accounts.ts";
 export { checkAppendLists } from "./append-lists.ts";
 export { checkBarriers } from "./barriers.ts";
-export { checkCasBySearch, checkSetBySearch, checkWritesBySearch, withOriginals } from "./by-search.ts";
+export { checkCasBySearch, checkSetBySearch, checkWritesBySearch } from "./by-search.ts";
 export { checkQueue } from "./collections.ts";
 export { checkUniqueIds } from "./unique-ids.ts";
 export { checkCurrentMembers } from "./current-members.ts";
@@ -18,4 +18,5 @@ export { checkGuardReaders, checkGuardWriters } from "./guarded-locks.ts";
 export { checkHerd } from "./herd.ts";
 export { checkOwnEphemerals } from "./own-ephemerals.ts";
 export { checkProgress, checkTurns } from "./progress.ts";
-export { checkQueueRemains, resolvedQueue } from "./queue-remains.ts";
+export { checkQueueOfZnodes } from "./queue-of-znodes.ts";
+export { checkQueueRemains } from "./queue-remains.ts";

@@ -92,14 +92,25 @@ function collectElements(operations: readonly Operation[]): Elements {
  *
  * Each event is paired with its original.
  */
-export function resolvedQueue(
-  events: readonly Event[],
-  path: string,
-): readonly { readonly event: Event; readonly origin: Event }[] {
-  const operations = pairOperations(events).filter(({ f }) => f === "enqueue" || f === "dequeue");
+export function resolvedQueue(events: readonly Event[], path: string): readonly ResolvedEvent[] {
   const final = finalLists(events, path);
   const remaining = new Set(final.flatMap(({ completion }) => childrenIn(completion).map(elementOf)));
-  const resolutions = final.length === 0 ? [] : resolveOutcomes(operations, remaining);
+  return resolvedWith(events, final.length === 0 ? undefined : remaining);
+}
+
+/** An event for the checker, and the event of the history that it stands for. */
+export interface ResolvedEvent {
+  readonly event: Event;
+  readonly origin: Event;
+}
+
+/** Like `resolvedQueue`, given the elements that are known to remain. With undefined, it resolves nothing. */
+export function resolvedWith(
+  events: readonly Event[],
+  remaining: ReadonlySet<string> | undefined,
+): readonly ResolvedEvent[] {
+  const operations = pairOperations(events).filter(({ f }) => f === "enqueue" || f === "dequeue");
+  const resolutions = remaining === undefined ? [] : resolveOutcomes(operations, remaining);
 
   // What each original event becomes. An event without an entry is left out.
   const byOrigin = new Map<Event, Event>();
@@ -109,7 +120,7 @@ export function resolvedQueue(
   }
 
   const time = events.at(-1)?.time ?? 0;
-  const lateCompletions: { readonly event: Event; readonly origin: Event }[] = [];
+  const lateCompletions: ResolvedEvent[] = [];
   for (const { operation, value, tookEffect } of resolutions) {
     const { invocation, completion = invocation } = operation;
     byOrigin.delete(invocation);
@@ -163,7 +174,7 @@ function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySe
 }
 
 /** The answered final reads of a path's children. */
-function finalLists(
+export function finalLists(
   events: readonly Event[],
   path: string,
 ): readonly { readonly invocation: Event; readonly completion: Event }[] {
@@ -174,6 +185,7 @@ function finalLists(
   });
 }
 
-function childrenIn({ value }: Event): readonly string[] {
+/** The names in the response to a getChildren. */
+export function childrenIn({ value }: Event): readonly string[] {
   return ((value as { readonly children?: Json } | null)?.children ?? []) as readonly string[];
 }

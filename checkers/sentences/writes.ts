@@ -1,7 +1,7 @@
 import type { Json } from "../../model/index.ts";
 import { plural } from "../../model/plural.ts";
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
-import { type EventPlace, eventNames } from "../event-names.ts";
+import { type EventPlace, eventName, eventNames } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } from "./words.ts";
 
 type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
@@ -57,7 +57,13 @@ export interface WriteDetails {
   "lost-write": WriteLoss;
   "missing-write": WriteLoss;
   "lost-observed-write": WriteLoss;
-  "not-linearizable": { earliest: NamedCall; others: readonly NamedCall[]; states: readonly string[] };
+  "not-linearizable": {
+    earliest: NamedCall;
+    others: readonly NamedCall[];
+    states: readonly string[];
+    /** A later event. Until then, unanswered operations could have explained these calls. */
+    proof?: EventPlace;
+  };
   "write-behind-read": { read: OperationReference; write: OperationReference };
 }
 
@@ -93,8 +99,9 @@ export const writeSentences: Sentences<WriteDetails> = {
   "lost-write": describeLosses,
   "missing-write": describeLosses,
   "lost-observed-write": describeLosses,
-  "not-linearizable": ({ earliest, others, states }) =>
-    `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}`,
+  "not-linearizable": ({ earliest, others, states, proof }) =>
+    `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}` +
+    (proof === undefined ? "" : `; until ${eventName(proof)}, unanswered operations could explain that`),
   "write-behind-read": ({ read, write }) =>
     `${nameOf(read)} was answered at zxid ${formatZxid(read.zxid)} before ${nameOf(write)} began, ` +
     `which got zxid ${formatZxid(write.zxid)}`,

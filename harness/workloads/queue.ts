@@ -1,10 +1,4 @@
-import {
-  checkQueue,
-  checkQueueRemains,
-  plainVerdict,
-  resolvedQueue,
-  withOriginals,
-} from "../../checkers/index.ts";
+import { checkQueue, checkQueueOfZnodes, checkQueueRemains } from "../../checkers/index.ts";
 import {
   consumerDecisions,
   elementOf,
@@ -42,12 +36,7 @@ export interface QueueOptions {
 /** Elements and their order. The final lists show the outcome of unanswered operations. */
 const queueElements: Check = {
   name: "queue",
-  run(history) {
-    const resolved = resolvedQueue(history, queuePaths.queue);
-    const events = resolved.map(({ event }, index) => ({ ...event, index }));
-    const originals = resolved.map(({ origin }) => origin);
-    return checkQueue(events).map((verdict) => withOriginals(plainVerdict(verdict), originals));
-  },
+  run: (history) => checkQueueOfZnodes(history, queuePaths.queue),
 };
 
 const queueRemains: Check = {
