@@ -13,6 +13,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type Contradiction, isPredictable } from "../replay/step-replayer.ts";
 import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
+import { RivalResponses } from "../replay/rival-responses.ts";
 import { noWitness } from "../replay/state.ts";
 import { SuspectServers } from "../replay/suspects.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
@@ -42,10 +43,12 @@ export function reportReplay(
   const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
   const unwritten = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const suspects = new SuspectServers();
+  const rivals = new RivalResponses(history.answered);
   for (const original of contradictions) {
     const contradiction = {
       ...original,
       because: original.because ?? lastWriteOf(original, knownWrites, history),
+      rival: rivals.find(original),
     };
     const report = reportContradiction(contradiction);
     const doubt = contradiction.isDoubtful ? { attempts } : undefined;
@@ -78,18 +81,24 @@ export function reportReplay(
   }
 }
 
+interface ReportedContradiction extends Contradiction {
+  /** A later response that may be the wrong one instead. */
+  readonly rival: Step | undefined;
+}
+
 /**
  * The leader decides the result of a write, and the history does not say who led. For a read, either its
- * server is wrong or the replayed tree is. The tree has learned from the `witness` event, and has adopted
- * the earlier wrong responses of the `suspects`.
+ * server is wrong or the replayed tree is. The tree has learned from the `witness` event and the `rival`, and
+ * has adopted the earlier wrong responses of the `suspects`.
  */
 function blameContradiction(
-  { step, path, witness }: Contradiction,
+  { step, path, witness, rival }: ReportedContradiction,
   { events }: ZookeeperHistory,
   suspects: SuspectServers,
 ): Blame {
   if (step.isWrite) return unknownBlame;
   const witnesses = witness === noWitness ? [] : [events.at(witness).server];
+  if (rival !== undefined) witnesses.push(rival.server);
   return blameOneOf([step.server, ...witnesses, ...suspects.forPath(path)]);
 }
 
@@ -177,13 +186,21 @@ function selectChecks(
   return brokenChecks;
 }
 
-function reportContradiction({ kind, step, path, expected, found, because }: Contradiction): BrokenGuarantee {
+function reportContradiction({
+  kind,
+  step,
+  path,
+  expected,
+  found,
+  because,
+  rival,
+}: ReportedContradiction): BrokenGuarantee {
   const given = because === undefined || because === step ? undefined : referTo(because);
   return {
     kind,
     details: { case: "contradiction", operation: referTo(step), path, expected, found, given },
     at: step.reply,
-    with: [step.invocation, because?.invocation, because?.completion],
+    with: [step.invocation, because?.invocation, because?.completion, rival?.invocation, rival?.completion],
     path,
   };
 }

@@ -148,6 +148,30 @@ export class InferredWrites {
   }
 
   /**
+   * If an unanswered delete or an expiry could have removed the node, but later responses still show what it
+   * would have removed: the paths that they show. Otherwise none.
+   */
+  survivorsOfDeletion(path: string, position: TransactionPosition): readonly string[] {
+    const { tree } = this.#host;
+    const { unanswered, laterEvidence, lives } = this.#sources;
+    const node = tree.node(path);
+    if (node === undefined || (node.children?.size ?? 0) > 0) return [];
+    const survives = (removed: string): boolean =>
+      !laterEvidence.mayDelete(removed, tree.node(removed)!, position.zxid);
+
+    const hasDelete = unanswered
+      .find("delete", path, position.zxid, position.seenAt)
+      .filter((candidate) => this.#isAvailable(candidate, position))
+      .some(({ requests }) => requests.every((request) => deletes(request, path, node)));
+    if (hasDelete) return [path].filter(survives);
+
+    const owner = node.ephemeralOwner;
+    const mayExpire =
+      ownerKind(owner) === "session" && !this.hasEnded(owner) && lives.mayEnd(owner, position.zxid);
+    return mayExpire ? [...tree.ephemeralsOf(owner)].filter(survives) : [];
+  }
+
+  /**
    * Explains a creation or deletion. A pzxid of the parent may reveal its exact zxid. The explanations that
    * fit this zxid come first.
    */
@@ -174,10 +198,7 @@ export class InferredWrites {
 
     // A client has deleted it.
     const isEmpty = (node.children?.size ?? 0) === 0;
-    const fits = (request: SubRequest): boolean => {
-      if (request.op !== "delete" || request.path !== path) return false;
-      return request.version === anyVersion || request.version === node.version;
-    };
+    const fits = (request: SubRequest): boolean => deletes(request, path, node);
     const options = isEmpty ? this.#explainByWrites("delete", path, position, fits) : [];
 
     // Its session has expired.
@@ -420,4 +441,10 @@ export class InferredWrites {
     this.#applyTransaction(session, position, body);
     this.#listener.onExpiry(session, position);
   }
+}
+
+/** True for a delete of this node that accepts its version. */
+function deletes(request: SubRequest, path: string, node: Readonly<Znode>): boolean {
+  if (request.op !== "delete" || request.path !== path) return false;
+  return request.version === anyVersion || request.version === node.version;
 }

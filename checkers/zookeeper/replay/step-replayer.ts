@@ -12,7 +12,7 @@ import { forEachStat } from "../history/for-each-stat.ts";
 import { isServerManaged } from "../history/server-managed.ts";
 import { superUser, type Step, anyVersion } from "../history/steps.ts";
 import { type ReadDifference, unknownStat } from "./differences.ts";
-import { headerOf, type InferenceSources } from "./inference.ts";
+import { headerOf, placeBefore, type InferenceSources } from "./inference.ts";
 import { hasDoubtfulPermission, withAllPermissions, withKnownSchemes } from "./permissions.ts";
 import { repairRead } from "./read-repairs.ts";
 import { repairWrite } from "./repairs.ts";
@@ -34,6 +34,8 @@ export interface Contradiction {
   readonly isAboutExistence: boolean;
   /** The index of the event from which the node's state was inferred, or `noWitness`. */
   readonly witness: number;
+  /** An unseen deletion would explain the response, if later responses did not show these paths. */
+  readonly survivors: readonly string[];
   /** The owner of the ephemeral node in question; undefined for other nodes. */
   readonly ephemeralOwner: string | undefined;
   /** True if other ways to insert unanswered writes were not tried. They may explain the response. */
@@ -213,8 +215,21 @@ export class StepReplayer {
       because: node && this.#input.acknowledged.at(node.mzxid),
       isAboutExistence: node === undefined || isMissing || (step.isWrite && step.op !== "setData"),
       witness: this.#state.witnessOf(path),
+      survivors: isMissing && node !== undefined ? this.#survivorsOf(step, path, node.mzxid) : [],
       ephemeralOwner: formerOwner ?? owner,
     };
+  }
+
+  /** An unseen deletion needs a zxid after the node's last change that no acknowledged write has. */
+  #survivorsOf(step: Step, path: string, mzxid: Zxid): readonly string[] {
+    const survivors = this.#state.inference.survivorsOfDeletion(
+      path,
+      placeBefore(step.zxid, step.completedAt),
+    );
+    if (survivors.length === 0) return [];
+    for (let zxid = step.zxid; zxid > mzxid; zxid--)
+      if (this.#input.acknowledged.at(zxid) === undefined) return survivors;
+    return [];
   }
 }
 
