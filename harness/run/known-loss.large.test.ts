@@ -1,20 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import type { Verdict } from "../../checkers/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { resultsFolder } from "../testing/results-folder.ts";
 import { workloadNames } from "../workloads/index.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
-let results = "";
-beforeAll(() => {
-  results = mkdtempSync(join(tmpdir(), "zabcheck-loss-"));
-});
-afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /**
  * One server is left behind, a follower restarts while something is being written, and then the leader dies.
@@ -27,13 +23,16 @@ const schedule = [0, 17_000].flatMap((atMs) => [
   { startMs: atMs + 10_300, holdMs: 4500, family: "kill", plan: { target: "leader", first: 0 } },
 ]);
 
-/**
- * Runs this release with the schedule. Returns its exit code, and the defects that it names for violations.
- */
-async function under(
-  release: string,
-  workload: string,
-): Promise<{ readonly code: number | null; readonly named: readonly string[]; readonly violations: string }> {
+interface EndedRun {
+  readonly code: number | null;
+  readonly verdicts: readonly Verdict[];
+  /** For a failed assertion: the run's directory, and what does not hold. */
+  readonly message: string;
+}
+
+/** Runs this release with the schedule. */
+async function under(release: string, workload: string): Promise<EndedRun> {
+  const results = resultsFolder();
   const file = join(results, "schedule.json");
   writeFileSync(file, JSON.stringify(schedule));
   const cluster = ["--cluster", "docker", "--release", release, "--schedule", file];
@@ -41,12 +40,14 @@ async function under(
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [...words, "--json"]).ended;
   expect(stdout, stderr).not.toBe("");
   const { directory } = JSON.parse(stdout) as { directory: string };
-  const violated = readManifest(directory).verdicts.filter(({ verdict }) => verdict === "violated");
-  return {
-    code,
-    named: violated.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
-    violations: violated.map(({ name, detail }) => `${name}: ${detail}`).join("\n"),
-  };
+  const { verdicts } = readManifest(directory);
+  const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
+  const message = [directory, ...problems.map(({ name, detail }) => `${name}: ${detail}`)].join("\n");
+  return { code, verdicts, message };
+}
+
+function defectsIn(verdicts: readonly Verdict[]): readonly string[] {
+  return verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue));
 }
 
 const onlyKnownDefects = 3;
@@ -57,9 +58,17 @@ describe.skipIf(docker.reason !== undefined)(
     for (const name of workloadNames) {
       test(`${name}: is found and named on 3.9.3, and not on 3.9.4`, async () => {
         const broken = await under("3.9.3", name);
-        expect(broken.code, broken.violations).toBe(onlyKnownDefects);
-        expect(broken.named).toContain("ZOOKEEPER-4925");
-        expect(await under("3.9.4", name)).toEqual({ code: 0, named: [], violations: "" });
+        const violated = broken.verdicts.filter(({ verdict }) => verdict === "violated");
+        expect(broken.code, broken.message).toBe(onlyKnownDefects);
+        expect(defectsIn(violated), broken.message).toContain("ZOOKEEPER-4925");
+
+        // The kills may hit another known defect of a stock server, but must not break a guarantee.
+        const fixed = await under("3.9.4", name);
+        const outcomes = fixed.verdicts.map(({ verdict }) => verdict);
+        expect(fixed.code, fixed.message).toBeOneOf([0, onlyKnownDefects]);
+        expect(outcomes, fixed.message).not.toContain("violated");
+        expect(outcomes, fixed.message).not.toContain("unknown");
+        expect(defectsIn(fixed.verdicts), fixed.message).not.toContain("ZOOKEEPER-4925");
       });
     }
   },

@@ -1,30 +1,23 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { resultsFolder } from "../testing/results-folder.ts";
 import { workloadNames } from "./index.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
-let results = "";
-beforeAll(() => {
-  results = mkdtempSync(join(tmpdir(), "zabcheck-workloads-"));
-});
-afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Runs the command and expects every guarantee to hold. Returns the verdicts that nothing exercised. */
 async function run(...words: readonly string[]): Promise<readonly string[]> {
-  const flags = ["--results", results, "--json"];
+  const flags = ["--results", resultsFolder(), "--json"];
   const { code, stdout, stderr } = await startProcess(zabcheckPath, ["run", ...words, ...flags]).ended;
   expect(stdout, stderr).toContain('"directory"');
   const { directory } = JSON.parse(stdout) as { directory: string };
   const { verdicts } = readManifest(directory);
   const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
-  expect(code, `${words.join(" ")}\n${JSON.stringify(problems)}`).toBe(0);
+  expect(code, `${words.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toBe(0);
   return verdicts.filter(({ vacuous }) => vacuous === true).map(({ name }) => name);
 }
 
@@ -39,6 +32,7 @@ const common = [
   "ephemerals",
   "sequential-nodes",
   "watches",
+  "watch-events",
   "session-end",
   "final-agreement",
 ];
