@@ -97,8 +97,16 @@ function znodeDifference(one: NamedTree, other: NamedTree, path: string): TreeDi
   if (a.data !== b.data)
     return { path, field: "data", on, values: [a.data, b.data], written: [a.mzxid, b.mzxid] };
 
-  const left = statOf(a);
-  const right = statOf(b);
+  const left = comparableStat(path, a);
+  const right = comparableStat(path, b);
   const field = (Object.keys(left) as (keyof Stat)[]).find((key) => left[key] !== right[key]);
   return field && { path, field, on, values: [left[field], right[field]] };
+}
+
+/** /zookeeper/config exists from 3.5 on, and no transaction creates it. So it does not count as a child. */
+function comparableStat(path: string, node: Readonly<Znode>): Stat {
+  if (path !== "/zookeeper") return statOf(node);
+  const children = new Set(node.children);
+  children.delete("config");
+  return statOf({ ...node, children });
 }
