@@ -170,7 +170,7 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   if (restores !== undefined) verdicts.push(restores);
   if (logs.length > 0) {
     if (!isOfRun) verdicts.push(checkWarnings(warnings, logs.length));
-    verdicts.push(analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run));
+    verdicts.push(analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, { ...run, disks }));
   }
   if (unread.length > 0) verdicts.push(unreadFiles(unread));
   return verdicts;

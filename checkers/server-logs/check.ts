@@ -1,10 +1,11 @@
-import { type Event, type Finding, plural, severities } from "../../model/index.ts";
+import { type Event, type Finding, type ServerDisk, plural, severities } from "../../model/index.ts";
 import { sumBy } from "../collections.ts";
 import { omitUndefined } from "../omit-undefined.ts";
 import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { endOfTime } from "../time-units.ts";
 import { type Verdict, outcomeOfSeverity } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
+import { isHarmlessRepeat } from "./harmless-repeats.ts";
 import { logClock } from "./log-clock.ts";
 import { type Cause, routineCauses } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
@@ -27,6 +28,8 @@ export interface ServerLogContext {
   readonly zeroMs?: number | undefined;
   /** The number of servers whose logs could not be read. */
   readonly unread?: number;
+  /** The servers' disks. They can show that a warning about a repeated zxid is harmless. */
+  readonly disks?: readonly ServerDisk[] | undefined;
 }
 
 const common = {
@@ -95,7 +98,10 @@ function bySeverityThenTime(a: Finding, b: Finding): number {
   return bySeverity || (a.timeNs ?? endOfTime) - (b.timeNs ?? endOfTime);
 }
 
-function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContext): readonly Finding[] {
+function findingsIn(
+  log: ReadServerLog,
+  { events = [], zeroMs, disks = [] }: ServerLogContext,
+): readonly Finding[] {
   const { server } = log;
   const clock = logClock(events, zeroMs ?? 0);
   const ofEvents = [...symptomEvents].flatMap(([eventKind, symptom]) => {
@@ -105,7 +111,11 @@ function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContex
     return [{ ...symptom, timeMs: first.timeMs, count: matchingEvents.length, issue: undefined }];
   });
 
-  return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) =>
+  const complaints = log.complaints.map((complaint): Complaint =>
+    isHarmlessRepeat(complaint, log, disks) ? { ...complaint, severity: "warning" } : complaint,
+  );
+
+  return [...complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) =>
     omitUndefined({
       kind,
       severity,

@@ -1,4 +1,4 @@
-import type { LogFindingKind, Severity } from "../../model/index.ts";
+import type { LogFindingKind, Severity, Zxid } from "../../model/index.ts";
 import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
@@ -19,6 +19,8 @@ export interface Complaint {
   readonly count: number;
   readonly line: number;
   readonly timeMs: number | undefined;
+  /** The zxids of those that say that the server has logged its newest zxid again. */
+  readonly repeatedZxids?: readonly Zxid[];
 }
 
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
@@ -39,6 +41,9 @@ const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", un
 /** Messages that announce an exception. The exception is checked, wherever the logger has put it. */
 const announcement =
   /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
+
+const repeatedZxid = /^Current zxid (?<zxid>\d+) is <= \k<zxid> for\b/;
+const repeatedZxidsMax = 100;
 
 /** Printed by Java itself, bypassing the logger. */
 const endOfProcess =
@@ -161,7 +166,16 @@ export class Complaints {
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#add(key, { kind, severity }, text, entry);
+    this.#noteRepeatedZxid(key, text);
     return true;
+  }
+
+  #noteRepeatedZxid(key: string, text: string): void {
+    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"];
+    const complaint = this.#complaints.get(key);
+    if (zxid === undefined || complaint === undefined || complaint.count > repeatedZxidsMax) return;
+    const { repeatedZxids = [] } = complaint;
+    this.#complaints.set(key, { ...complaint, repeatedZxids: [...repeatedZxids, Number(zxid)] });
   }
 
   #classifyError(text: string, entry: LogEntry): void {

@@ -85,8 +85,8 @@ const table: readonly Row[] = [
     checkWatchLists(folder, servers, events),
   ),
   row("follows-zab", ["messages"], (_, { messages }) => analyzeMessages(messages)),
-  row("server-logs", ["serverLogs"], (events, { serverLogs: { logs, zeroMs, unread } }) =>
-    analyzeServerLogs(logs, { events, zeroMs, unread }),
+  row("server-logs", ["serverLogs"], (events, { serverLogs: { logs, zeroMs, unread, disks } }) =>
+    analyzeServerLogs(logs, { events, zeroMs, unread, disks }),
   ),
 ];
 

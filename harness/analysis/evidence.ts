@@ -25,7 +25,7 @@ import type { Check, Workload } from "../workloads/workload.ts";
 import { type ComparedDisks, compareDisks, withCommonLog } from "./analyze-disks.ts";
 import type { MessageInput } from "./analyze-messages.ts";
 import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
-import { Missing } from "./missing.ts";
+import { Missing, present } from "./missing.ts";
 import { readServerLogs } from "./server-logs.ts";
 
 /*
@@ -72,6 +72,7 @@ export interface EvidenceKinds {
     readonly logs: readonly ReadServerLog[];
     readonly zeroMs: number;
     readonly unread: number;
+    readonly disks?: ComparedDisks["disks"] | undefined;
   };
 }
 
@@ -161,7 +162,7 @@ export function evidenceInRun(
     commonLog: commonLogOf(manifest, history, disks),
     watchLists: isControlled ? { folder, servers: cluster.servers } : undefined,
     messages: recordedMessages(run, logs),
-    serverLogs: isControlled ? { logs, zeroMs, unread } : undefined,
+    serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
 }
 
