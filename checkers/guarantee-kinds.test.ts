@@ -7,7 +7,13 @@ import { readRules } from "./zookeeper/testing/scripts/rule-tables.ts";
  * The input of the first two is not a history of znodes: see linearizability/verdicts.test.ts and
  * zookeeper/watch-leaks.test.ts. The others have their rows in applications/election.test.ts.
  */
-const testedElsewhere = ["not-linearizable", "leaked-watches", "two-epochs", "unguarded-write"];
+const testedElsewhere = [
+  "not-linearizable",
+  "leaked-watches",
+  "watch-after-close",
+  "two-epochs",
+  "unguarded-write",
+];
 
 test("each of ZooKeeper's rules has a row in which a check finds nothing else", () => {
   const rows = ["zookeeper", "responses"].flatMap((folder) =>

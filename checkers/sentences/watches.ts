@@ -8,6 +8,7 @@ export type WrongNotice = { session: string; event: Notice };
 /** The details of findings about watches. */
 export interface WatchDetails {
   "leaked-watches": { server: string; sessions: readonly string[] };
+  "watch-after-close": { server: string; sessions: readonly string[] };
   "missed-watch-event": {
     watch: { kind: string; path: string; zxid: Zxid };
     setBy: OperationReference;
@@ -28,6 +29,8 @@ export interface WatchDetails {
 export const watchSentences: Sentences<WatchDetails> = {
   "leaked-watches": ({ server, sessions }) =>
     `${server} keeps the watches of ended connections: session ${firstOf(sessions, 1)}`,
+  "watch-after-close": ({ server, sessions }) =>
+    `${server} keeps the watch of a read whose connection ended before the response: session ${firstOf(sessions, 1)}`,
   "missed-watch-event": ({ watch, setBy, event, shownBy }) =>
     `the ${watch.kind} watch on ${watch.path}, set by ${nameOf(setBy)} at zxid ${formatZxid(watch.zxid)}, ` +
     `did not fire for the change at zxid ${formatZxid(event.zxid)}${event.path === watch.path ? "" : ` of ${event.path}`} ` +

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Event } from "../../model/index.ts";
 import { assertWellFormed } from "./testing/scripts/test-rules.ts";
 import { checkWatchLeaks, leakedSessions } from "./watch-leaks.ts";
 
@@ -25,6 +26,22 @@ test("finds the watches of sessions that have no connection", () => {
     violation: { events: [] },
     findings: lists.map(({ server }) => ({ kind: "leaked-watches", blame: { all: [server] } })),
   });
+});
+
+test.each<[string, Partial<Event>, string, string]>([
+  ["an unanswered read has set it", {}, "", "watch-after-close"],
+  ["the read was answered", { type: "ok" }, "", "leaked-watches"],
+  ["the read went to another server", { server: "s1" }, "", "leaked-watches"],
+  ["another session sent the read", { session: "0x2" }, "", "leaked-watches"],
+  ["the read set no watch", { value: { path: "/a" } }, "", "leaked-watches"],
+  ["the read set a child watch", { f: "getChildren" }, "", "leaked-watches"],
+  ["a second watch has no such read", {}, "\t/b\n", "leaked-watches"],
+])("names the kind of a leak if %s", (_, change, morePaths, kind) => {
+  const read = { time: 0, process: 1, f: "exists", value: { path: "/a", watch: true } };
+  const completion: Event = { ...read, index: 1, type: "info", server: "s3", session: "0x1", ...change };
+  const events: Event[] = [{ ...completion, index: 0, type: "invoke" }, completion];
+  const lists = [{ server: "s3", cons: asking, wchc: `0x1\n\t/a\n${morePaths}` }];
+  expect(checkWatchLeaks(lists, [], events)).toMatchObject({ verdict: "violated", findings: [{ kind }] });
 });
 
 test("accepts the watches of open connections", () => {

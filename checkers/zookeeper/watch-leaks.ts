@@ -1,4 +1,4 @@
-import type { ServerName } from "../../model/index.ts";
+import { type Event, type Finding, type ServerName, pairOperations } from "../../model/index.ts";
 import { toFinding } from "../guarantee-check.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
@@ -13,23 +13,61 @@ export interface WatchLists {
 }
 
 /** The sessions that have watches on the server, and no connection to it. */
-export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
+export function leakedSessions(lists: WatchLists): readonly string[] {
+  return [...new Set(leakedWatches(lists).map(({ session }) => session))];
+}
+
+interface SessionWatch {
+  readonly session: string;
+  readonly path: string;
+}
+
+function leakedWatches({ cons, wchc }: WatchLists): readonly SessionWatch[] {
   const connected = new Set([...cons.matchAll(/\bsid=(0x[\da-f]+)/g)].map(([, session]) => session));
-  return [...wchc.matchAll(/^(0x[\da-f]+)\r?\n\t/gm)]
-    .map(([, session]) => session!)
-    .filter((session) => !connected.has(session));
+  const watches: SessionWatch[] = [];
+  let session: string | undefined;
+  for (const line of wchc.split(/\r?\n/)) {
+    if (!line.startsWith("\t")) session = /^0x[\da-f]+$/.exec(line)?.[0];
+    else if (session !== undefined && !connected.has(session)) watches.push({ session, path: line.slice(1) });
+  }
+  return watches;
+}
+
+/**
+ * A server drops a connection's watches when it closes it. A read that is still in its queue can then set
+ * one more. That is a leak of its own kind, if the history has such a read for every leaked watch.
+ */
+function leaksOn(lists: WatchLists, events: readonly Event[]): readonly Finding[] {
+  const { server } = lists;
+  const watches = leakedWatches(lists);
+  if (watches.length === 0) return [];
+
+  const unanswered = pairOperations(events)
+    .filter(({ invocation, completion }) => invocation.server === server && completion?.type === "info")
+    .map(({ invocation }) => invocation);
+  const areAllLate = watches.every((watch) => unanswered.some((request) => setsWatch(request, watch)));
+  const kind = areAllLate ? "watch-after-close" : "leaked-watches";
+  return [
+    toFinding({ kind, details: { server, sessions: leakedSessions(lists) }, blame: { all: [server] } }),
+  ];
+}
+
+function setsWatch(request: Event, { session, path }: SessionWatch): boolean {
+  if (request.session !== session || (request.f !== "exists" && request.f !== "getData")) return false;
+  const read = request.value as { readonly path?: string; readonly watch?: boolean } | null;
+  return read?.path === path && read.watch === true;
 }
 
 /**
  * Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end.
  * `skipped` names the servers that gave no lists. The verdict is vacuous if none did.
  */
-export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
-  const leaks = lists.flatMap((list) => {
-    const details = { server: list.server, sessions: leakedSessions(list) };
-    if (details.sessions.length === 0) return [];
-    return [toFinding({ kind: "leaked-watches", details, blame: { all: [list.server] } })];
-  });
+export function checkWatchLeaks(
+  lists: readonly WatchLists[],
+  skipped: readonly ServerName[] = [],
+  events: readonly Event[] = [],
+): Verdict {
+  const leaks = lists.flatMap((list) => leaksOn(list, events));
   const common = {
     name: "watch-leaks",
     meaning: "A server drops the watches of a connection that has ended.",

@@ -21,5 +21,5 @@ export function checkWatchLists(
       : [];
   });
   const skipped = servers.filter((name) => !lists.some(({ server }) => server === name));
-  return [checkWatchLeaks(lists, skipped)];
+  return [checkWatchLeaks(lists, skipped, events)];
 }

@@ -122,6 +122,8 @@ export const guaranteeKinds = {
   "foreign-watch": "conduct",
   /** A server keeps the watches of connections that have ended. */
   "leaked-watches": "conduct",
+  /** The same, but each of those watches belongs to a read that was unanswered when its connection ended. */
+  "watch-after-close": "conduct",
 
   // Facts in a history that lacks writes.
   /** A response shows a change at a zxid whose transaction did something else. */

@@ -33,6 +33,7 @@ export * from "./unlinked-log.ts";
 export * from "./unsynced-epoch.ts";
 export * from "./unwritten-epoch.ts";
 export * from "./upgrade-after-close.ts";
+export * from "./watch-after-close.ts";
 export * from "./write-after-end.ts";
 export * from "./zeroed-log.ts";
 export * from "./zookeeper-1549.ts";
