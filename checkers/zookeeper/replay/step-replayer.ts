@@ -1,5 +1,6 @@
 import type { GuaranteeKind } from "../../../model/index.ts";
 import {
+  namesAddressBlock,
   ownerKind,
   type TransactionBody,
   type TransactionHeader,
@@ -233,8 +234,14 @@ export class StepReplayer {
   }
 }
 
-/** False if the response to a write depends on the servers' settings. */
-export function isPredictable({ error, mode }: Step): boolean {
+/** False if the response to a write depends on the servers' settings or release, which a history lacks. */
+export function isPredictable(step: Step): boolean {
+  const { error, mode } = step;
+  if (error === "InvalidACL") {
+    // 3.4 refuses a block of addresses, and later releases accept it.
+    const parts = step.op === "multi" ? step.operations : [step.writeRequest];
+    return !parts.some((part) => "acl" in part && namesAddressBlock(part.acl ?? []));
+  }
   if (error === "Unimplemented") return mode !== undefined && !mode.endsWith("ttl");
   return error !== "QuotaExceeded";
 }

@@ -49,8 +49,7 @@ export function resolveAcl(
 ): readonly Acl[] | undefined {
   if (acl === undefined || acl === openAcl) return openAcl;
   if (acl.length === 0) return undefined;
-  const namesBlock = acl.some(({ scheme, id }) => scheme === "ip" && id.includes("/"));
-  if (namesBlock && !features.addressBlocks) return undefined;
+  if (!features.addressBlocks && namesAddressBlock(acl)) return undefined;
 
   const resolved: Acl[] = [];
   const unique = acl.filter((entry, i) => acl.findIndex((other) => sameEntry(entry, other)) === i);
@@ -135,4 +134,9 @@ function addressMatches(address: string, block: string): boolean {
   if (ownBlock === undefined || allowed === undefined) return false;
   const blockSize = 2 ** (addressBits - allowed.prefixBits);
   return Math.floor(ownBlock.address / blockSize) === Math.floor(allowed.address / blockSize);
+}
+
+/** True if an entry is for a block of addresses, such as ip:10.0.0.0/8. */
+export function namesAddressBlock(acl: readonly Acl[]): boolean {
+  return acl.some(({ scheme, id }) => scheme === "ip" && id.includes("/"));
 }

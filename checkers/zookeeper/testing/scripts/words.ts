@@ -26,6 +26,7 @@ export function parseScriptZxid(text: string): Zxid {
 
 const acls: Readonly<Record<string, readonly Acl[]>> = {
   open: openAcl,
+  block: [{ scheme: "ip", id: "10.0.0.0/8", permissions: 31 }],
   private: [{ permissions: 31, ...authenticate("digest", "me:secret")! }],
   readonly: [{ permissions: 1, scheme: "world", id: "anyone" }],
   creator: [{ permissions: 31, scheme: "auth", id: "" }],
