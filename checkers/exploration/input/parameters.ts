@@ -17,7 +17,7 @@ export function completeParameters(
   const declared = definition.parameters;
   const variantDefaults = variant === undefined ? undefined : definition.variants?.[variant]?.parameters;
   for (const name of Object.keys(givenParameters)) {
-    if (declared[name] === undefined) {
+    if (!Object.hasOwn(declared, name)) {
       const known = Object.keys(declared).join(", ") || "none";
       throw new InputError(`the model ${definition.name} has no parameter '${name}'`, `it has: ${known}`);
     }
@@ -44,7 +44,7 @@ export function optionName(parameter: string): string {
 
 /** Throws InputError if the model has no such variant. */
 export function checkVariant(definition: ModelDefinition, variant: string | undefined): void {
-  if (variant === undefined || definition.variants?.[variant] !== undefined) return;
+  if (variant === undefined || Object.hasOwn(definition.variants ?? {}, variant)) return;
   const known = Object.keys(definition.variants ?? {}).join(", ") || "none";
   throw new InputError(`the model ${definition.name} has no variant '${variant}'`, `it has: ${known}`);
 }

@@ -37,12 +37,12 @@ export async function imageOfSystem(
 
 function dockerfileOf(base: string, { version, installation }: Software): string {
   const { packages = [], commands = [], artifacts, script, files } = installation;
-  const wanted = packages.map((each) => `'${each}'`).join(" ");
+  const quotedPackages = packages.map((each) => `'${each}'`).join(" ");
   const install = [
     // Packages must not start their servers.
     String.raw`printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d`,
     "apt-get update -qq",
-    `apt-get install -y -qq --no-install-recommends ${wanted}`,
+    `apt-get install -y -qq --no-install-recommends ${quotedPackages}`,
     "rm -rf /var/lib/apt/lists/*",
   ];
   const steps = [...(packages.length === 0 ? [] : install), ...commands];

@@ -67,7 +67,7 @@ function expandWorkloads(workloads: readonly string[] | undefined): readonly str
 
 function requireUpgradeFault({ upgradeTo, schedule, faults = [] }: WrittenMatrix): void {
   if (upgradeTo === undefined || schedule !== undefined) return;
-  const hasUpgrade = faults.some((list) => /all|all-but-disk|upgrade/.test(list));
+  const hasUpgrade = faults.some((list) => mayHaveFault("upgrade", list, {}));
   if (!hasUpgrade) throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
 }
 
