@@ -31,16 +31,24 @@ type ClientState =
   | "ReleasingLock"
   | "ReleasedLock";
 
+/**
+ * A client takes the lock, prepares, writes, and releases the lock, once. Its lease can expire between any
+ * two of these steps.
+ */
 interface FencingLock {
   clientState: PerClient<ClientState>;
   lockLeaseState: "unlock" | "locked";
   /** What the client believes. */
   clientHeldLockState: PerClient<"notHeldLock" | "heldLock">;
+  /** Who really holds the lock. */
   lockClientRef: Client | null;
   storageState: "notwrite" | "writing";
+  /** The last token that the lock has handed out. Tokens count from 1. */
   lockLastToken: number;
+  /** The token of the last write that the storage has accepted. */
   storageLastToken: number;
   clientFencingToken: PerClient<number>;
+  /** No guard or property reads this. It is kept so that the states are those of the specification. */
   usedTokens: FiniteSet<number>;
 }
 
@@ -98,6 +106,10 @@ function build(count: number, variant: string | undefined): Model<FencingLock> {
     next.lockClientRef = null;
   });
 
+  /**
+   * The lease ends, and its holder is not told: `clientHeldLockState` stays as it is. `[[]]` is one empty
+   * parameter list, so the action is tried once in each state.
+   */
   const LockExpire = action(
     "LockExpire",
     [[]],

@@ -58,7 +58,7 @@ interface Paxos {
 
 const { action, invariant, witness } = vocabulary<Paxos>();
 
-/** Every smallest majority of a set. */
+/** Every smallest majority of a set. Any two of them share a member, which is all that Paxos needs. */
 function minimalMajorities(members: readonly Server[]): readonly FiniteSet<Server>[] {
   const size = Math.floor(members.length / 2) + 1;
   return combinations(members, size).map((quorum) => setOf(...quorum));
@@ -116,6 +116,7 @@ function build(
     ),
   );
   const Phase2a = action("Phase2a", choices, (now, next, b, v, Q, voter) => {
+    // A ballot has at most one proposal.
     if (now.requests.some((m) => m.type === "2a" && m.bal === b)) return disabled;
     const promises = new Map<Server, Promise1b>();
     for (const a of Q) {
@@ -123,6 +124,9 @@ function build(
       if (promise === undefined) return disabled;
       promises.set(a, promise);
     }
+    // If an earlier ballot has chosen a value, a member of Q has voted for it, because quorums overlap. So
+    // the leader is free to pick v only if nobody in Q has voted. The parameter `voter` is null for that
+    // case.
     const votes = [...promises.values()].filter((m) => m.mbal !== noBallot);
     if (voter === null) {
       if (votes.length > 0 && variant !== "ignored-votes") return disabled;
@@ -192,6 +196,7 @@ function build(
       {
         name: "ValueCanBeChosen",
         meaning: "While a ballot is left, a value can still be chosen.",
+        // No acceptor has joined the highest ballot yet, and no later ballot can interrupt that one.
         from: (now) => Acceptor.members.every((a) => now.maxBal[a] < counts.ballots - 1),
         to: (now) => chosen(now).length > 0,
       },

@@ -158,6 +158,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   const AdvanceCommitIndex = action("AdvanceCommitIndex", each(Server), (now, next, i) => {
     if (now.state[i] !== "Leader") return disabled;
     const log = now.log[i];
+    // The leader counts itself. It sends itself no requests, so its own `matchIndex` stays 0.
     const serversWithEntry = (index: number): FiniteSet<Server> =>
       setOf(i, ...all.filter((k) => now.matchIndex[i][k] >= index));
     // Raft counts entries from 1.
@@ -176,6 +177,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     if (now.state[i] !== "Leader" || now.pendingResponse[i][j]) return disabled;
     const log = now.log[i];
     const nextIndex = now.nextIndex[i][j];
+    // If the follower has the whole log, `nextIndex` is beyond its end, and the request has no entries.
     const lastEntry = Math.min(log.length, nextIndex);
     const request: RaftMessage = {
       mtype: "AppendEntriesRequest",
@@ -183,6 +185,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       mprevLogIndex: nextIndex - 1,
       mprevLogTerm: nextIndex > 1 ? at(log, nextIndex - 1).term : 0,
       mentries: log.slice(nextIndex - 1, lastEntry),
+      // The follower may commit only as far as this request shows that its log matches the leader's.
       mcommitIndex: Math.min(now.commitIndex[i], lastEntry),
       msource: i,
       mdest: j,
@@ -192,7 +195,10 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     send(next, request);
   });
 
-  /** A message of a later term, delivered or not, advances the term of its receiver. */
+  /**
+   * A message of a later term, delivered or not, advances the term of its receiver. This step does not
+   * consume the message. The handlers below accept it only afterwards, when the terms are equal.
+   */
   const UpdateTerm = action(
     "UpdateTerm",
     all.map((i) => (now: Now<Raft>) => {
@@ -355,6 +361,7 @@ function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): In
       (now) =>
         forAll(product(Server, Value), ([i, value]) => {
           if (now.acked[value] !== true || now.state[i] !== "Leader") return vacuous;
+          // A deposed leader that has not heard of the later term may lack that term's values.
           if (all.some((l) => now.currentTerm[l] > now.currentTerm[i])) return vacuous;
           return now.log[i].some((entry) => entry.value === value);
         }),

@@ -59,16 +59,19 @@ function build(bounds: Bounds, variant: string | undefined): Model<Redlock> {
   const Instances = servers(bounds.instances, { symmetric: false, prefix: "i" });
   const majority = Math.floor(bounds.instances / 2) + 1;
 
+  /** Global time passes, but no client's clock does. `[[]]` means that the action has no parameters. */
   const Tick = action("Tick", [[]], (now, next) => {
     if (now.globalTime >= maxTime) return disabled;
     next.globalTime = now.globalTime + 1;
   });
 
+  /** A client's clock catches up by one tick. It can lag behind global time, but never runs ahead. */
   const ClockAdvance = action("ClockAdvance", each(Clients), (now, next, c) => {
     if (now.localClock[c] >= now.globalTime) return disabled;
     next.localClock[c] = now.localClock[c] + 1;
   });
 
+  /** The instance frees its lease. The client is not told, and keeps the instance in `clientLocks`. */
   const ExpireLock = action("ExpireLock", each(Instances), (now, next, i) => {
     if (now.instanceLock[i] === null || now.globalTime < now.instanceExpiry[i]) return disabled;
     next.instanceLock[i] = null;
@@ -82,6 +85,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Redlock> {
     next.nextInstance[c] = 0;
   });
 
+  /** The client asks its next instance, which is free. `rank` is an instance's position, counted from 0. */
   const TryLock = action("TryLock", product(Clients, Instances), (now, next, c, i) => {
     if (now.clientState[c] !== "acquiring" || now.nextInstance[c] !== rank(Instances, i)) return disabled;
     if (now.instanceLock[i] !== null) return disabled;
@@ -91,20 +95,27 @@ function build(bounds: Bounds, variant: string | undefined): Model<Redlock> {
     next.nextInstance[c] = now.nextInstance[c] + 1;
   });
 
+  /** Another client has the lease of the next instance, so this client skips that instance. */
   const FailLock = action("FailLock", product(Clients, Instances), (now, next, c, i) => {
     if (now.clientState[c] !== "acquiring" || now.nextInstance[c] !== rank(Instances, i)) return disabled;
     if (now.instanceLock[i] === null || now.instanceLock[i] === c) return disabled;
     next.nextInstance[c] = now.nextInstance[c] + 1;
   });
 
-  /** The validity is checked against the client's own clock. */
+  /**
+   * The client has asked every instance, and has a majority. Here is the flaw: it measures the age of its
+   * leases by its own clock, but they expire by global time.
+   */
   const FinishAcquire = action("FinishAcquire", each(Clients), (now, next, c) => {
     if (now.clientState[c] !== "acquiring" || now.nextInstance[c] < bounds.instances) return disabled;
     if (now.clientLocks[c].size < majority || now.localClock[c] - now.acquireTime[c] >= ttl) return disabled;
     next.clientState[c] = "holding";
   });
 
-  /** TLC yields the successor once for each reason that is true. */
+  /**
+   * The client gives its leases back, and may try again. The reason is a parameter only so that the count of
+   * transitions equals TLC's, which yields the successor once for each reason that is true.
+   */
   const reasons = ["no majority", "no time left"] as const;
   const FailAcquire = action(
     "FailAcquire",

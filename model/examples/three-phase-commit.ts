@@ -77,7 +77,9 @@ function everyRm(
   return RM.members.every((rm) => states.includes(now.rmStates[rm]));
 }
 
+/** The TM's actions. Most have no parameters, which is written as one empty parameter list: `[[]]`. */
 function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Action<ThreePhase>[] {
+  /** The TM is at the top of its main loop, which runs until it has decided. */
   const atTM = (now: Now<ThreePhase>): boolean => now.tmPc === "TM" && !isDecided(now.tmState);
   const setStateAt = (label: ThreePhase["tmPc"], state: TransactionManagerState): Action<ThreePhase> =>
     action(label, [[]], (now, next) => {
@@ -99,6 +101,7 @@ function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Actio
         if (!atTM(now) || now.rmStates[rm] !== "AbortedTransaction") return disabled;
         next.tmPc = "TM_AB";
       },
+      // The TM takes this step. By default, a diagram would draw it in the lane of the parameter `rm`.
       { actor: () => undefined },
     ),
     action("TM.PreCommit", [[]], (now, next) => {
@@ -106,6 +109,7 @@ function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Actio
         return disabled;
       next.tmPc = "TM_PRE";
     }),
+    // An RM can be Committed before DoCommit: it has committed by itself while the TM was cut off.
     action("TM.DoCommit", [[]], (now, next) => {
       if (!atTM(now) || now.tmState !== "PreCommit" || !everyRm(RM, now, "PreCommitted", "Committed"))
         return disabled;
@@ -126,6 +130,7 @@ function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Actio
       },
       { fault: true },
     ),
+    // The TM aborts when an RM is cut off, even if other RMs have already committed.
     action(
       "TM.Timeout",
       each(RM),
@@ -161,6 +166,7 @@ function resourceManagers(RM: IdentitySet<Server>, partitions: boolean): Action<
       next.rmStates[rm] = state;
       next.rmPc[rm] = "RM";
     });
+  /** Two actions with the same guard, so the checker explores both answers of an RM. */
   const agreeOrAbortAt = (label: "RM_CAN" | "RM_PRE", agreed: ResourceManagerState): Action<ThreePhase>[] =>
     [agreed, "AbortedTransaction" as const].map((state) => setStateAt(label, state, `${label}.${state}`));
 

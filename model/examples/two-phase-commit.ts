@@ -31,6 +31,7 @@ interface TwoPhase {
   rmState: PerServer<"working" | "prepared" | "committed" | "aborted">;
   /** Differs: `crashed` only with the variant manager-crashes. */
   tmState: "init" | "committed" | "aborted" | "crashed";
+  /** The RMs whose message Prepared the TM has received. */
   tmPrepared: FiniteSet<Server>;
   msgs: FiniteSet<Message>;
 }
@@ -48,9 +49,11 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
       if (now.tmState !== "init" || !now.msgs.has({ type: "Prepared", rm })) return disabled;
       next.tmPrepared = now.tmPrepared.with(rm);
     },
+    // The TM takes this step. By default, a diagram would draw it in the lane of the parameter `rm`.
     { actor: () => undefined },
   );
 
+  /** The TM commits once every RM is prepared. `[[]]` means that the action has no parameters. */
   const TMCommit = action("TMCommit", [[]], (now, next) => {
     if (now.tmState !== "init") return disabled;
     if (now.tmPrepared.size < all.length && variant !== "unprepared-commit") return disabled;
@@ -70,6 +73,10 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
     next.msgs = now.msgs.with({ type: "Prepared", rm });
   });
 
+  /**
+   * An RM may abort by itself only until it has prepared. It needs to send no message: the TM never gets its
+   * Prepared, and so cannot commit.
+   */
   const RMChooseToAbort = action("RMChooseToAbort", each(RM), (now, next, rm) => {
     if (now.rmState[rm] !== "working") return disabled;
     next.rmState[rm] = "aborted";
@@ -150,6 +157,7 @@ function consistent(all: readonly Server[]): Invariant<TwoPhase> {
  */
 export function commitFinding(states: { readonly [rm in Server]: string }): BreachDescription {
   const managersWhere = (matches: (state: string) => boolean): readonly string[] =>
+    // The keys are servers, although `Object.entries` types them as strings.
     Object.entries<string>(states).flatMap(([rm, state]) =>
       matches(state) ? [nameOf(rm as unknown as Server)] : [],
     );
