@@ -71,7 +71,8 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
           const old = before.currentVote[i];
           const vote = after.currentVote[i];
           const sameRound = after.state[i] === "LOOKING" && before.logicalClock[i] === after.logicalClock[i];
-          // The order of votes is that of the correct election, because a variant may change it.
+          // The old vote must not beat the new one. A variant may change `counting.beats`, and would then
+          // approve of its own mistake. So this compares votes as the correct election does.
           return old === vote || !sameRound ? vacuous : !countingOf(all, undefined).beats(old, vote);
         },
       ),
@@ -86,13 +87,17 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
           ),
         ),
       ),
-      // Two servers never both have a quorum of two.
+      // Among two servers, a leader needs both votes. So two leaders can occur only with three or more.
       ...(members.length > 2 ? [twoLeaders(members)] : []),
     ],
     presentation: presentation(members),
   };
 }
 
+/**
+ * The checker does not continue from a state beyond these bounds. The `version` of a received vote counts
+ * the notifications that server i has recorded from server j in one round.
+ */
 function isWithinBounds(members: readonly Server[], bound: Bounds, now: Now<Fle>): boolean {
   return members.every(
     (i) =>

@@ -75,7 +75,7 @@ export function beginRound(
 export function lookForLeader(servers: IdentitySet<Server>, counting: Counting): readonly Action<Fle>[] {
   const { beats, voteSet } = counting;
 
-  /** A server without a leader begins a new round. */
+  /** A leader or a follower gives up its role, and begins a new round. */
   const ZabTimeout = fle.action(
     "ZabTimeout",
     each(servers),
@@ -95,6 +95,7 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     next.recvQueue[i] = [{ mtype: "NONE" }];
   });
 
+  /** Takes the next entry from the queue. After a timeout, the server sends its vote again. */
   const HandleNotmsg = fle.action("HandleNotmsg", each(servers), (now, next, i) => {
     const [n, ...rest] = now.recvQueue[i];
     if (now.state[i] !== "LOOKING" || now.waitNotmsg[i] || n === undefined) return disabled;
@@ -117,6 +118,7 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
       } else next.recvQueue[i] = rest;
       return;
     }
+    // The queue is empty or has a timeout first, so no better vote has arrived in time.
     const votes = { ...now.receiveVotes[i] };
     endElection(now, next, i, vote.proposedLeader, voteSet(i, votes, vote, now.logicalClock[i]));
   });
@@ -157,6 +159,7 @@ function handleLooking(
   }
   next.currentVote[i] = vote;
   Object.assign(next.receiveVotes[i], votes);
+  // `voteSet` always counts its first argument, so the server counts itself.
   if (isQuorum(voteSet(i, votes, vote, n.mround))) next.waitNotmsg[i] = true;
 }
 
@@ -177,6 +180,7 @@ function handleFollowingOrLeading(
   // A quorum may have elected that leader in this server's round.
   const votes = recordVote({ ...now.receiveVotes[i] }, n);
   if (n.mround === round) Object.assign(next.receiveVotes[i], votes);
+  // Here `voteSet` counts the sender, and does not add server i, which may have voted for another leader.
   const voters = voteSet(n.msource, votes, n.mvote, n.mround);
   if (n.mround === round && isQuorum(voters) && checkLeader(now, i, votes, leader, n.mround)) {
     endElection(now, next, i, leader, voters);
@@ -201,6 +205,7 @@ function handleFollowingOrLeading(
 
 /** `checkLeader`: a leader named by others counts only if it also says that it leads. */
 function checkLeader(now: State, i: Server, votes: FleVotes, leader: Server | null, round: number): boolean {
+  // Server i gets no notification from itself. It accepts its own election only in its current round.
   if (leader === i) return round === now.logicalClock[i];
   return leader !== null && votes[leader].vote.proposedLeader !== null && votes[leader].state === "LEADING";
 }
