@@ -159,6 +159,7 @@ export class HistoryLines {
   #keepUnfinished(piece: Uint8Array): void {
     if (piece.length === 0) return;
     this.#checkRoomInLine(piece.length);
+    // The piece is kept beyond this call, so it is copied in case the caller reuses its chunk.
     this.#unfinished.append(piece.slice());
   }
 
@@ -173,11 +174,13 @@ export class HistoryLines {
     const text = isByLine ? undefined : this.#textOf(bytes);
     if (text === undefined) this.#readLineByLine(bytes);
     else for (const line of text.split("\n")) this.#readLine(line);
+    // The extra byte is the last line feed, which `bytes` lacks.
     this.#offset += bytes.length + 1;
   }
 
   #readLineByLine(bytes: Uint8Array): void {
     let from = 0;
+    // At `from === bytes.length` there is one more line, an empty one, which must be reported as an error.
     while (from <= bytes.length) {
       this.#lineAt = this.#offset + from;
       const end = this.#offerToSink(bytes, from) ?? this.#decodeLine(bytes, from);
@@ -252,6 +255,7 @@ export class HistoryLines {
       const shown = JSON.stringify(version) ?? "none";
       throw this.#errorAt(1, `version ${shown} of the format; expected version ${historyVersion}`);
     }
+    // A partial history may lack writes. Its header has the field "clocks" only if it has several clocks.
     if (header["partial"] === true) this.partial = { hasOneClock: header["clocks"] === undefined };
     const { as, initial } = header;
     if (typeof as === "string") this.declared = { as, initial: initial as Json | undefined };

@@ -60,6 +60,7 @@ export function faultEventDraft({
     process: faultsProcess,
     type: "info",
     f: family,
+    // A repair's fields are stored beside the others, not under "repair". `parseRepair` reads them there.
     value: { ...value, ...repair } as Json,
   } as const;
   return error === undefined ? event : { ...event, error };
@@ -90,10 +91,11 @@ export function parseFaultEvent({
 }
 
 function parseRepair(value: JsonObject): Repair | undefined {
-  // Older histories name a defect instead of a kind.
-  const implied = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
-  const { server, kind: given = implied, zxid, lastZxid, isEmptied, summary } = value;
-  const kind = repairKinds.find((each) => each === given);
+  // Older histories have no kind. They mark a hole in the log by naming this defect.
+  const legacyKind = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
+  const { server, kind: recordedKind = legacyKind, zxid, lastZxid, isEmptied, summary } = value;
+  const kind = repairKinds.find((each) => each === recordedKind);
+  // Every event of a fault is tried here. One that reports no repair lacks `server` and `summary`.
   if (kind === undefined || typeof server !== "string" || typeof summary !== "string") return undefined;
   const lost = typeof zxid === "number" && typeof lastZxid === "number" ? { zxid, lastZxid } : {};
   return { server, kind, ...lost, isEmptied: isEmptied === true, summary };
@@ -113,6 +115,7 @@ function isFault(value: Json | undefined): value is Fault & Json {
   return listFields(String(value["kind"])).every((name) => Array.isArray(value[name]));
 }
 
+/** The fields in which a fault of this kind lists its targets. They must agree with the type `Fault`. */
 function listFields(kind: string): readonly string[] {
   if (kind === "partition") return ["cuts"];
   if (kind === "reconfig") return ["leaving", "joining"];

@@ -4,6 +4,7 @@
  * digits.
  */
 
+/** 2^53 has 16 digits, so every shorter integer fits into a number. */
 const longInteger = /^-?[1-9]\d{15,}$/;
 
 /** Whether a value is such an integer, kept as text. */
@@ -29,6 +30,7 @@ export function integerOf(value: number | string): bigint | undefined {
  */
 export function compareNumbers(a: number | string, b: number | string): number {
   const difference = Number(a) - Number(b);
+  // Rounding never reverses an order, so a difference between the rounded values has the right sign.
   if (difference !== 0 || (typeof a === "number" && typeof b === "number")) return difference;
   // Different long integers can round to the same number.
   const exactDifference = (integerOf(a) ?? 0n) - (integerOf(b) ?? 0n);
@@ -61,6 +63,7 @@ const digit9 = "9".charCodeAt(0);
 
 /** Like `JSON.parse`, but long integers keep their value, as text. Throws SyntaxError for invalid JSON. */
 export function parseExactJson(text: string): unknown {
+  // `mayChange` also matches within strings. Such a match only costs the time of the scan.
   return JSON.parse(mayChange.test(text) ? withLongNumbersQuoted(text) : text) as unknown;
 }
 

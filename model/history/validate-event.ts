@@ -13,6 +13,7 @@ export function validateEvent(value: unknown): string | undefined {
   const { index, time, process, type, f } = value;
   if (!isCount(index)) return `index is ${show(index)}; expected a non-negative integer`;
   if (!Number.isSafeInteger(time)) return `time is ${show(time)}; expected an integer, nanoseconds`;
+  // As in Jepsen, clients are numbered. Other processes have names, such as "faults".
   if (!isCount(process) && !isName(process)) {
     return `process is ${show(process)}; expected a non-negative integer or a name`;
   }
@@ -46,6 +47,7 @@ function isName(value: unknown): boolean {
   return typeof value === "string" && value !== "";
 }
 
+/** A field's value for an error message. `JSON.stringify` returns undefined for a missing field. */
 function show(value: unknown): string {
   const text = JSON.stringify(value) ?? "missing";
   return text.length <= shownCharactersMax ? text : `${text.slice(0, shownCharactersMax)}...`;
