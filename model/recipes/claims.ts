@@ -89,6 +89,7 @@ export function tenuresIn(events: readonly Event[]): readonly Tenure[] {
       const owner = processOfSession.get(session);
       if (owner !== undefined) lastSessions.set(owner, session);
     }
+    // All events of "program-N" have the type "info".
     if (type !== "info") continue;
     const current = open.get(process);
     if (f === "session" && typeof value === "string") lastSessions.set(process, value);
@@ -97,6 +98,8 @@ export function tenuresIn(events: readonly Event[]): readonly Tenure[] {
       tenures.push(tenure);
       open.set(process, tenure);
     } else if ((f === "believes-no-more" || f === "killed") && current !== undefined) {
+      // `tenures` has the same object. The end of a session does not end a tenure, because the client may
+      // not know of it and still act on its claim.
       current.end = event;
       open.delete(process);
     }

@@ -59,11 +59,12 @@ export function clientOfProgram(process: Event["process"]): string | undefined {
 }
 
 /**
- * The same history with a separate process for each instance of a client's program: "client-0", "client-0'",
- * ... A killed instance has `lost` what it held.
+ * The same history with a separate process for each *copy* of a client's program. A new copy starts after
+ * each kill and remembers nothing, so it gets a new name: "client-0", then "client-0'", and so on. The event
+ * `killed` becomes an event `lost`, which says that the old copy has lost what it held.
  */
 export function byCopy(events: readonly Event[]): readonly Event[] {
-  // For each client: the name of its running instance, and of the instance that invoked its last operation.
+  // For each client: the name of its running copy, and of the copy that invoked its last operation.
   const runningCopy = new Map<Event["process"], string>();
   const invokingCopy = new Map<Event["process"], string>();
   return events.map((event) => {
@@ -75,8 +76,10 @@ export function byCopy(events: readonly Event[]): readonly Event[] {
       runningCopy.set(client, `${killedCopy}'`);
       return { ...event, process: "losses", f: "lost", value: { process: killedCopy } };
     }
+    // Only the processes "client-N" have copies, so numbered processes stay as they are.
     if (typeof process !== "string") return event;
-    // An operation may end after its program was killed.
+    // An operation may end after its program was killed. Its completion must still go to the copy that
+    // invoked it, or the two events would not form a pair.
     if (type === "invoke") invokingCopy.set(process, runningCopy.get(process) ?? process);
     return { ...event, process: invokingCopy.get(process) ?? process };
   });

@@ -85,7 +85,10 @@ export type Properties<State> = Pick<
   "invariants" | "stepProperties" | "witnesses" | "recoverable" | "temporalProperties" | "measures"
 >;
 
-/** The parameter that turns NoHerd into a measure. */
+/**
+ * A *herd* is several clients that one deletion wakes at once. The property NoHerd forbids that. With this
+ * parameter, the size of the herd is only measured.
+ */
 export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
   "allow-herd": {
     kind: "flag",
@@ -94,7 +97,7 @@ export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
   },
 };
 
-/** What a recipe runs on: the service, or its plain twin. */
+/** The model of ZooKeeper that a recipe runs on: with state reductions, or without them. */
 export function serviceOf({ unreduced }: Parameters): ServiceKind {
   return unreduced === true ? plainService : { initial: initialService, actions: serviceActions };
 }
@@ -146,7 +149,10 @@ export function withSideEffects<S extends Value, State extends ServiceState<S>>(
   sideEffect: (next: State, client: Client, before: S, taken: Taken) => void,
 ): Action<State>[] {
   return actions.map(({ name, effect, ...rest }) => ({
+    // Pages show the guards of `wrapped`. If the action has one already, the spread below keeps that one.
     wrapped: effect,
+    // The casts are safe because `State` has all of the service's variables. TypeScript cannot see that
+    // through `Now` of a generic type.
     ...(rest as object as Action<State>),
     name,
     effect: (now, next, ...parameters) => {

@@ -113,6 +113,7 @@ function movesOf(
       const request = before.request[client] as RecipeRequest;
       const { response, behind } = responseTo(before, client, request, Number(argument ?? 0));
       const serve = { client, do: "serve", commits } as const;
+      // The server is `behind` by the last few commits, so a read sees only those before them.
       const sees = earlier.filter(isCommit).length - behind;
       return [isRead(request) ? { ...serve, sees } : serve, learn({ type: "response", request, response })];
     }
@@ -159,6 +160,7 @@ function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
   let commits = 0;
   for (const move of moves) {
     if (isCommit(move)) {
+      // This is the last place at which a server without lag shows exactly `commits` commits.
       for (const early of movesUpToReads(moves, commits)) ordered.add(early);
       commits++;
     }
@@ -168,7 +170,9 @@ function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
 }
 
 /**
- * Each read that sees exactly this many commits, after its client's earlier moves that others cannot observe.
+ * The moves that must happen before the next commit: each read that sees exactly this many commits, and the
+ * earlier moves of its client. Commits and writes to the resource keep their places, because other clients
+ * can observe their order.
  */
 function movesUpToReads(moves: readonly TraceMove[], commits: number): readonly TraceMove[] {
   return moves.flatMap((read, index) => {
@@ -179,6 +183,7 @@ function movesUpToReads(moves: readonly TraceMove[], commits: number): readonly 
   });
 }
 
+/** True if no message is pending, and users can only begin something new: "join", but not "resign". */
 function isAtRest(now: State, players: Players<Value>): boolean {
   return players.all.members.every((client) => {
     const commands = players.decisions(client).commands(now.client[client] as Value);

@@ -98,6 +98,7 @@ function decide(
   const enter = (next: Phase): ParticipantDecision => enterPhase(participant, next, again);
   const retry = (): ParticipantDecision => enter(phase);
   const command = event.type === "command" ? event.command : undefined;
+  // While a request is in flight, an event without a response means that the connection was lost.
   const response = event.type === "response" ? event.response : undefined;
   const children = response?.error === null ? response.children : [];
   switch (phase) {
@@ -113,11 +114,14 @@ function decide(
       return response === undefined ? retry() : enter("counting");
     case "counting":
       if (response === undefined) return retry();
+      // If this client has joined again, the others may have finished while it had no znode. So it must not
+      // begin, and removes its new znode.
       if (children.includes(ready)) return enter(again ? "withdrawing" : "working");
       return enter(children.length >= participant.size ? "announcing" : "waiting");
     case "announcing":
       return response === undefined ? retry() : enter("working");
     case "waiting":
+      // The watch on "ready" was set before the client joined, so it cannot miss the creation.
       return event.type === "event" && event.event.type === "NodeCreated" ? enter("working") : rest(state);
     case "working":
       return command === "leave" ? enter("looking for others") : rest(state);
@@ -126,6 +130,7 @@ function decide(
     case "removing":
       return response === undefined ? retry() : enter("looking for others");
     case "watching others":
+      // If the other znode is already gone, or the connection was lost, there is no deletion to wait for.
       return enter(response?.error === null ? "waiting for others" : "looking for others");
     case "waiting for others":
       return event.type === "event" ? enter("looking for others") : rest(state);
@@ -157,12 +162,14 @@ function leave(participant: Participant, children: readonly string[], again: boo
   return watch(remaining.at(-1) ?? lowest);
 }
 
+/** The client's znode and watches have ended with its session. */
 function afterExpiry(participant: Participant, { phase, again }: ParticipantState): ParticipantDecision {
   switch (phase) {
     case "outside":
     case "looking for ready":
     case "done":
     case "expelled":
+      // It had no znode, so it only repeats the request of its phase, if there is one.
       return enterPhase(participant, phase, again);
     case "joining":
     case "counting":
@@ -173,6 +180,7 @@ function afterExpiry(participant: Participant, { phase, again }: ParticipantStat
     case "withdrawing":
       return enterPhase(participant, "expelled", true);
     default:
+      // It was leaving, and still has to wait for the others.
       return enterPhase(participant, "looking for others", again);
   }
 }

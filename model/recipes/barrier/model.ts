@@ -46,6 +46,7 @@ const { invariant, witness } = vocabulary<Barrier>();
 
 const barrierPath = "/barrier";
 
+// Groups of a client's phases.
 const beforeJoining: readonly string[] = ["outside", "looking for ready"];
 const entering: readonly string[] = ["joining", "counting", "announcing", "waiting"];
 const finished: readonly string[] = ["done", "expelled"];
@@ -68,7 +69,8 @@ function isBeyondEntering({ phase }: ParticipantState): boolean {
 /** Whether the client is entering or working, so that the others must wait for it before they finish. */
 function mustBeAwaited({ phase, again }: ParticipantState): boolean {
   if (phase === "working") return true;
-  // A client that rejoins counts once it has joined and seen that the others have not begun.
+  // The others cannot see a client whose session has expired, and may finish without it. They must wait for
+  // it again only after it has created a new znode and has seen that they have not begun.
   if (again) return phase === "waiting" || phase === "announcing";
   return beforeJoining.includes(phase) || entering.includes(phase);
 }
@@ -132,7 +134,9 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const players: Players<ParticipantState> = {
     all,
     decisions: (client) => decisions.get(client) as ParticipantDecisions,
+    // The barrier is used once.
     begins: { commands: ["enter"], times: 1 },
+    // A working client sends no requests, so in that phase it can stay unaware of an expiry.
     believes: ({ phase }) => phase === "working",
   };
   const model: Model<Barrier> = {
@@ -170,8 +174,7 @@ function properties(all: IdentitySet<Client>): Properties<Barrier> {
         each,
         (now, client: Client) => (some(now, isBeyondEntering) ? !isOutside(now.client[client]) : vacuous),
       ),
-      // Except for a client that keeps working, unaware that its session expired: the others cannot know
-      // about it.
+      // An unaware client is exempt. It may still work, but its znode is gone, so the others cannot know.
       invariant(
         {
           name: "LeaveTogether",

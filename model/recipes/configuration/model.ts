@@ -39,6 +39,12 @@ import {
 } from "./decisions.ts";
 import { forgetsWatch, watchesLate } from "./mistakes.ts";
 
+/*
+ * The model of a configuration in one znode. The first client writes it. The others read it with a watch,
+ * and read it again when the watch fires. A reader is "settled" between two reads. The znode's version stands
+ * for its value: 0 after the creation, and `noVersion` before.
+ */
+
 type Configuration = ServiceState<ReaderState | WriterState>;
 const { invariant, witness } = vocabulary<Configuration>();
 
@@ -65,7 +71,7 @@ const variants: Variants<(recipe: ReaderDecisions) => ReaderDecisions> = {
   },
 };
 
-/** The version that a reader has last read; undefined until it has read one. */
+/** The version that a reader has last read; undefined before its first read, and while it reads again. */
 function versionAt(now: Now<Configuration>, reader: Client): number | undefined {
   const state = now.client[reader];
   return state.phase === "settled" ? state.version : undefined;
@@ -85,6 +91,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     all,
     decisions: (client) => (client === writer ? writing : reading) as Decisions<ReaderState | WriterState>,
     begins: { commands: ["write"], times: Number(parameters["updates"]) },
+    // A settled reader sends no requests, so it can keep its value without noticing an expiry.
     believes: ({ phase }) => phase === "settled",
   };
   const model: Model<Configuration> = {
@@ -96,7 +103,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     initial: [initial(treeOf(parent), players)],
     actions: actions(players, bounds),
     invariants: [
-      // Applies once no notification of a change is pending.
+      // Once a reader `isQuiet`, no notification is left to reach it, so an old value would stay forever.
       invariant(
         {
           name: "LastValueSeen",
@@ -116,6 +123,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       witness({ name: "ACreationIsSeen", meaning: "A reader sees the first value." }, (now) =>
         readers.members.some((reader) => versionAt(now, reader) === 0),
       ),
+      // `Infinity` keeps a reader that is not settled from counting as behind.
       witness({ name: "AReaderIsBehind", meaning: "A reader still has an old value." }, (now) =>
         readers.members.some((reader) => (versionAt(now, reader) ?? Infinity) < lastVersion(now)),
       ),

@@ -119,6 +119,8 @@ export function decide(
     case "out":
       return event.type === "command" && event.command === "join" ? election.create(event.tag) : rest(state);
     case "creating":
+      // The create may have taken effect. A second one could leave a znode that blocks the queue, so the
+      // candidate first looks for its GUID among the children.
       if (event.type === "disconnected") return election.list(state.guid, null);
       if (event.type !== "response") break;
       return event.response.error === null
@@ -131,11 +133,12 @@ export function decide(
     case "watching":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
       if (event.type !== "response") break;
-      // No watch is set on a predecessor that is gone, and it may not have been the leader.
+      // An error means that the predecessor is already gone, so its deletion will wake nobody.
       return event.response.error === null
         ? rest({ ...state, phase: "waiting" })
         : election.list(state.guid, state.node);
     case "waiting":
+      // The predecessor has left, but it need not have been the leader. Only the list shows who is first.
       if (event.type === "event") return election.list(state.guid, state.node);
       break;
     case "claiming":
@@ -150,6 +153,7 @@ export function decide(
       if (event.type === "disconnected") return election.list(state.guid, state.node);
       break;
     case "leaving":
+      // A repeated delete is safe, because no other candidate's znode can have this name.
       if (event.type === "disconnected") return election.leave(state.guid, state.node);
       if (event.type === "response") return rest(outOfElection);
       break;

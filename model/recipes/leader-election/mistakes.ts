@@ -10,7 +10,8 @@ import {
 } from "./decisions.ts";
 
 /*
- * Well-known mistakes in the election. Each changes one of the recipe's decisions.
+ * Well-known mistakes in the election. Each replaces one of the recipe's decisions, and leaves the others to
+ * `decide` of decisions.ts. A decision either `send`s a request, or `rest`s in a state without one.
  */
 
 /** A replacement for the recipe's `decide`. */
@@ -34,11 +35,12 @@ export const createsAgain: Decide = (election, state, event) =>
     ? election.create(`${state.guid}+`)
     : decide(election, state, event);
 
-/** Everybody watches the lowest candidate. */
+/** Everybody watches the lowest candidate, so its departure wakes all of them. */
 export const watchesLeader: Decide = (election, state, event) => {
   const decision = decide(election, state, event);
   if (decision.state.phase !== "watching" || event.type !== "response" || event.response.error !== null)
     return decision;
+  // The recipe has just read the children and would watch its predecessor. So the list is not empty.
   const { guid, node, predecessor } = decision.state;
   return election.watch(guid, node, inSequence(event.response.children)[0] ?? predecessor);
 };
@@ -46,12 +48,14 @@ export const watchesLeader: Decide = (election, state, event) => {
 /** Everybody watches the list of candidates instead of another candidate. */
 export const watchesParent: Decide = (election, state, event) => {
   const { state: next, request } = decide(election, state, event);
+  // The watch comes with getChildren, so the candidate skips the request that would watch its predecessor.
   if (next.phase === "watching") return rest({ ...next, phase: "waiting" });
   return request?.op === "getChildren" ? send(next, { ...request, watch: true }) : { state: next, request };
 };
 
 /**
  * The candidate assumes that it leads when its predecessor leaves, and does not read the candidates again.
+ * But if the second of three candidates leaves, the third then leads beside the first.
  */
 export const leadsWhenNotified: Decide = (election, state, event) =>
   state.phase === "waiting" && event.type === "event"
@@ -89,6 +93,7 @@ export const takesLeadershipBack: Decide = (election, state, event) =>
     ? lookUnsynced(election, { phase: "listing", guid: state.guid, node: state.node })
     : decide(election, state, event);
 
+/** Reads the children without a sync, so a server that lags may answer with an old list. */
 function lookUnsynced(
   election: Election,
   state: Extract<CandidateState, { phase: "listing" }>,

@@ -147,6 +147,7 @@ function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: G
   const guarded = action("GuardedWrite", each(players.all), (now, next, client) => {
     if (!late(now, client)) return disabled;
     const token = tokenOf(now, client);
+    // A cleared client writes without a second check, although a successor has written since its first.
     if (guard === "nobody" || now.cleared[client] || accepts(now.resource, token)) next.resource = token;
     if (now.cleared[client]) next.cleared[client] = false;
   });
@@ -206,13 +207,16 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties
     invariants: [
       invariant(oneLeader, unorderedPairs(all), (now, a, b) => {
         if (!believes(now, a) && !believes(now, b)) return vacuous;
+        // Two clients may both believe that they lead only if the session of one has expired.
         return !believes(now, a) || !believes(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
     ],
     stepProperties: [
       stepProperty(noHerd, (before, after) => wakesOne(before, after)),
       stepProperty(fencing, (before, after, { action }) => {
+        // The token falls if the resource accepts a former leader's write after its successor's.
         if (after.resource < before.resource) return false;
+        // Only a late write puts fencing to the test, so no other step counts as exercising it.
         return action === "GuardedWrite" ? true : vacuous;
       }),
     ],
@@ -242,6 +246,7 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties
         electionTurns.everybody,
         each(all),
         (now, client) => wantsToLead(now, client) && !believes(now, client),
+        // A candidate whose session expires need not get its turn.
         (now, client) => believes(now, client) || !wantsToLead(now, client),
       ),
     ],

@@ -4,9 +4,11 @@ import type { RecipeRequest } from "../service/index.ts";
 import { outOfElection, type CandidateDecision, type CandidateDecisions } from "./decisions.ts";
 
 /*
- * Elections that are not the recipe.
+ * Two elections without a queue of sequential znodes. They reuse the states and commands of the recipe
+ * (decisions.ts), so that the same model can check them.
  */
 
+/** The name of the single znode. It serves as every candidate's own `node` and as its `predecessor`. */
 const node = "leader";
 
 /**
@@ -46,14 +48,17 @@ export function singleNode(
       const claim = (): CandidateDecision => send({ phase: "claiming", guid, node }, read);
       switch (state.phase) {
         case "creating":
+          // An error means that the znode exists. After a success or a lost reply, it may be this client's.
           return event.type === "response" && event.response.error !== null ? watch() : claim();
         case "claiming":
         case "watching":
           if (event.type === "disconnected") return claim();
           if (event.type !== "response") break;
+          // Both phases have read the znode. If it is gone, nobody leads.
           if (event.response.error !== null) return create(guid);
           if (event.response.data === guid)
             return rest({ phase: "leading", guid, node, token: event.response.czxid });
+          // Another client leads. The read of "claiming" has set no watch, so the client cannot wait yet.
           return state.phase === "claiming" ? watch() : rest({ ...state, phase: "waiting" });
         case "waiting":
           if (event.type === "event") return watch();

@@ -6,6 +6,11 @@ import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent
  * znodes in a queue. A writer waits for its predecessor, and a reader for the last writer ahead of it. Both
  * watch only one znode, and read the queue again when it is deleted.
  *
+ *     free -> creating -> listing -> holding -> releasing -> free
+ *                          ^   |
+ *                          |   v  (a znode ahead blocks it)
+ *                    waiting <- watching
+ *
  * Differs: the znode's name begins with the request's tag, so a client can find its znode after a lost reply.
  * When a holder loses its connection, it stops believing that it holds the lock and checks again.
  */
@@ -125,6 +130,8 @@ function decide(steps: LockSteps, state: LockState, event: RecipeEvent<LockComma
   const { tag, mode } = state;
   switch (state.phase) {
     case "creating":
+      // The create may have taken effect. A second one could leave a znode that blocks the queue, so the
+      // client first looks for its tag among the children.
       if (event.type === "disconnected") return list(tag, mode, null);
       if (event.type !== "response") break;
       return event.response.error === null
@@ -138,14 +145,16 @@ function decide(steps: LockSteps, state: LockState, event: RecipeEvent<LockComma
     case "watching": {
       if (event.type === "disconnected") return list(tag, mode, state.node);
       if (event.type !== "response") break;
-      // No watch is set on a znode that is gone, and others may have moved up. Only the list can show that.
+      // The znode is already gone, so its deletion will wake nobody. The list shows who is still ahead.
       if (event.response.error !== null) return list(tag, mode, state.node);
+      // The recipe watches one znode, so nothing is left here. A variant's `blockers` may name several.
       const ahead = state.ahead.slice(1);
       return ahead.length > 0
         ? watch({ ...state, ahead })
         : rest({ phase: "waiting", tag, mode, node: state.node });
     }
     case "waiting":
+      // The watched znode may have been a waiter's, so its deletion does not prove that the lock is free.
       if (event.type === "event") return list(tag, mode, state.node);
       break;
     case "holding":

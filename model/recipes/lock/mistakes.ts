@@ -14,6 +14,7 @@ export function waitsForNobody(recipe: LockDecisions): LockDecisions {
     decide(state, event) {
       if (state.phase !== "watching" || event.type !== "response" || event.response.error === null)
         return recipe.decide(state, event);
+      // The request for the watch has failed with NoNode. The recipe would now read the queue again.
       const { tag, mode, node } = state;
       return rest({ phase: "waiting", tag, mode, node });
     },
@@ -25,6 +26,7 @@ export function releasesNever(recipe: LockDecisions): LockDecisions {
   return { ...recipe, commands: (state) => (state.phase === "holding" ? [] : recipe.commands(state)) };
 }
 
+/** The name of the one znode of `fixedPath`. */
 const node = "held";
 
 /**
@@ -61,10 +63,12 @@ export function fixedPath(
       if (state.phase === "free") return event.type === "command" ? create(event.tag) : rest(state);
       const { tag } = state;
       if (state.phase === "releasing") {
+        // The delete is repeated until it is answered. If the first one took effect and only its reply was
+        // lost, the second can remove the next holder's znode.
         return event.type === "response" ? rest({ phase: "free" }) : send(state, remove);
       }
-      // The mistake: the znode may belong to another client, if this one's session expired or it was only
-      // waiting.
+      // The command is "release" or "give-up". The mistake is to delete without a look at the owner: if this
+      // client was only waiting, or its session has expired, the znode may belong to another.
       if (event.type === "command" || (event.type === "expired" && state.phase === "holding")) {
         return send({ phase: "releasing", tag, mode, node }, remove);
       }

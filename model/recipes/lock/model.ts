@@ -73,7 +73,7 @@ function writes(now: Now<Locks>, client: Client): boolean {
 }
 
 /** The client has asked for the lock or holds it, and its session has not expired unnoticed. */
-function waits(now: Now<Locks>, client: Client): boolean {
+function wantsLock(now: Now<Locks>, client: Client): boolean {
   const { phase } = now.client[client];
   return phase !== "free" && phase !== "releasing" && !isUnaware(now, client);
 }
@@ -128,9 +128,11 @@ function build(
 }
 
 function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: boolean): Properties<Locks> {
-  // A writer's departure may let several readers in. Any other departure wakes only the next client.
-  const counts = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
-  const woken = herd(all, counts);
+  // A writer's departure rightly wakes all readers behind it. So in a read-write lock, the rule against herds
+  // applies only to the znodes of readers.
+  const mustWakeOne = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
+  const woken = herd(all, mustWakeOne);
+  // The modes need no test: by the invariant below, two holders that are not zombies are both readers.
   const twoReaders = witness(
     { name: "TwoReadersHold", meaning: "Two readers hold the lock at the same time." },
     (now) =>
@@ -147,7 +149,7 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
         return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
     ],
-    stepProperties: [stepProperty(noHerd, (before, after) => wakesOne(before, after, counts))],
+    stepProperties: [stepProperty(noHerd, (before, after) => wakesOne(before, after, mustWakeOne))],
     witnesses: [
       witness({ name: "SomebodyHolds", meaning: "A client holds the lock." }, (now) =>
         all.members.some((client) => holds(now, client)),
@@ -158,7 +160,8 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
     recoverable: [
       {
         ...lockTurns.somebody,
-        from: (now) => areFaultsExhausted(now, bounds) && all.members.some((client) => waits(now, client)),
+        from: (now) =>
+          areFaultsExhausted(now, bounds) && all.members.some((client) => wantsLock(now, client)),
         to: (now) => all.members.some((client) => holds(now, client) && !isZombie(now, client)),
       },
     ],
@@ -166,8 +169,9 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
       leadsTo(
         lockTurns.everybody,
         each(all),
-        (now, client) => waits(now, client) && !holds(now, client),
-        (now, client) => holds(now, client) || !waits(now, client),
+        (now, client) => wantsLock(now, client) && !holds(now, client),
+        // A client whose session expires need not get its turn.
+        (now, client) => holds(now, client) || !wantsLock(now, client),
       ),
     ],
     measures: [woken],

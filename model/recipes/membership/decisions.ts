@@ -4,13 +4,19 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 /*
  * Group membership: a member is an ephemeral znode, and consumers cache the list of members, with a watch.
  * Source: ZooKeeper Recipes and Solutions, Group Membership; Hunt et al., USENIX ATC 2010, §2.4.
+ *
+ * The file has both roles. `memberDecisions` is one member, which joins and leaves. `membersDecisions` is a
+ * consumer, which reads the list. A decision either `send`s a request, or `rest`s in a state without one.
  */
 
 export type MemberState = { readonly phase: "outside" | "joining" | "member" | "leaving" };
 export type MemberCommand = "join" | "leave";
 export type MemberDecisions = Decisions<MemberState, MemberCommand>;
 
-/** A member of the group at `path`. `name` is unique. `ephemeral` false: for variants. */
+/**
+ * A member of the group at `path`. `name` must be unique, which makes it safe to repeat a create or a delete.
+ * Only a faulty variant sets `ephemeral` to false.
+ */
 export function memberDecisions(path: string, name: string, ephemeral = true): MemberDecisions {
   const ownPath = childPath(path, name);
   const join: Decision<MemberState> = send(
@@ -35,7 +41,7 @@ export function memberDecisions(path: string, name: string, ephemeral = true): M
           return event.type === "command" && event.command === "join" ? join : rest({ phase });
         case "joining":
           if (event.type === "disconnected") return join;
-          // If the znode exists, this client created it and the reply was lost.
+          // NodeExists counts as success: this client has created the znode before, and lost the reply.
           return event.type === "response" ? rest({ phase: "member" }) : rest({ phase });
         case "member":
           return event.type === "command" && event.command === "leave" ? leave : rest({ phase });
@@ -69,11 +75,12 @@ export function membersDecisions(path: string): MembersDecisions {
         case "unread":
           return event.type === "command" ? read : rest(state);
         case "reading":
+          // A read that failed or was not answered has left no watch, so the consumer must repeat it.
           if (event.type !== "response" || event.response.error !== null) return read;
           return rest({ phase: "settled", members: event.response.children });
         case "settled":
-          // With a watch set, a disconnection alone loses nothing: the watch is set again on the next
-          // connection.
+          // A watch fires only once, and ends with its session. In both cases a new read sets a new one. A
+          // disconnection needs no read, because the watch is set again on the next connection.
           return event.type === "event" || event.type === "expired" ? read : rest(state);
       }
     },

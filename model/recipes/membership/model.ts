@@ -84,14 +84,14 @@ const variants: Variants<MembershipChange> = {
   },
 };
 
-/** What a consumer believes; undefined until it has read the list. */
+/** The list that a consumer believes; undefined before its first read, and while it reads again. */
 function listOf(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
   const state = now.client[consumer];
   return state.phase === "settled" ? state.members : undefined;
 }
 
-/** The same, once no notification of a change is pending. */
-function settledList(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
+/** The consumer's list if no pending message can still correct it; otherwise undefined. */
+function listIfQuiet(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
   return isQuiet(now, consumer) ? listOf(now, consumer) : undefined;
 }
 
@@ -104,6 +104,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const decisionsOfMembers = new Map(
     members.members.map((member) => [
       member,
+      // A znode is named "<c2>". In this form, symmetry reduction can rename the client within a path.
       memberDecisions(path, mention(member), change.persistent !== true),
     ]),
   );
@@ -112,6 +113,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     decisions: (client) =>
       (decisionsOfMembers.get(client) ?? consumerDecisions) as Decisions<MemberState | MembersState>,
     begins: { commands: ["join"], times: Number(parameters["joins"]) },
+    // In these phases a client sends no requests, so its session can expire without its knowledge.
     believes: ({ phase }) => phase === "settled" || phase === "member",
   };
   const model: Model<Membership> = {
@@ -154,7 +156,7 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
             "As soon as no message is in flight to the consumer, its list holds exactly the live members.",
         },
         (now) => {
-          const list = settledList(now, consumer);
+          const list = listIfQuiet(now, consumer);
           if (list === undefined) return vacuous;
           return list.toSorted().join() === childrenOf(now.tree, path).toSorted().join();
         },
@@ -167,7 +169,8 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
         },
         members.members.map((member) => [member] as const),
         (now, member) => {
-          const list = isUnaware(now, member) ? settledList(now, consumer) : undefined;
+          // A member counts as dead only until it learns of its expiry, because it may then join again.
+          const list = isUnaware(now, member) ? listIfQuiet(now, consumer) : undefined;
           return list === undefined ? vacuous : !list.includes(mention(member));
         },
       ),

@@ -6,6 +6,12 @@ import type { RecipeRequest } from "../service/index.ts";
  * A queue (ZooKeeper Recipes and Solutions, Queues): each element is a persistent sequential znode, and the
  * lowest comes first. A client adds elements, takes them out and processes them. The moment at which it
  * deletes an element determines whether the element can be lost or processed twice.
+ *
+ * The phases of a client that takes an element:
+ *
+ *     at-most-once    idle -> listing -> deleting -> processing -> idle
+ *     at-least-once   idle -> listing -> processing -> deleting -> idle
+ *     multi           idle -> listing -> moving -> idle
  */
 
 /**
@@ -58,8 +64,10 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
       return phase === "processing" ? ["processed"] : [];
     },
     decide(state, event) {
-      // An unanswered request may or may not have taken effect, so its element may be lost or taken again.
+      // The client never repeats an unanswered request, although it cannot know whether that took effect. So
+      // an element may be lost or taken again. An expiry acts like a crash: the client drops its element.
       if (event.type === "expired") return idle;
+      // Processing needs no connection, so it continues.
       if (event.type === "disconnected") return state.phase === "processing" ? rest(state) : idle;
       switch (state.phase) {
         case "idle":
@@ -108,6 +116,7 @@ function take({ queue, done }: QueuePaths, delivery: Delivery, element: string):
     ephemeral: false,
     sequential: false,
   } as const;
+  // If another client has taken the element, the delete fails, and the multi then records nothing.
   return send({ phase: "moving", element }, { op: "multi", operations: [removal(queue, element), record] });
 }
 

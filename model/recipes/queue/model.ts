@@ -124,6 +124,8 @@ function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Qu
       { name: "NothingLost", meaning: "Every element is in the queue, in work or processed." },
       (now) => {
         const queue = childrenOf(now.tree, paths.queue);
+        // The parent counts all children that it ever had. Their names are unique, so none is lost if as many
+        // different names can still be found.
         const created = find(now.tree, paths.queue)?.created ?? 0;
         // An element that a client is about to process is not lost.
         const held = all.members.flatMap((client) => {
@@ -225,8 +227,10 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     identities: [all],
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
     actions: withSideEffects<ConsumerState, Queue>(
+      // The service does not know of `processed`. An element joins it when its client reports it as done.
       actions(players, bounds),
       (next, client, before, taken) => {
+        // Only the action Command has a command's name as its second parameter.
         const [, command] = taken.parameters;
         if (command !== "processed" || before.phase !== "processing") return;
         next.processed[client] = [...next.processed[client], nodeName(before.element)];

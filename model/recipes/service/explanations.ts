@@ -87,15 +87,19 @@ function describeReaction(before: State, after: State, action: string, client: C
 function describeAction(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
   const name = nameOf(client);
+  // Answer and LoseReply are enabled only while a request is in flight, so it is not null in those cases.
   const request = before.request[client] as RecipeRequest | null;
   switch (action) {
     case "Command":
       return `The program of ${name} calls ${String(parameters[1])}.`;
     case "Answer": {
-      const { response, behind } = responseTo(before, client, request!, Number(parameters[1] ?? 0));
+      // How many pending transactions the server applies first. The unreduced service has no such parameter.
+      const applied = Number(parameters[1] ?? 0);
+      const { response, behind } = responseTo(before, client, request!, applied);
       return `${describeResponse(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
     }
     case "LoseReply": {
+      // Only writes lose their replies, and the server's lag does not affect a write.
       const { response } = responseTo(before, client, request!, 0);
       return `${describeResponse(name, request!, response)}, but the reply is lost.`;
     }
@@ -111,6 +115,7 @@ function describeAction(before: State, after: State, { action, parameters }: Tak
     case "Expire": {
       const gone = deletedPaths(before, after).map(shortName);
       const removed = gone.length === 0 ? "" : `, which deletes ${inWords(gone)}`;
+      // A client that learns of the expiry in the same step already has a new session, which is "alive".
       const unaware = after.session[client] === "expired" ? ` ${name} does not know.` : "";
       return `The session of ${name} expires${removed}.${unaware}`;
     }

@@ -44,8 +44,9 @@ export function servicePicture(now: State, earlier: readonly State[]): Picture {
       .filter((node) => !isFolder(node) && parentPath(node.path) === folder)
       .map((node) => znodeItem(now, node)),
   }));
-  const paths = new Set(earlier.flatMap(({ tree }) => tree.nodes.map(({ path }) => path)));
-  const gone = [...paths].filter((path) => !nodes.some((node) => node.path === path));
+  // Deleted znodes stay in the picture, because a finding or a client's belief may still name them.
+  const earlierPaths = new Set(earlier.flatMap(({ tree }) => tree.nodes.map(({ path }) => path)));
+  const gone = [...earlierPaths].filter((path) => !nodes.some((node) => node.path === path));
   if (gone.length > 0)
     rows.push({ label: "deleted", items: gone.map((path) => ({ text: shortName(path) })) });
   return [{ name: "ZooKeeper", rows }, ...clientsIn(now).map((client) => clientPicture(now, client))];
@@ -62,6 +63,7 @@ function znodeItem(now: State, node: RecipeZnode): PictureItem {
   return { text: shortName(node.path), notes };
 }
 
+/** Clients are coloured like servers: one that has its turn like a leader, one that waits like a voter. */
 const tones: { readonly [phase: string]: NonNullable<PicturePart["tone"]> } = {
   leading: "leads",
   holding: "leads",
@@ -109,6 +111,7 @@ export function serviceFinding({
     case "WhoWaitsHolds":
       return { sentence: `${clients} waits forever`, marked };
     case "NoHerd": {
+      // The last step has violated NoHerd, so it has deleted such a znode.
       const path = deletedPaths(before, now).find((each) => wokenBy(before, each).length > 1)!;
       const woken = wokenBy(before, path).map(nameOf);
       return {
@@ -133,6 +136,7 @@ function describeDeadlock(now: State, problem: string): BreachDescription {
     const owner = ownerOf(now, node);
     if (owner === undefined) continue;
     const believedNode = nodeOf(now, owner);
+    // An orphan remains when a client repeats a create whose reply was lost, and knows only the second znode.
     const isOrphan = believedNode !== undefined && believedNode !== nodeName(node.path);
     if (!isOrphan) continue;
     const name = shortName(node.path);
@@ -147,6 +151,7 @@ function describeDeadlock(now: State, problem: string): BreachDescription {
   return { sentence: `${problem}: ${inWords(marked)} ${verb} forever`, marked };
 }
 
+/** `session` has one key for each client. `Object.keys` types them as strings. */
 function clientsIn({ session }: State): readonly Client[] {
   return Object.keys(session) as unknown as readonly Client[];
 }

@@ -51,7 +51,7 @@ interface PlainState extends ServiceState<Opaque> {
  */
 export const plainService: ServiceKind = {
   initial: (tree, players) => {
-    // Every znode has a czxid, which determines its position.
+    // A zxid of 0 instead of null turns czxids on, even if the recipe asks for the reduction without them.
     const numbered: Tree = { ...tree, zxid: 0 };
     const state = { ...initialService(numbered, players), number: table(players.all, () => 1) };
     return state as ReturnType<typeof initialService> as never;
@@ -96,6 +96,7 @@ function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<
     }),
     action("Notify", each(all), (now, next, client) => {
       const [event, ...later] = now.events[client] as readonly RecipeWatchEvent[];
+      // A client handles an event only between its requests. Until then, the event waits in `events`.
       if (event === undefined || now.request[client] !== null || now.link[client] === "lost") return disabled;
       next.events[client] = later;
       deliver(players, next, client, { type: "event", event });
@@ -119,6 +120,7 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
       },
       { fault: true },
     ),
+    // A write takes effect, but the client sees only a disconnection. For a read, LoseRequest covers this.
     action(
       "LoseReply",
       each(all),
@@ -130,6 +132,7 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
       },
       { fault: true },
     ),
+    // The client finds an up-to-date server, where the watches that have missed a change fire at once.
     action("Reconnect", each(all), (now, next, client) => {
       if (now.link[client] === "connected" || now.session[client] === "expired") return disabled;
       const { events, left } = setWatches(next.watches[client], next.tree);
@@ -138,6 +141,7 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
       next.link[client] = "connected";
       next.replica[client] = next.tree;
     }),
+    // The session's ephemeral znodes are deleted. The client knows nothing of it until LearnExpiry.
     action(
       "Expire",
       each(all),
@@ -199,6 +203,7 @@ function commit(
   next.tree = apply(next.tree, transaction);
   for (const client of players.all.members) {
     if (next.link[client] === "lost") {
+      // This client has no server now. It gets a fresh replica when it reconnects, so it needs no backlog.
       next.watches[client] = markMissed(next.watches[client], transaction);
     } else {
       next.backlog[client] = [...next.backlog[client], transaction];

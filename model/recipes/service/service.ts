@@ -214,6 +214,7 @@ class Service {
         this.#deliver(next, client, { type: "response", request, response });
       }),
       action("Notify", each(all), (now, next, client) => {
+        // A client handles an event only between its requests. Until then, the event waits in `events`.
         if (now.request[client] !== null || now.link[client] === "lost") return disabled;
         // The server applies transactions until one fires a watch (reduction 1).
         while (next.events[client].length === 0) {
@@ -296,6 +297,7 @@ class Service {
     });
   }
 
+  /** Each client with each number of pending transactions that its server may apply: from 0 to `lag`. */
   #answerParameters(): [Client, number][] {
     return this.#players.all.members.flatMap((client) =>
       Array.from({ length: this.#bounds.lag + 1 }, (_, applied): [Client, number] => [client, applied]),
@@ -332,6 +334,8 @@ class Service {
   /** The client learns of missed changes through its watches, and reconnects to an up-to-date server. */
   #disconnect(next: State, client: Client): void {
     next.losses++;
+    // Events in flight are lost, and so are those that the backlog would have raised. The watches of both
+    // are marked as missed, so that they fire at Reconnect.
     const watches = restoreUndelivered(next.watches[client], next.events[client]);
     next.watches[client] = next.backlog[client].reduce(markMissed, watches);
     // Without a watch, the client reconnects at once (reduction 4).
@@ -362,6 +366,7 @@ class Service {
     next.tree = apply(next.tree, transaction);
     for (const client of this.#players.all.members) {
       if (next.link[client] === "lost") {
+        // The client will find an up-to-date server, so its replica follows the tree without a backlog.
         next.watches[client] = markMissed(next.watches[client], transaction);
         next.replica[client] = next.tree;
       } else {
@@ -426,5 +431,6 @@ export function wokenBy({ watches, backlog }: Now<ServiceState>, path: string): 
       watches[client] as FiniteSet<Watch>,
     );
   const clients = Object.keys(watches) as unknown as readonly Client[];
+  // The first test follows from the second. It only saves replaying the backlog for most clients.
   return clients.filter((client) => watches[client].some(fires) && watchesAfterBacklog(client).some(fires));
 }

@@ -15,6 +15,9 @@ import {
  * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. Only
  * creations use up a zxid (czxids are compared, other zxids are never read), which merges states that are
  * otherwise equal. A test drives both with the same operations.
+ *
+ * As in ZooKeeper, a write has two stages. `prepare` checks it against the committed tree, and decides its
+ * changes. `apply` cannot fail, and makes these changes in that tree and later in each replica.
  */
 
 /**
@@ -65,8 +68,8 @@ export function treeOf(...paths: readonly string[]): Tree {
 }
 
 /**
- * The same for a recipe that looks neither at czxids nor at the order of creations, and whose clients are not
- * symmetric.
+ * Like `treeOf`, but without czxids, which saves states. The clients must not be symmetric: the znodes are
+ * sorted by path, so their order depends on the clients' names.
  */
 export function unnumberedTreeOf(...paths: readonly string[]): Tree {
   return { ...treeOf(...paths), zxid: null };
@@ -112,8 +115,10 @@ export function prepareMulti(
   operations: readonly (RecipeWriteRequest | RecipeCheckRequest)[],
   session: string,
 ): PreparedWrite {
+  // Each operation sees the changes of those before it. Trees are immutable, so a failure needs no rollback.
   let after = tree;
   const changes: TreeChange[] = [];
+  // Only a multi without operations returns this initial value.
   let last: RecipeResponse = { error: "NoNode" };
   for (const operation of operations) {
     const { transaction, response } = prepare(after, operation, session);
@@ -128,6 +133,7 @@ export function prepareMulti(
 function prepareCreate(tree: Tree, request: RecipeCreateRequest, session: string): PreparedWrite {
   const parent = find(tree, parentPath(request.path));
   if (parent === undefined) return refused("NoNode");
+  // A deletion does not lower `created`, so a parent never hands out the same number twice.
   const suffix = request.sequential ? sequenceSuffix(parent.created) : "";
   const path = request.path + suffix;
   if (find(tree, path) !== undefined) return refused("NodeExists");

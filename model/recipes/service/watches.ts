@@ -33,6 +33,7 @@ export function trigger(
   let left = watches;
   for (const change of transaction) {
     for (const { watch, event } of watchesFiredBy(change)) {
+      // A FiniteSet compares by value. A watch fires once, so later changes no longer find it in `left`.
       if (!left.has(watch)) continue;
       left = left.without(watch);
       // A deletion fires both kinds of watch on the znode, and its client hears of it once.
@@ -43,8 +44,8 @@ export function trigger(
 }
 
 /**
- * The watches of a client that is disconnected, after a transaction: it will hear of it when it connects
- * again.
+ * Like `trigger`, for a disconnected client. The watches that the transaction would fire are only marked as
+ * missed. `setWatches` raises their events when the client reconnects.
  */
 export function markMissed(watches: FiniteSet<Watch>, transaction: TreeChanges): FiniteSet<Watch> {
   let after = watches;
@@ -69,6 +70,7 @@ export function restoreUndelivered(
   );
 }
 
+/** The kind of watch behind an event. A deletion fires two kinds, and either raises NodeDeleted again. */
 const watchKinds: { readonly [type in RecipeWatchEvent["type"]]: Watch["kind"] } = {
   NodeCreated: "exists",
   NodeDeleted: "data",
@@ -124,6 +126,7 @@ export function setWatches(
 function missedEvent({ kind, path, missed }: Watch, now: Tree): RecipeWatchEvent["type"] | undefined {
   const isThere = find(now, path) !== undefined;
   if (kind === "exists") return isThere ? "NodeCreated" : undefined;
+  // The other kinds are set only on a znode that exists, so a missing znode has been deleted.
   if (!isThere) return "NodeDeleted";
   if (!missed) return undefined;
   return kind === "children" ? "NodeChildrenChanged" : "NodeDataChanged";

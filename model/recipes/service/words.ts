@@ -58,6 +58,7 @@ export function serviceTraffic(
   const sent = sentBy(before, after, action, client);
   const traffic: Traffic[] = [];
   if (action === "Answer" || action === "LoseReply") {
+    // In this one step, the request arrives, the reply leaves, and the reply arrives or is lost.
     const text = `reply to ${requestWords(request!)}`;
     traffic.push({ ...toServer, kind: "receive" }, { ...toClient, kind: "send", text });
     traffic.push({ ...toClient, kind: action === "Answer" ? "receive" : "lose" });
@@ -67,7 +68,10 @@ export function serviceTraffic(
   } else if (request !== null && (sent !== null || after.request[client] === null)) {
     // The pending request was replaced or dropped without an answer.
     traffic.push({ ...toServer, kind: "lose" });
-  } else if (action === "LoseRequest") traffic.push({ ...toServer, kind: "cut" });
+  } else if (action === "LoseRequest") {
+    // The connection breaks while no request is in flight.
+    traffic.push({ ...toServer, kind: "cut" });
+  }
   if (sent !== null) traffic.push({ ...toServer, kind: "send", text: requestWords(sent) });
   return traffic;
 }
@@ -133,7 +137,8 @@ function describeResponse(before: State, client: Client, request: RecipeRequest,
 
 /**
  * The response to a request, and how many transactions the server that gives it lags behind. No state keeps a
- * response, so it is computed again. `applied` is the parameter of the action Answer.
+ * response, so it is computed again. `applied` is the parameter of the action Answer: how many transactions
+ * of its backlog the server applies before it answers a read.
  */
 export function responseTo(
   before: State,
@@ -147,6 +152,7 @@ export function responseTo(
     const tree = seen.reduce(apply, before.replica[client] as Tree);
     return { response: read(tree, request), behind: backlog.length - seen.length };
   }
+  // A write is decided on the committed tree, however far the client's server lags.
   const tree = before.tree as Tree;
   const { response } =
     request.op === "multi"
@@ -163,10 +169,12 @@ export function deliveredEvent(before: State, after: State, client: Client): Rec
   const [first] = before.events[client] as readonly RecipeWatchEvent[];
   if (first !== undefined) return first;
   const backlog = before.backlog[client] as readonly TreeChanges[];
+  // Notify commits nothing, so the backlog has shrunk by exactly the transactions that the server applied.
   const applied = backlog.slice(0, backlog.length - after.backlog[client].length);
   return eventsOf(before, client, applied)[0];
 }
 
+/** This does not remove a watch that has fired, so only the first event is reliable. */
 function eventsOf(
   before: State,
   client: Client,
