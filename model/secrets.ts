@@ -96,7 +96,10 @@ const shellVariable = /^"?\$(?:\{?(?:[A-Z_][A-Z_\d]*|[a-z_]+)\}?"?$|\([a-z]+(?: 
 /** To replace "zookeeper" or "2181" everywhere would damage the logs that checks read. */
 const tooCommon = /^(?:.{0,5}|[A-Z]?[a-z]{1,11}|ZooKeeper|\d+)$/;
 
-/** The secrets that this process was given, the longest first. */
+/**
+ * The secrets that this process was given. The longest comes first: if "abc123" were replaced before
+ * "abc123xyz", the "xyz" would stay visible.
+ */
 let knownSecrets: readonly string[] = [];
 
 /** The text without the secrets that their surroundings reveal, and without those of `learnSecrets`. */
@@ -104,6 +107,7 @@ export function redact(text: string): string {
   const hide = (match: string, prefix: string, secret: string): string =>
     shellVariable.test(secret) ? match : prefix + redactionMark;
   let redacted = text;
+  // Known secrets go first. A pattern may replace only the first word of one, and the rest would not match.
   for (const secret of knownSecrets) redacted = redacted.replaceAll(secret, redactionMark);
   for (const pattern of patterns) redacted = redacted.replace(pattern, hide);
   return redacted;
@@ -127,7 +131,8 @@ export function learnSecrets(value: unknown, name: string = ""): void {
 }
 
 function learnFromText(text: string): void {
-  // In "name=value", the value may have spaces. But a name in capitals is a variable before a command.
+  // In "password=a b", the secret is all of "a b", although the patterns stop at the space. A name in
+  // capitals is left to the patterns, because in "PASSWORD=a ./run" a command follows the value.
   const [, name = "", value] = /^([\w.-]+)=(.+)$/.exec(text) ?? [];
   if (/[a-z]/.test(name) && isSecret(name, value)) learn(value!);
   for (const pattern of patterns) for (const [, , secret] of text.matchAll(pattern)) learn(unquote(secret!));
@@ -147,6 +152,7 @@ function learn(secret: string): void {
   if (tooCommon.test(secret) || shellVariable.test(secret) || knownSecrets.includes(secret)) return;
   // A program may print the password of "user:password" alone.
   if (secret.includes(":")) learn(secret.slice(secret.lastIndexOf(":") + 1));
+  // Within JSON, the secret appears with its quotes and backslashes escaped.
   const escaped = JSON.stringify(secret).slice(1, -1);
   knownSecrets = [...new Set([...knownSecrets, secret, escaped])].toSorted((a, b) => b.length - a.length);
 }
