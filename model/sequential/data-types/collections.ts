@@ -31,7 +31,8 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
     step: stepOfSet,
-    // Each element can be checked by itself, unless a `read` sees them all at once.
+    // Calls on different elements do not affect each other, so each element is checked by itself. Undefined
+    // turns that off for the whole history, as a `read` requires: it sees all elements at once.
     partition: (call) =>
       call.f === "read" || initial.length > 0 ? undefined : JSON.stringify(call.argument),
     readOnly: (call) => call.f === "contains" || call.f === "read",
@@ -65,6 +66,7 @@ function stepOfSet(state: Values, call: Call): readonly Values[] {
 export function stack(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "stack",
+    // A push that answers false has added nothing, so it is left out of the history.
     interpret: (recorded) => withoutRefused(recorded, "push"),
     refuse: (call) => refusal(call, calls.stack),
     initial,
@@ -107,6 +109,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
  * The step of a call that removes and returns the element at a position. An empty collection returns null.
  */
 function removeAt(state: Values, call: Call, at: number): readonly Values[] {
+  // For an empty stack, `at` is -1. Then nothing is found there, and `toSpliced` removes nothing.
   const expected = state[at] ?? null;
   const matchesResult = call.result === undefined || textOf(call.result) === textOf(expected);
   return matchesResult ? [state.toSpliced(at, 1)] : [];
@@ -124,6 +127,7 @@ function compareValues(a: Json, b: Json): number {
   return left < right ? -1 : 1;
 }
 
+/** A history keeps an integer that is too long for a number as text. It still sorts as a number. */
 function isNumber(value: Json): value is number | string {
   return typeof value === "number" || isLongInteger(value);
 }

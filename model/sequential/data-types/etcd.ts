@@ -42,9 +42,11 @@ export function etcd(): SequentialSpecification<EtcdState> {
     name: "etcd",
     initial: { revision: 1, keys: {}, leases: [] },
     key: (state) => JSON.stringify([state.revision, Object.entries(state.keys).sort(byKey), state.leases]),
+    // Returns the state after the call, or no state if the recorded response is impossible here.
     step: (state, call) => {
       if (!requestTypes.includes(call.f)) return [];
       const { next, response } = applyRequest(state, call);
+      // There is nothing to compare if the call was not answered, or if the model allows any response.
       if (call.result === undefined || response === undefined) return [next];
       return matchesRecorded(response, call.result as Fields) ? [next] : [];
     },
@@ -66,7 +68,7 @@ const asList = (value: Json | undefined): readonly Fields[] =>
 const asText = (value: Json | undefined): string => (typeof value === "string" ? value : "");
 const asNumber = (value: Json | undefined): number => (typeof value === "number" ? value : 0);
 const asLease = (value: Json | undefined): LeaseId => (isLongInteger(value) ? value : asNumber(value));
-/** Reports contain long values as their hash. */
+/** A value as "=text", or as "#123" if the report has only its hash. The prefixes keep the two apart. */
 const contentOf = (value: Json | undefined): string => {
   const { Value, Hash } = asFields(value);
   return asNumber(Hash) === 0 ? `=${asText(Value)}` : `#${String(Hash)}`;
@@ -160,6 +162,7 @@ function isMet(condition: Fields, state: EtcdState): boolean {
 function applyPut(state: EtcdState, options: Fields, revision: number): EtcdState {
   const key = asText(options["Key"]);
   const lease = asLease(options["LeaseID"]);
+  // A put with a lease that was never granted, or has been revoked, changes nothing.
   if (lease !== noLease && !state.leases.includes(lease)) return state;
   const version = (state.keys[key]?.version ?? 0) + 1;
   const entry: Entry = { value: contentOf(options["Value"]), modRevision: revision, version, lease };
@@ -171,7 +174,10 @@ function applyDelete(state: EtcdState, key: string): EtcdState {
   return { ...state, keys };
 }
 
-/** Deleting nothing creates a new object, but not a new revision. */
+/**
+ * `applyDelete` copies `keys` even if it deletes nothing, so two different objects prove no change. Entries
+ * can be compared by identity, because only a put creates a new one.
+ */
 function hasChangedKeys(before: EtcdState, after: EtcdState): boolean {
   if (before.keys === after.keys) return false;
   const old = Object.keys(before.keys);
@@ -232,6 +238,7 @@ function recordedRange(response: Fields): string {
 /** Compares only what the report has recorded: a partial response has just a revision. */
 function matchesRecorded(response: ExpectedResponse, recordedFields: Fields): boolean {
   const revision = asNumber(recordedFields["Revision"]);
+  // Revisions begin at 1, so 0 means that none was recorded.
   if (revision > 0 && revision !== response.revision) return false;
   if (recordedFields["PartialResponse"] === true) return true;
 

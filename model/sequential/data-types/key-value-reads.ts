@@ -43,7 +43,10 @@ export function restrictedToReads(
   const reads = [...new Set(calls.flatMap(textReadBy))].sort();
   const { requiredState, pinnedStates } = findCompositions(calls, reads);
   const stateOf = (text: string): string => (isPrefixOfRead(text, reads) ? stateWithText(text) : unread);
-  /** A write that no read places. If it is unanswered and nobody reads its result, it need not happen. */
+  /**
+   * The step of a write whose position no read reveals. It must not leave a pinned state. An unanswered write
+   * need not happen at all, so it is not tried where nobody could read its result.
+   */
   const writeFreely = (state: string, next: string, answered: boolean): readonly string[] => {
     const isUseless = next === unread && !answered;
     return pinnedStates.has(state) || isUseless ? [] : [next];
@@ -58,6 +61,7 @@ export function restrictedToReads(
     // The call is an append.
     const required = requiredState.get(text);
     if (required !== undefined) return state === required ? [stateOf(textOfState(state) + text)] : [];
+    // If no read begins with a text, none begins with a longer one. So only a put leaves `unread`.
     if (state === unread) return answered ? [unread] : [];
     return writeFreely(state, stateOf(textOfState(state) + text), answered);
   };
@@ -80,6 +84,7 @@ function textIn(entry: Call["result"]): string {
 
 /** Whether a value that was read begins with the text; `reads` must be sorted. */
 function isPrefixOfRead(text: string, reads: readonly string[]): boolean {
+  // The texts with a prefix sort directly after it. So it is enough to find the first read that is not less.
   let low = 0;
   let high = reads.length;
   while (low < high) {
@@ -111,8 +116,10 @@ function findCompositions(calls: readonly StringCall[], reads: readonly string[]
   let steps = 0;
   for (const read of reads) {
     const ends = findUniqueComposition(read, puts, appends, () => steps++ < stepsMax);
+    // Giving up is safe: without any constraints, the search only tries more orders.
     if (steps >= stepsMax) return { requiredState: new Map(), pinnedStates: new Set() };
     if (ends === undefined) continue;
+    // Each two neighbouring ends enclose one append, which needs the text before it as its state.
     for (let i = 0; i + 1 < ends.length; i++) {
       const from = ends[i]!;
       const to = ends[i + 1]!;

@@ -26,20 +26,25 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
     initial,
     key: (state) => JSON.stringify(Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1))),
     step: stepOfStore,
+    // The next four fields only speed up the search. Each key's calls are checked by themselves.
     partition: (call) => entryOf(call.argument).key,
     readOnly: (call) => call.f === "get",
+    // Both writes are possible in every state. After a put, the key's earlier value no longer matters.
     effect: ({ f }) => {
       if (f === "put") return "overwrites";
       return f === "append" ? "total" : undefined;
     },
+    // This merges the states that no read can tell apart. It assumes that the key begins with "".
     restrictedTo: (calls) => (beginsEmpty ? restrictedToReads(calls.map(stringCall)) : undefined),
     describeState: (state) => JSON.stringify(state),
     describeCall,
   };
 }
 
+/** The state after a call, or no state if its result is impossible here. */
 function stepOfStore(state: Store, call: Call): readonly Store[] {
   const { key, value } = entryOf(call.argument);
+  // `hasOwn` keeps a key such as "constructor" from finding a member of the prototype.
   const before = Object.hasOwn(state, key) ? state[key]! : "";
   switch (call.f) {
     case "get": {
@@ -92,6 +97,7 @@ function refuseMalformedEntry(call: Call): string | undefined {
     return `${call.f} needs {key, value}, not ${JSON.stringify(call.argument)}`;
   }
 
+  // A get has its text in the response, which is undefined if it was not answered.
   const entry = call.f === "get" ? call.result : call.argument;
   if (entry === undefined || typeof fieldsOf(entry)["value"] === "string") return undefined;
   return `${call.f} needs {key, value} with a text for value, not ${JSON.stringify(entry)}`;

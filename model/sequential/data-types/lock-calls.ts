@@ -140,6 +140,7 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
 
 /** The responses that mean "no", judging by how other acquires were told "yes". */
 function impliedRefusals(calls: readonly Call[]): ReadonlySet<Json> {
+  // A response that repeats its argument, as in `acquire 1` -> 1, does not show how the system says "yes".
   const acquires = calls.filter((call) => isAcquire(call) && call.argument !== call.result);
   const responses = new Set(acquires.map(({ result }) => result));
   const refused = new Set<Json>();
@@ -170,6 +171,7 @@ export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
   const values = [...new Set(uses.map(({ value }) => value))];
   // The values are JSON, so a path begins with a quote and a slash.
   const looksLikeLock = (value: string): boolean => /lock|mutex|^"\//i.test(value);
+  // If all calls have the same value, it is taken for the name of the one lock that they share.
   if (values.length < 2 || values.some(looksLikeLock)) return "lock";
   return areOwnerNames(uses) ? "owner" : "lock";
 }
@@ -198,6 +200,7 @@ function areOwnerNames(uses: readonly ValueUse[]): boolean {
   const lastUserByValue = new Map<string, Process>();
   const seen = new Set<Process>();
   for (const { process, value } of uses) {
+    // One test covers both cases: this process has used another value so far, or has lost this one.
     if (seen.has(process) && lastUserByValue.get(value) !== process) return false;
     seen.add(process);
     lastUserByValue.set(value, process);
@@ -220,9 +223,10 @@ export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean 
   const valuesName = valuesNameIn(calls);
   if (valuesName === "lock") return false;
   if (isExcerpt) return true;
-  const isForeign = ({ argument, process }: RecordedCall): boolean =>
+  // In "p1 acquire 1", the number is clearly the owner. In "p1 acquire 7", it may as well be a lock.
+  const isOtherThanProcessNumber = ({ argument, process }: RecordedCall): boolean =>
     typeof argument === "number" && argument !== process;
-  return valuesName === "owner" && namedCalls.some(isForeign);
+  return valuesName === "owner" && namedCalls.some(isOtherThanProcessNumber);
 }
 
 function isPlain(value: Json): boolean {

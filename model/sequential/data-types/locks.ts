@@ -10,6 +10,15 @@ import {
   withPlainRefusals,
 } from "./lock-calls.ts";
 
+/*
+ * Sequential specifications of mutexes and semaphores. A check has two stages. First `interpretLockCalls`
+ * looks at the whole history, and rewrites each call so that it names its lock and its owner. Then `step`
+ * judges one call at a time.
+ *
+ * Two words are close. A call `isRefused` if the lock answered "no". A specification's `refuse` rejects a
+ * call that is malformed.
+ */
+
 /** Locks and owners are named by JSON texts. This is the lock of a call that names none. */
 const unnamedLock = "null";
 
@@ -49,9 +58,8 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
     key: (held) => (held ? "held" : "free"),
     step: (held, call) =>
       stepOfLock(held, call, ({ action }) => {
-        const isAcquire = action === "acquire";
-        const isPossible = isAcquire ? !held : held;
-        return isPossible ? isAcquire : undefined;
+        if (action === "acquire") return held ? undefined : true;
+        return held ? false : undefined;
       }),
     describeState: (held) => (held ? "held" : "free"),
   };
@@ -156,12 +164,13 @@ export function withoutHolder(
   holders: readonly string[],
   owner: string = anybody,
 ): readonly string[] | undefined {
+  // An exact match goes first. That saves an unknown holder for a later release by another owner.
   const exact = holders.indexOf(owner);
   const at = exact === -1 ? holders.findIndex((each) => mayBeSameOwner(each, owner)) : exact;
   return at === -1 ? undefined : holders.toSpliced(at, 1);
 }
 
-/** An unknown owner. */
+/** An unknown owner. It matches every other, so that a gap in the history is not taken for a violation. */
 export const anybody = "?";
 
 function mayBeSameOwner(one: string, other: string): boolean {
@@ -195,6 +204,7 @@ export function refuseLockCall(
   call: Call,
   { mayShare = false }: { readonly mayShare?: boolean } = {},
 ): string | undefined {
+  // The first two are "acquire" and "release", which have no mode.
   const known = mayShare ? lockFunctions : lockFunctions.slice(0, 2);
   const what = lockFunction(call.f);
   if (what !== undefined && (mayShare || what.mode !== "read")) return undefined;

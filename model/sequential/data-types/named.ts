@@ -18,8 +18,8 @@ import { zookeeperRegister } from "./zookeeper-register.ts";
 export interface NamedSpecification {
   readonly name: string;
   /**
-   * The default initial value, and what may be given instead. Absent if it always starts empty. Without
-   * `assumed`, the value is required.
+   * `assumed` is the default initial value, and must equal the default in `make`. Without it, the user has to
+   * give a value. `form` tells the user what may be given. Absent if the data type always starts empty.
    */
   readonly initial?: { readonly assumed?: Json; readonly form: string };
   /** Throws InputError for an initial value of another form. */
@@ -154,6 +154,7 @@ export function specificationNamed(name: string, initial?: Json): SequentialSpec
   return namedSpecification.make(initial);
 }
 
+/** Lets one list hold all specifications. A checker only passes states back to the one that made them. */
 function eraseStateType<State>(
   specification: SequentialSpecification<State>,
 ): SequentialSpecification<unknown> {
@@ -186,6 +187,7 @@ function lockState(initial: Json): Parameters<typeof readWriteLock>[0] {
   return { readers: owners(initial, "read/write lock"), writer: undefined };
 }
 
+/** The owners as the states of locks have them: JSON texts, sorted so that equal states have equal keys. */
 function owners(initial: Json, name: string): readonly string[] {
   return list(initial, name)
     .map((owner) => JSON.stringify(owner))

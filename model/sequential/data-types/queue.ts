@@ -2,6 +2,13 @@ import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 
+/*
+ * A *drain* dequeues until the queue is empty. It is not atomic, so it is checked as several dequeues:
+ * `drain -> [a, b]` becomes `dequeue -> a`, `dequeue -> b` and `dequeue -> null`. These share the drain's
+ * time interval, so time does not order them. Each has a *place* instead, and the state counts whose turn it
+ * is.
+ */
+
 export interface QueueState {
   /** The elements, head first. */
   readonly values: readonly Json[];
@@ -18,6 +25,7 @@ const anyPlace = -1;
 
 /** The argument of a dequeue that is part of a drain: these come one after the other. */
 interface PartOfDrain {
+  /** Identifies the drain: its index among the history's calls. */
   readonly drain: number;
   /** From 0, or `anyPlace`. */
   readonly place: number;
@@ -41,6 +49,7 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
       if (call.f === "enqueue") return [{ values: [...state.values, call.argument], drains: state.drains }];
       return call.f === "dequeue" ? stepOfDequeue(state, call) : [];
     },
+    // The last dequeue of a drain takes nothing, but it still changes `drains`.
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,
     effect: (call) => (call.f === "enqueue" ? "total" : undefined),
     describeState: ({ values }) => `[${values.map((value) => JSON.stringify(value)).join(" ")}]`,
@@ -101,6 +110,7 @@ function dequeuesOfDrain<Recorded extends RecordedCall>(call: Recorded, drain: n
   const taken = (unordered ?? call.result) as readonly Json[];
   const isOrdered = unordered === undefined;
   const dequeues = taken.map((element, place) => dequeueAt(isOrdered ? place : anyPlace, element));
+  // Dequeues with `anyPlace` are counted too, so this place puts the empty one last in either case.
   return [...dequeues, dequeueAt(taken.length, null)];
 }
 

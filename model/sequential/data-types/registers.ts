@@ -26,6 +26,7 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
     step: (state, call) => stepRegister(state, call),
     readOnly: (call) => call.f === "read" || (call.f === "cas" && call.result === false),
     effect: (call) => (call.f === "write" ? "overwrites" : undefined),
+    // The search runs on this smaller register, and its result is verified against the full one.
     restrictedTo: (calls) => observedOnly(initial, calls),
     describeState: textOf,
     describeCall,
@@ -81,10 +82,10 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
     const text = textOf(value);
     return observed.has(text) ? text : unobserved;
   };
-  // An unanswered write of an unobserved value can explain nothing but a failed cas. Otherwise it can be left
-  // out.
-  const isWorthTaking = (call: Call, state: string): boolean =>
-    call.result !== undefined || state !== unobserved || hasFailedCas;
+  // An unanswered write need not happen. If its value is unobserved, no read and no successful cas can need
+  // it, so the search skips it. But a failed cas can: it may have failed only because of that write.
+  const isWorthTaking = (call: Call, written: string): boolean =>
+    call.result !== undefined || written !== unobserved || hasFailedCas;
 
   const specification: SequentialSpecification<string> = {
     name: "register",
@@ -96,6 +97,7 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
         const written = valueOf(call.argument);
         return isWorthTaking(call, written) ? [written] : [];
       }
+      // The call is a cas. Its `old` is always observed, so it never matches the state `unobserved`.
       const [old, replacement] = casArguments(call);
       const matches = state === textOf(old);
       const hasSwapped = call.result !== false;

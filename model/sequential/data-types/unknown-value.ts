@@ -26,20 +26,24 @@ export function withUnknownValue(register: Register): SequentialSpecification<Pe
     const [old, replacement] = argument as unknown as readonly [Json, Json];
     const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: replacement }] : [];
     const failed = { except: [...new Set([...except, JSON.stringify(old)])].sort() };
+    // An unanswered cas may have gone either way, so both states can follow.
     if (result === undefined) return [...matched, failed];
     return result === false ? [failed] : matched;
   };
   const make = register.name === "register" ? plainRegister : casRegister;
   return {
     ...beginningWith(register, stepWhileUnknown, "an unknown value"),
-    // Any response may change what is known.
+    // Even a read or a failed cas changes the state, because it changes what is known.
     readOnly: (call) => call.f === "read" && call.result === undefined,
+    // A checker may instead try an ordinary register for each candidate of the initial value.
     beginnings: (calls) => firstValues(calls).map((value) => make(value) as SequentialSpecification<unknown>),
   };
 }
 
 /** The possible initial values of a register: those seen before any write, the likeliest first. */
 function firstValues(calls: readonly TimedCall[]): readonly Json[] {
+  // `call` and `return` are the beginning and the end of a call. An unanswered call ends at Infinity. Once a
+  // write has ended, the initial value is gone, so only calls that begin by then can see it.
   const changes = calls.filter(({ f, result }) => f !== "read" && result !== false);
   const firstWriteEnd = changes.reduce((least, { return: end }) => Math.min(least, end), Infinity);
   const early = calls.filter(({ call }) => call <= firstWriteEnd).sort((a, b) => a.return - b.return);
@@ -52,7 +56,7 @@ function firstValues(calls: readonly TimedCall[]): readonly Json[] {
   return [...seen.values(), unseen];
 }
 
-/** Stands for all values that no call asks for. */
+/** Stands for all other initial values. They behave alike: no read returns them, and no cas matches them. */
 const unseen = "\u0000 a value that nobody has seen";
 
 /**
@@ -61,11 +65,14 @@ const unseen = "\u0000 a value that nobody has seen";
  */
 export function withNullAtFirst(register: Register): SequentialSpecification<PerhapsKnown> {
   const initial = register.key(register.initial);
+  // This register rules no values out. It uses the unknown state only to say that nothing was written yet.
+  const unwritten: PerhapsKnown = { except: [] };
   const stepWhileUnknown = (call: Call): readonly PerhapsKnown[] => {
-    if (call.f === "read" && call.result === null) return [{ except: [] }];
+    if (call.f === "read" && call.result === null) return [unwritten];
     const states = register.step(register.initial, call);
+    // A write ends that state even if it writes the initial value. Any other call must change the value.
     return states.map((value) =>
-      call.f !== "write" && register.key(value) === initial ? { except: [] } : { value },
+      call.f !== "write" && register.key(value) === initial ? unwritten : { value },
     );
   };
   return beginningWith(register, stepWhileUnknown, `${initial} or null`);

@@ -45,6 +45,7 @@ function refuseNoPath({ f, argument }: Call): string | undefined {
   return `${f} needs {path} with the znode's path, not ${JSON.stringify(argument)}`;
 }
 
+/** The state after a call, or no state if the znode could not have given the recorded response. */
 function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState[] {
   if (!operations.includes(call.f)) return [];
   const request = fieldsOf(call.argument);
@@ -60,6 +61,7 @@ function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState
     return isPossible ? [state] : [];
   }
 
+  // The call has succeeded. A write's response shows the new version, so it is compared with the next state.
   if (error !== undefined) return [];
   const next = applyRequest(state, call.f, request);
   return matchesResponse(next, call) ? [next] : [];
@@ -93,6 +95,7 @@ function applyRequest(
 
 /** Whether the response shows this state. */
 function matchesResponse(state: VersionedState, call: Call): boolean {
+  // Only a delete succeeds and leaves no znode, and its response shows nothing.
   if (state === "absent") return true;
   const stat = statOf(call.result);
   if (stat !== undefined && stat.version !== state.version) return false;

@@ -17,7 +17,10 @@ export function digestIdentity(userAndPassword: string): AuthId {
   return { scheme: "digest", id: `${user}:${hash}` };
 }
 
-/** Whether one of the identities may do what the bits of `wanted` say (ZooKeeperServer.checkACL). */
+/**
+ * Whether one of the identities has a permission in `wanted` (ZooKeeperServer.checkACL). One bit is enough:
+ * `read | admin` asks for either.
+ */
 export function isPermitted(acl: readonly Acl[], wanted: number, identities: readonly AuthId[]): boolean {
   if (acl === openAcl || acl.length === 0) return true;
   for (const entry of acl) {
@@ -59,6 +62,7 @@ export function resolveAcl(
     if (entries.length === 0) return undefined;
     resolved.push(...entries);
   }
+  // `isPermitted` recognises the shared `openAcl` by identity, and then skips its loop.
   return sameAcl(resolved, openAcl) ? openAcl : resolved;
 }
 
@@ -133,6 +137,7 @@ function addressMatches(address: string, block: string): boolean {
   const ownBlock = parseBlock(address);
   const allowed = parseBlock(block);
   if (ownBlock === undefined || allowed === undefined) return false;
+  // Dividing by the size of the block drops the bits after the prefix.
   const blockSize = 2 ** (addressBits - allowed.prefixBits);
   return Math.floor(ownBlock.address / blockSize) === Math.floor(allowed.address / blockSize);
 }

@@ -22,9 +22,11 @@ export function nodeDigest(path: string, node: PersistedZnode): number {
   setLong(24, node.ctime);
   setLong(32, node.mtime);
   fields.setInt32(40, node.version);
+  // A server stores the count of creates as the cversion. The cversion that clients see is another number.
   fields.setInt32(44, node.creates);
   fields.setInt32(48, node.aversion);
   fields.setBigUint64(52, BigInt(node.ephemeralOwner));
+  // DataTree keeps the root under the empty path.
   let crc = crc32(path === "/" ? "" : path);
   if (node.data !== null) crc = crc32(dataBytes(node.data), crc);
   return crc32(fieldBytes, crc);
@@ -51,7 +53,13 @@ export function dataBytes(text: string): string | Uint8Array {
 /** With `ignoreBOM`, a byte order mark stays in the text. */
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Returns the bytes as text, or undefined if they must be shown in base64. */
+/**
+ * Returns the bytes as text, or undefined if they must be shown in base64. For example, the byte 0xff is
+ * shown as "base64,/w==", so that very text must be encoded too. "base64,YQ==" can stay, because "a" is never
+ * encoded.
+ *
+ * This function and `dataBytes` call each other. That ends, because each round decodes to fewer bytes.
+ */
 function plainText(bytes: Uint8Array): string | undefined {
   if (!isUtf8(bytes)) return undefined;
   const text = utf8.decode(bytes);
@@ -74,6 +82,7 @@ function decodeBase64(base64: string): Uint8Array | undefined {
   return bytes;
 }
 
+/** Writes a big-endian 64-bit integer as two halves. `>>> 0` keeps the low 32 bits. */
 function setLong(offset: number, value: number): void {
   fields.setInt32(offset, Math.floor(value / 2 ** 32));
   fields.setUint32(offset + 4, value >>> 0);
@@ -85,6 +94,7 @@ export function byteLength(text: string | null): number {
   const data = dataBytes(text);
   if (typeof data !== "string") return data.length;
   // The pages run this too, and a browser has no `Buffer.byteLength`.
+  // Every UTF-16 unit takes at least one byte. The loop adds the further bytes.
   let bytes = text.length;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);

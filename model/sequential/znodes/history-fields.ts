@@ -89,12 +89,14 @@ function isAclEntry(value: Json): boolean {
  * wrong type.
  */
 export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
+  // `f` can be any text. It is an operation only if `neededFields` lists it.
   const op = (isSynced(event.f) ? event.f.slice(syncedPrefix.length) : event.f) as ZnodeRequest["op"];
   if (!Object.hasOwn(neededFields, op)) return undefined;
   const fields = objectOf(event);
   checkRequest(event, op, fields);
   if (op !== "multi") return op;
   for (const operation of fields["operations"] as readonly Json[]) {
+    // A part that is not an object has no `op`, and so fails the test below.
     const sub = isRecord(operation) ? operation : {};
     const subOp = sub["op"];
     if (typeof subOp !== "string" || !partsOfMulti.has(subOp))
@@ -116,6 +118,7 @@ function checkRequest(event: Event, op: ZnodeRequest["op"], fields: JsonObject):
 /** Checks that a server's response has the right form for its operation. Throws InputError if it does not. */
 export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
   const isOk = completion.type === "ok";
+  // An error has no fields to check. Only a failed multi has some: the result of each part.
   if (!isOk && op !== "multi") return;
   const fields = objectOf(completion);
   if (op === "multi") {
@@ -137,6 +140,7 @@ function checkResults(event: Event, results: Json | undefined): void {
     if (fields["op"] === "create") checkField(event, fields, "path", "text");
     else if (fields["op"] === "error") checkField(event, fields, "error", "text");
     const { stat } = fields;
+    // The result of a setData must have a Stat. In other results it is optional, but must be whole.
     const isStatValid = stat === undefined ? fields["op"] !== "setData" : isStat(stat);
     if (!isStatValid) throw unusable(event, "stat in a result of the multi to be whole");
   }

@@ -88,6 +88,7 @@ export function znodeCompletion(
   const f = functionOf(request, options);
   const value = requestValue(request, options);
   const { session, server } = connection;
+  // "fail" says that the request had no effect. "info" says that it may have had one, or may yet have one.
   if (outcome.outcome === "unsent") {
     return { process, type: "fail", f, value, session, server, error: outcome.reason };
   }
@@ -97,7 +98,7 @@ export function znodeCompletion(
   const { response, xid } = outcome;
   const evidence = { zxid: response.zxid, server, session, xid };
   if (response.error === null) {
-    // V8 gives each object that is made of two spreads a hidden class of its own.
+    // This is `{ ...value, ...result }`. With spreads, V8 would create a hidden class for every response.
     const answered = Object.assign({}, value, response.result as JsonObject);
     return { process, type: "ok", f, value: answered, zxid: response.zxid, server, session, xid };
   }
@@ -238,8 +239,9 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
   }
 }
 
+/** The field `breach` of a disconnect, to be spread into it; empty if the server kept to the protocol. */
 function breachIn(event: Event, { breach, reason }: JsonObject): { readonly breach?: ProtocolBreach } {
-  // Histories from before the field `breach` have only the reason.
+  // Older histories lack the field, and mention a breach only in the reason. It then counts as "malformed".
   if (breach === undefined && !String(reason).includes(brokeProtocol)) return {};
   const fields = fieldsOf(breach);
   if (fields["kind"] !== "skipped") return { breach: { kind: "malformed" } };

@@ -22,6 +22,7 @@ export function childPath(parent: string, name: string): string {
  */
 export function sequenceSuffix(creates: number): string {
   const value = creates | 0;
+  // The minus sign counts towards the ten characters: -5 is "-000000005".
   return value < 0 ? `-${String(-value).padStart(9, "0")}` : String(value).padStart(10, "0");
 }
 
@@ -45,15 +46,20 @@ const noSequences: readonly string[] = [];
 
 /** The possible numbers at the end of a name, the likelier first. */
 function sequencesIn(name: string): readonly string[] {
+  // Every suffix ends in at least nine digits, so this rules out most names at once.
   if (!/\d{9}$/.test(name)) return noSequences;
   // A suffix has ten characters, or eleven for a negative number of ten digits.
   const ten = name.slice(-10);
   const eleven = name.slice(-11);
+  // Requested names often end in a hyphen. So in "n-1073741825" the hyphen is probably part of the name,
+  // and in "n--1073741825" the second one is probably a minus sign.
   const hasDoubleHyphen = name.at(-12) === "-";
   const texts = hasDoubleHyphen ? [eleven, ten] : [ten, eleven];
+  // A candidate counts only if a server would print its number in exactly this way.
   return texts.filter((text) => /^-?\d+$/.test(text) && sequenceSuffix(Number(text)) === text);
 }
 
+/** A shortcut for the usual paths. All of them would also pass the full rules. */
 const plainPathPattern = /^(?:\/[A-Za-z0-9_-]+)+$/;
 
 /** Whether the server accepts the path (PathUtils.validatePath). */

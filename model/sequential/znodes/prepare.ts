@@ -121,6 +121,7 @@ export class RequestPreparation {
     if (!this.#checkSessions) return undefined;
     const tracked = this.#sessions.get(session);
     if (tracked === undefined || tracked.closing) return "SessionExpired";
+    // A new leader does not know an old session's owner. It takes the first server that sends a request.
     tracked.owner ??= owner;
     return owner !== undefined && tracked.owner !== owner ? "SessionMoved" : undefined;
   }
@@ -132,6 +133,7 @@ export class RequestPreparation {
       for (const path of paths) this.#recordEphemeralDeletion(header.zxid, path);
     }
 
+    // From now on the session's requests are refused, so it cannot create an ephemeral that `paths` lacks.
     const tracked = this.#sessions.get(header.session);
     if (tracked !== undefined) tracked.closing = true;
     return { type: "closeSession", paths: this.#features.closeSessionListsPaths ? [...paths] : null };
@@ -188,6 +190,7 @@ export class RequestPreparation {
     while (transactions.length < operations.length) {
       transactions.push({ type: "error", error: "RuntimeInconsistency" });
     }
+    // Even with `appliesAtOnce`, the parts have left records for each other. Nothing needs them any more.
     if (this.#appliesAtOnce) this.onApplied(context.header.zxid);
     return { type: "multi", transactions };
   }
@@ -285,6 +288,7 @@ export class RequestPreparation {
     const parent = this.#outstanding.node(parentPath(path));
     if (parent === undefined) return "NoNode";
     const mayDelete = isPermitted(parent.acl, permission.delete, identities);
+    // Releases differ if the znode is missing and the client also lacks the permission: NoAuth or NoNode.
     if (!mayDelete && this.#features.deleteChecksAclFirst) return "NoAuth";
 
     const node = this.#outstanding.node(path);
@@ -325,6 +329,7 @@ export class RequestPreparation {
     this.#outstanding.add(deletedRecord(zxid, path));
   }
 
+  /** A version that has wrapped around reaches -1, which requests use for "any". Some releases skip it. */
   #nextVersion(current: number): number {
     const next = incrementInt32(current);
     return next === anyVersion && this.#features.versionSkipsMinusOne ? 0 : next;

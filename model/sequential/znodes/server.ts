@@ -157,6 +157,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return this.#dataWatches.isPersistent(path, watcher) && this.#childWatches.isPersistent(path, watcher);
   }
 
+  // The tree calls the next three methods, as its `TreeListener`, while it applies a transaction.
+
   created(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
     this.#dataWatches.trigger({ type: "NodeCreated", path, zxid }, acl);
     this.#childWatches.trigger({ type: "NodeChildrenChanged", path: parent, zxid }, parentAcl);
@@ -173,6 +175,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     this.#dataWatches.trigger({ type: "NodeDataChanged", path, zxid }, acl);
   }
 
+  /** Delivers an event, unless this release hides it from a client that may not read the znode. */
   readonly #notify = (watcher: Watcher, event: WatchEvent, acl: readonly Acl[] | undefined): void => {
     const hidden =
       this.features.eventsNeedRead &&
@@ -207,6 +210,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     if (node === undefined) return { error: "NoNode", zxid };
     const may = (wanted: number): boolean =>
       !this.features.guardsAcls || isPermitted(node.acl, wanted, this.#identities(watcher));
+    // Either permission is enough to get the list. Without ADMIN, its password hashes are masked.
     if (!may(permission.read | permission.admin)) return { error: "NoAuth", zxid };
     const acl = may(permission.admin) ? node.acl : maskedAcl(node.acl);
     return { error: null, zxid, result: { acl, stat: statOf(node) } };
@@ -220,6 +224,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     const zxid = this.#tree.lastProcessedZxid;
     if (path.includes("\0")) return { error: "BadArguments", zxid };
     const node = this.#tree.node(path);
+    // The releases that hide events also check the ACL here. In the others, anybody may call exists.
     if (node !== undefined && this.features.eventsNeedRead) {
       if (!isPermitted(node.acl, permission.read, this.#identities(watcher)))
         return { error: "NoAuth", zxid };
@@ -234,6 +239,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
     if (!this.features.persistentWatches) return { error: "Unimplemented", zxid };
     const mode = request.mode === "persistent" ? "persistent" : "recursive";
     this.#dataWatches.add(request.path, watcher, mode);
+    // A recursive watch reports no NodeChildrenChanged, so it needs no child watch. Older releases register
+    // one all the same, and filter its events out.
     if (mode === "persistent" || !this.features.watchModesCoexist) {
       this.#childWatches.add(request.path, watcher, mode);
     }
@@ -249,6 +256,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
   #removeWatches(path: string, kind: WatcherKind, watcher: Watcher): boolean {
     if (kind === "data") return this.#dataWatches.remove(path, watcher, "standard");
     if (kind === "children") return this.#childWatches.remove(path, watcher, "standard");
+    // Both removals must run, so they are not joined by `||` directly.
     const children = this.#childWatches.remove(path, watcher);
     const data = this.#dataWatches.remove(path, watcher);
     return children || data;
@@ -256,6 +264,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
 
   /**
    * What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid.
+   * `relativeZxid` is the last zxid that the client has seen. It has missed a change if the last change of
+   * the data (`mzxid`) or of the children (`pzxid`) is newer. Persistent watches are only set again.
    */
   #setWatches(request: Extract<ZnodeRequest, { op: "setWatches" }>, watcher: Watcher): void {
     const notifyMissed = (type: WatchEvent["type"], path: string): void => {

@@ -191,6 +191,7 @@ export class ZnodeTree {
     lastProcessedZxid: Zxid,
   ): ZnodeTree {
     const tree = new ZnodeTree({ digests: true });
+    // The snapshot has its own root and /zookeeper, so those of the constructor are dropped.
     tree.#nodes.clear();
     tree.#digest = 0;
     for (const [path, persisted] of nodes) {
@@ -273,11 +274,13 @@ export class ZnodeTree {
   }
 
   #applyMulti(header: TransactionHeader, transactions: readonly SubTransactionBody[]): Applied {
+    // If the leader has refused one part, no part is applied.
     const refusal = refusalIn({ type: "multi", transactions });
     if (refusal !== undefined) {
       return { error: refusal.error, zxid: header.zxid, results: failedResults(transactions, refusal) };
     }
 
+    // A part can still fail here, in a replay over a fuzzy snapshot. The other parts are applied anyway.
     const results: SubResult[] = [];
     let error: ErrorCode | null = null;
     for (const body of transactions) {
@@ -331,6 +334,8 @@ export class ZnodeTree {
     const parentName = parentPath(path);
     const parent = this.#nodes.get(parentName);
     if (parent === undefined) return false;
+    // The parent is updated even if the node is missing. A fuzzy snapshot may have saved the parent before
+    // this deletion, and have reached the node only after it.
     parent.children?.delete(nodeName(path));
     if (zxid > parent.pzxid) {
       parent.pzxid = zxid;
@@ -385,6 +390,7 @@ export class ZnodeTree {
     return node;
   }
 
+  /** Call this after each change of a node. It replaces the node's old share of the sum by the new one. */
   #updateDigest(path: string, node: Znode): void {
     if (!this.#keepsDigest) return;
     const digest = nodeDigest(path, node);

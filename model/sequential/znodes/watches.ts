@@ -96,6 +96,7 @@ export class WatchManager<Watcher> {
 
   /** Removes all watches of a connection that has closed. */
   removeWatcher(watcher: Watcher): void {
+    // `#setModes` removes the current path from this set, which is safe during a loop over a Set.
     for (const path of this.#pathsByWatcher.get(watcher) ?? []) this.#setModes(path, watcher, noModes);
     this.#pathsByWatcher.delete(watcher);
   }
@@ -127,6 +128,7 @@ export class WatchManager<Watcher> {
 
     const concerned = new Set<Watcher>();
     for (const [watcher, modes] of watchers) {
+      // This applies only where modes replace each other, so the watcher has no other mode that could fire.
       if (modes.recursive && this.#hidesFromRecursive(type)) continue;
       concerned.add(watcher);
       if (modes.standard) this.#setModes(path, watcher, withoutMode(modes, "standard"));
@@ -134,7 +136,10 @@ export class WatchManager<Watcher> {
     return concerned;
   }
 
-  /** A recursive watch never reports NodeChildrenChanged. Older servers filter it out in this class. */
+  /**
+   * A recursive watch never reports NodeChildrenChanged. Older servers register it among the child watches,
+   * and so must filter that event out. Newer ones do not register it there.
+   */
   #hidesFromRecursive(type: WatchEventType): boolean {
     return type === "NodeChildrenChanged" && !this.#features.watchModesCoexist;
   }
@@ -164,6 +169,7 @@ export class WatchManager<Watcher> {
 
   /** Replaces a watcher's modes on a watched path, and removes the entries that become empty. */
   #setModes(path: string, watcher: Watcher, modes: Modes): void {
+    // The entry exists: `add` has just created it, and the other callers have found a watch on the path.
     const watchers = this.#watchersByPath.get(path)!;
     if (watchers.get(watcher)?.recursive === true) this.#recursiveCount--;
     if (modes.recursive) this.#recursiveCount++;
