@@ -61,11 +61,13 @@ function identities<I extends Identity>(count: number, prefix: string, symmetric
 
 /** The identity of a name: "s1". */
 export function identityNamed(name: string): Identity {
+  // The compiler takes this text for a symbol. `mention` is the cast in the other direction.
   return `<${name}>` as unknown as Identity;
 }
 
 /** Whether a value, or the key of a record, is an identity. */
 export function isIdentity(value: unknown): value is Identity {
+  // `startsWith` only spares most texts the slower pattern.
   return typeof value === "string" && value.startsWith("<") && /^<[^<>]+>$/.test(value);
 }
 
@@ -87,6 +89,8 @@ export function renamed(text: string, permutation: ReadonlyMap<Identity, Identit
   if (!text.includes("<")) return text;
   const imageOf = (identity: string): string | undefined =>
     permutation.get(identity as unknown as Identity) as string | undefined;
+  // A text that is just one identity needs only a lookup. In others, such as "/lock/<c1>", all identities
+  // are replaced in one pass, so a swap of two does not undo itself.
   return imageOf(text) ?? text.replaceAll(/<[^<>]+>/g, (found) => imageOf(found) ?? found);
 }
 

@@ -25,6 +25,7 @@ export function successors<State>(model: Model<State>, state: State): Successor<
   const copy = copier(state as Value);
   return model.actions.flatMap((action) => {
     return parameterLists(action, state as Now<State>).flatMap((parameters) => {
+      // Each attempt gets a fresh draft, because an action may write to it before it returns `disabled`.
       const next = takeInto(copy() as State, action, state, parameters);
       return next === undefined ? [] : [{ action: action.name, parameters, state: next }];
     });
@@ -40,6 +41,9 @@ export function take<State>(
   return takeInto(copier(state as Value)() as State, action, state, parameters);
 }
 
+/**
+ * Runs the action on `next`, a draft of `state`. Returns it frozen, or undefined if the action is disabled.
+ */
 function takeInto<State>(
   next: State,
   action: Action<State>,
@@ -57,7 +61,10 @@ function takeInto<State>(
   return taken ? (freeze(next as Value) as State) : undefined;
 }
 
-/** A copy that has its own tables and shares all other values. */
+/**
+ * A copy of a state that an action can write to. It has its own tables, so `next.log[s1] = ...` does not
+ * change the original. All other values are shared, because actions replace them and never change them.
+ */
 export function draft<State>(state: State): State {
   return copier(state as Value)() as State;
 }
@@ -70,6 +77,7 @@ function copier(value: Value): () => Value {
   if (typeof value !== "object" || value === null) return () => value;
   const entries = Object.entries(value as { readonly [name: string]: Value });
   const original = Object.fromEntries(entries);
+  // The recursion covers tables of tables, such as `messages[from][to]`.
   const tables = entries
     .filter(([, entry]) => isTable(entry))
     .map(([name, entry]) => ({ name, copy: copier(entry) }));
@@ -84,6 +92,7 @@ function copier(value: Value): () => Value {
 export function isTable(value: unknown): value is { readonly [identity: string]: Value } {
   if (!isRecord(value)) return false;
   const keys = Object.keys(value);
+  // An empty record would pass `every`, but it is an ordinary value.
   return keys.length > 0 && keys.every(isIdentity);
 }
 
@@ -91,5 +100,6 @@ export function isTable(value: unknown): value is { readonly [identity: string]:
 export function stateKey<State>(state: State, without: readonly string[] = []): string {
   const variables = state as { readonly [name: string]: Value };
   const names = Object.keys(variables).filter((name) => !without.includes(name));
+  // The key has no names, so it relies on all states having their variables in the same order.
   return names.map((name) => canonical(variables[name] as Value)).join(";");
 }

@@ -5,7 +5,13 @@ import type { HistoryDeclaration, RecordedHistory } from "./recorded-history.ts"
 import { toPropertyResult, listsOf, vacuous, type disabled, type PropertyResult } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
 
-/** A state as actions and properties read it. */
+/*
+ * What a model consists of. A `ModelDefinition` takes parameters and builds a `Model`, which has initial
+ * states, `Action`s and properties. The types come first; the functions at the end help engines to evaluate
+ * them. To write a model, use vocabulary.ts.
+ */
+
+/** A state as actions and properties read it: `T`, but read-only at every depth. */
 export type Now<T> = T extends
   | FiniteSet<Value>
   | string
@@ -333,6 +339,8 @@ export function update<T extends object, K extends keyof T, More extends readonl
   ...more: More
 ): void {
   const changed = (): T[K] => change(draft[key], ...more);
+  // An engine's draft forbids reading a ghost, and offers this method to allow it for one call. A plain
+  // object has no such method, and needs none.
   const permit = (draft as { [updating]?: (key: K, run: () => T[K]) => T[K] })[updating];
   draft[key] = permit === undefined ? changed() : permit(key, changed);
 }
@@ -342,6 +350,7 @@ export function parameterFunctions<State>({
   parameters,
 }: Action<State>): readonly ParametersOf<State, readonly Value[]>[] | undefined {
   if (typeof parameters === "function") return [parameters];
+  // An array has only functions or only lists, so its first element tells which.
   return typeof parameters[0] === "function"
     ? (parameters as readonly ParametersOf<State, readonly Value[]>[])
     : undefined;

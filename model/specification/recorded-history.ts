@@ -92,14 +92,24 @@ export function complete(
   return append(history, { process, type, f: open.f, value, ...evidence });
 }
 
+/**
+ * An invocation after invocations joins their group, and so does a completion after completions. So two
+ * paths that differ only in which of two clients called first have the same history.
+ */
 function append(history: RecordedHistory, event: RecordedEvent): RecordedHistory {
-  const last = history.at(-1);
-  const isAlike = last?.some(({ type }) => (type === "invoke") === (event.type === "invoke"));
-  return last !== undefined && isAlike === true
-    ? [...history.slice(0, -1), last.with(event)]
+  const lastGroup = history.at(-1);
+  const joinsLastGroup =
+    lastGroup !== undefined && lastGroup.some((other) => isInvocation(other) === isInvocation(event));
+  return joinsLastGroup
+    ? [...history.slice(0, -1), lastGroup.with(event)]
     : [...history, new FiniteSet([event])];
 }
 
+function isInvocation({ type }: RecordedEvent): boolean {
+  return type === "invoke";
+}
+
+/** The last event of a process. Its invocations and completions alternate, so a group has at most one. */
 function lastOf(history: RecordedHistory, process: Identity | number): RecordedEvent | undefined {
   for (const events of history.toReversed()) {
     const event = events.find((each) => each.process === process);
@@ -113,6 +123,7 @@ function lastOf(history: RecordedHistory, process: Identity | number): RecordedE
  * its index.
  */
 export function eventsOf(history: RecordedHistory): readonly Event[] {
+  // Any order within a group says the same about real time. The order by process is just a fixed one.
   const inOrder = history.flatMap((together) =>
     [...together].toSorted((a, b) => numberOf(a.process) - numberOf(b.process)),
   );
@@ -129,6 +140,7 @@ export function eventsOf(history: RecordedHistory): readonly Event[] {
   }));
 }
 
+/** The number at the end of an identity's name: 2 for "c2". */
 function numberOf(identity: Identity | number): number {
   return typeof identity === "number" ? identity : Number(/\d+$/.exec(nameOf(identity))?.[0] ?? 0);
 }

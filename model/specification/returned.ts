@@ -5,6 +5,8 @@ import type { Value } from "./value.ts";
  * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value
  * that only looks like a result, such as `false` for an action that is not enabled, would lead to wrong
  * verdicts.
+ *
+ * The two symbols come from `Symbol.for`, so they stay the same if a model loads another copy of this module.
  */
 
 /** Returned by an action that is not enabled in this state with these parameters. */
@@ -28,6 +30,7 @@ export function isTaken(returned: unknown): boolean {
       `returned ${what}: return \`disabled\` if the action is not enabled, and nothing if it is taken`,
     );
   if (isPromise(returned)) throw new ModelError(`returned ${what}: an action must not be asynchronous`);
+  // The likely cause is `(now, next) => (next.count = 1)`, which returns the assigned value.
   throw new ModelError(
     `returned ${what}: an action returns \`disabled\` or nothing (put what an arrow function does into braces)`,
   );
@@ -51,6 +54,7 @@ export function listsOf(given: unknown): readonly (readonly Value[])[] {
   if (!isIterable)
     throw new ModelError(`expected parameter lists, such as [[0], [1]], instead of ${describeValue(given)}`);
   const lists = [...(given as Iterable<unknown>)];
+  // `find` would not do, because the wrong element may itself be undefined.
   const wrong = lists.findIndex((list) => !Array.isArray(list));
   if (wrong >= 0) {
     const one = describeValue(lists[wrong]);

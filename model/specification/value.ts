@@ -46,6 +46,7 @@ export function canonical(value: Value): string {
       return literalOf(value);
     case "object": {
       if (value === null) return "N";
+      // A frozen value cannot change, so it can carry a memo of its text and its hash (memo.ts).
       return WithMemo.has(value) ? WithMemo.text(value, canonicalObject) : canonicalObject(value);
     }
     default:
@@ -81,6 +82,7 @@ const hashOfText = cached(hashText);
 const labelOf = cached((name) => `${quoted(checkedFieldName(name))}:`);
 const placeOfField = cached((name) => hashPlace(checkedFieldName(name)));
 
+/** Names such as "#set" and "#id" are reserved for the encoding of values as JSON. */
 function checkedFieldName(name: string): string {
   if (name.startsWith("#")) throw new ModelError(`field '${name}': a field's name must not begin with '#'`);
   return name;
@@ -108,6 +110,7 @@ function canonicalRecord(record: Fields): string {
  * hashes are known. Throws ModelError as `canonical` does.
  */
 export function hashOf(value: Value): Hash {
+  // The order of these fields matters: `hashValue` sets `last.hi`.
   return { lo: hashValue(value), hi: last.hi };
 }
 
@@ -115,6 +118,8 @@ export function hashOf(value: Value): Hash {
  * False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash.
  */
 let equalValuesHashAlike = true;
+
+// `hashValue` and the functions for lists, sets and records call each other, once for each level of a value.
 
 /** The low half of a value's hash. The high half is left in `last`. */
 function hashValue(value: Value): number {
@@ -131,6 +136,7 @@ function hashValue(value: Value): number {
   if (typeof value === "boolean") return mix(Number(value), hashSeeds.constant);
   // The third constant, after false and true.
   if (value === null) return mix(2, hashSeeds.constant);
+  // -0 is a safe integer, but must not get the hash of 0. So it continues below, and is hashed by its text.
   if (Object.is(value, -0)) equalValuesHashAlike = false;
   else if (Number.isSafeInteger(value)) return hashInteger(value as number);
 
@@ -221,7 +227,7 @@ export function fieldOrderOf(value: Value): number {
   return hash;
 }
 
-/** Lets `canonical` say why this is not a value. */
+/** Throws for something that is not a value. `canonical` throws first, with a ModelError that says why. */
 function refuse(value: Value): never {
   throw new Error(`${canonical(value)} has no hash`);
 }
@@ -283,6 +289,7 @@ function compare(one: Value, other: Value): number {
   if (order !== 0) return order;
   if (rank === ranks.record) return compareRecords(one as Fields, other as Fields);
   if (rank === ranks.bigint) return (one as bigint) < (other as bigint) ? -1 : 1;
+  // Only two Maps or two Sets are left. Their order of insertion must not count.
   return compareLists(sortedEntries(one as Collection<Value>), sortedEntries(other as Collection<Value>));
 }
 

@@ -121,13 +121,13 @@ export interface Vocabulary<State> {
  * const Bounded = invariant("Bounded", (now) => now.count < 3);
  */
 export function vocabulary<State>(): Vocabulary<State> {
+  // A model keeps actions and properties with different parameter types in one list. The casts erase those
+  // types, after `Vocabulary` has checked that each function fits its own parameter lists.
   return {
     action: (name, parameters, effect, options) =>
       ({ name, parameters, effect, ...options }) as unknown as Action<State>,
-    invariant: (name: Named, ...quantified: readonly unknown[]) =>
-      quantify(name, quantified) as unknown as Invariant<State>,
-    stepProperty: (name: Named, ...quantified: readonly unknown[]) =>
-      quantify(name, quantified) as unknown as StepProperty<State>,
+    invariant: (name: Named, ...given: AfterName) => safetyProperty(name, given) as Invariant<State>,
+    stepProperty: (name: Named, ...given: AfterName) => safetyProperty(name, given) as StepProperty<State>,
     witness: (name, ...given) => {
       refuseMoreThan(1, name, given);
       return { ...named(name), seen: given[0] };
@@ -141,28 +141,43 @@ export function vocabulary<State>(): Vocabulary<State> {
   };
 }
 
-/** Builds a property from [holds] or from [parameters, holds]. */
-function quantify(name: Named, quantified: readonly unknown[]): object {
-  refuseMoreThan(2, name, quantified);
-  const [parameters, holds] = quantified.length === 1 ? [[[]], quantified[0]] : quantified;
+/**
+ * The arguments after a property's name: its parameter lists, which are optional, and then its conditions.
+ */
+type AfterName = readonly unknown[];
+
+/** A property is evaluated once for each parameter list. So one without parameters has one empty list. */
+function withoutParameters(): readonly (readonly Value[])[] {
+  return [[]];
+}
+
+/** Builds an invariant or a step property, from `(name, holds)` or `(name, parameters, holds)`. */
+function safetyProperty(name: Named, given: AfterName): object {
+  refuseMoreThan(2, name, given);
+  if (given.length === 1) return { ...named(name), parameters: withoutParameters(), holds: given[0] };
+  const [parameters, holds] = given;
   return { ...named(name), parameters, holds };
 }
 
-/** Builds a temporal property from its conditions, with parameter lists before them or not. */
+/** The builder for one operator. "leads to" has the conditions `from` and `to`; the others have only `to`. */
 function temporalOperator(
   operator: TemporalProperty<unknown>["operator"],
-): <State>(name: Named, ...quantified: readonly unknown[]) => TemporalProperty<State> {
-  return <State>(name: Named, ...quantified: readonly unknown[]) => {
-    const conditions = operator === "leads to" ? 2 : 1;
-    refuseMoreThan(conditions + 1, name, quantified);
-    const [parameters, ...given] = quantified.length > conditions ? quantified : [[[]], ...quantified];
-    const [to, from] = given.toReversed();
-    const start = operator === "leads to" ? { from } : {};
-    return { ...named(name), operator, parameters, ...start, to } as unknown as TemporalProperty<State>;
+): <State>(name: Named, ...given: AfterName) => TemporalProperty<State> {
+  const conditionCount = operator === "leads to" ? 2 : 1;
+  return <State>(name: Named, ...given: AfterName) => {
+    refuseMoreThan(conditionCount + 1, name, given);
+    const hasParameters = given.length > conditionCount;
+    const parameters = hasParameters ? given[0] : withoutParameters();
+    const to = given.at(-1);
+    const conditions = operator === "leads to" ? { from: given.at(-2), to } : { to };
+    return { ...named(name), operator, parameters, ...conditions } as TemporalProperty<State>;
   };
 }
 
-/** A further condition would be ignored. */
+/**
+ * No compiler checks a model in JavaScript, and a surplus condition would silently go unchecked. The numbers
+ * in the message include the name.
+ */
 function refuseMoreThan(count: number, name: Named, given: readonly unknown[]): void {
   if (given.length > count)
     throw new ModelError(
