@@ -102,8 +102,10 @@ export function withReader(
  * (ZOOKEEPER-1675).
  */
 export function isInSync(zab: Zab, server: Server): boolean {
+  // Callers ask only about a server that serves, and such a server has a leader.
   const leader = zab.leader[server]!;
   const term = zab.term[leader];
+  // The leader must still be connected to this server, and be in its broadcast phase.
   if (zab.progress[leader][server] === null || term?.awaits !== "ACK") return false;
   return zab.delivered[server] === term.committed.length + term.open.length;
 }
@@ -122,8 +124,8 @@ export function observedHistory(states: readonly Zab[], steps: readonly Taken[])
     for (const server of serversOf(after)) {
       if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
       const visible = deliveredBy(after, server);
-      // Until its first write, a real leader answers with the start of its epoch. That dates a read after all
-      // earlier epochs.
+      // Until its first write, a real leader answers with the zxid epoch:0. That tells the checkers that the
+      // read comes after all writes of earlier epochs, so they notice if one of those is missing.
       const epochStart = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
       history = recordRead(
         history,
@@ -161,7 +163,8 @@ function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }:
       server: parameters[0] as Server,
     });
   }
-  // A write is still open if the last event of its process is an invocation.
+  // The map keeps the last event of each process. If that is an invocation, it is an open write, because a
+  // read is completed in the step that begins it.
   const lastEvents = new Map(history.flatMap((events) => [...events]).map((event) => [event.process, event]));
   for (const { type, process, server } of lastEvents.values()) {
     if (type === "invoke") history = recordResponse(history, zab, process as number, server as Server);
@@ -178,6 +181,7 @@ function recordResponse(
 ): RecordedHistory {
   const request = writeRequest(writeNumber);
   const evidence: RecordedEvidence = { server, session: sessionOf(writeNumber) };
+  // A later leader may still commit the write, so its outcome is "info" and not "fail".
   if (zab.delivered[server] === null)
     return complete(history, writeNumber, "info", request, { ...evidence, error: "the connection was lost" });
   const { zxid } = zab.everProposed.at(writeNumber - 1)!;

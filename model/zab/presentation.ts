@@ -32,6 +32,7 @@ function serverPicture(zab: Zab, earlier: readonly Zab[], server: Server): Pictu
   const leader = zab.leader[server];
   const term = zab.term[server];
   const facts: string[] = [];
+  // Only a leader has a term. Its `progress` is null for the servers that are not connected to it.
   if (term !== null) {
     const followers = serversOf(zab).filter((each) => each !== server && zab.progress[server][each] !== null);
     facts.push(`followers: ${followers.map(nameOf).join(", ") || "none"}`, phases[term.awaits]);
@@ -64,8 +65,11 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
   const add = (transaction: Transaction, state: NonNullable<PictureItem["state"]>): void => {
     const text = showZxid(transaction.zxid);
     const value = distinguishingValue(zab, transaction);
+    // The first state of a zxid wins. So the last loop below marks as lost only what the others have not
+    // added.
     if (!items.has(text)) items.set(text, { text, state, notes: value === undefined ? [] : [value] });
   };
+  // A server that stops serving forgets what it has delivered, so earlier states count too.
   const wasDelivered = (transaction: Transaction): boolean =>
     [...earlier, zab].some((state) => contains(deliveredBy(state, server), transaction));
   for (const each of zab.log[server]) add(each, wasDelivered(each) ? "committed" : "on disk");
@@ -81,6 +85,7 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
  * So the step is taken once more, and the queues are compared after each part.
  */
 function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic[] {
+  // A client's read is not a step of the protocol, and sends nothing between servers.
   if (!(taken.action in setting.steps)) return [];
   const traffic: Traffic[] = [];
   if (taken.action === "DropFollower") {
@@ -125,6 +130,7 @@ const closingSteps: readonly StepName[] = [
   "StepDown",
 ];
 
+/** The messages from one server to another. A follower has one queue; a leader has one for each follower. */
 function underWay(zab: Zab, from: Server, to: Server): readonly (ToFollower | ToLeader)[] {
   return zab.leader[to] === from ? zab.toFollower[to] : zab.toLeader[to][from];
 }

@@ -12,6 +12,10 @@ export interface Guarantee {
 /**
  * The six safety properties of DSN 2011, section III, and the fact on which their proofs rest. Each server is
  * compared with `everDelivered`, and thereby with all others, even with those that have crashed since.
+ *
+ * To *deliver* a transaction is to let clients see it. `everDelivered` is the longest log that any server has
+ * delivered, and `everProposed` has what any leader has proposed. `delivered[server]` is null while a server
+ * does not serve. A property returns `vacuous` where it holds without being put to the test.
  */
 export const guarantees: readonly Guarantee[] = [
   {
@@ -30,7 +34,8 @@ export const guarantees: readonly Guarantee[] = [
     holds: (zab, server) => {
       const delivered = deliveredBy(zab, server);
       if (delivered.length === 0 || zab.everDelivered.length < 2) return vacuous;
-      // After the two logs fork, a transaction that both have has different predecessors in them.
+      // With [a, c] here and [a, b, c] elsewhere, the logs fork after a. Both have c after the fork, so they
+      // disagree on what precedes c. A fork without a shared transaction is left to Agreement.
       return !afterFork(delivered, zab.everDelivered).some((each) => contains(zab.everDelivered, each));
     },
   },
@@ -40,7 +45,8 @@ export const guarantees: readonly Guarantee[] = [
     holds: (zab, server) => {
       const delivered = deliveredBy(zab, server);
       if (delivered.length === 0) return vacuous;
-      // Of two servers that disagree, at least one has left the common order.
+      // Two prefixes of `everDelivered` always agree. So if this server has a prefix, any disagreement is
+      // found when the other server is checked.
       if (afterFork(delivered, zab.everDelivered).length === 0) return true;
       const others = [zab.everDelivered, ...serversOf(zab).map((each) => deliveredBy(zab, each))];
       return others.every((other) => containsAll(delivered, other) || containsAll(other, delivered));
@@ -51,6 +57,7 @@ export const guarantees: readonly Guarantee[] = [
     meaning: "A server delivers the transactions of one leader in their order, without gaps.",
     holds: (zab, server) => {
       const zxids = Array.from(deliveredBy(zab, server), ({ zxid }) => zxid);
+      // Each leader has its own epoch, in which it numbers its transactions 1, 2, 3, and so on.
       if (zxids.every(([, counter]) => counter === 1)) return vacuous;
       const lastCounter = new Map<number, number>();
       for (const [epoch, counter] of zxids) {
@@ -90,7 +97,7 @@ export const guarantees: readonly Guarantee[] = [
   },
 ];
 
-/** Another leader whom somebody follows and serves for, in the epoch of this server. */
+/** The leader of a server that serves in the same epoch as this one, but under another leader. */
 export function rivalOf(zab: Zab, server: Server): Server | undefined {
   return serversOf(zab)
     .filter((each) => zab.currentEpoch[each] === zab.currentEpoch[server] && zab.delivered[each] !== null)
@@ -112,5 +119,6 @@ export function contains(log: Log, transaction: Transaction): boolean {
 }
 
 function containsAll(log: Log, part: Log): boolean {
+  // The common prefix is in both logs, so only the rest needs a search.
   return afterFork(part, log).every((each) => contains(log, each));
 }

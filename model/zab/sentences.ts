@@ -67,6 +67,7 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
     case "Read":
     case "SyncAndRead": {
       const { seen } = after as WithReader;
+      // The znode was created in epoch 0, before any leader's write.
       const data = epochOf(seen) === 0 ? "no write" : showZxid([epochOf(seen), counterOf(seen)]);
       return `A client ${action === "Read" ? "reads" : "syncs and reads"} at ${name}, and sees ${data}`;
     }
@@ -99,6 +100,7 @@ function diskChanges(before: Zab, after: Zab, server: Server): readonly string[]
   const changes: string[] = [];
   if (dropped.length > 0) changes.push(`drops ${showTransactions(after, dropped)}`);
   if (logged.length > 0) {
+    // The old log is all there, but is no longer a prefix. Only a faulty variant does that.
     const isPrepended = dropped.length === 0 && commonLength(old, log) < old.length;
     changes.push(`logs ${showTransactions(after, logged)}${isPrepended ? ` before ${showLog(old)}` : ""}`);
   }
@@ -121,6 +123,7 @@ function describeTermChange(before: Zab, after: Zab, leader: Server): string | u
   if (old?.awaits === "ACK" && term?.awaits === "ACK") {
     if (term.committed.length > old.committed.length)
       return `${name} commits ${showTransactions(after, [term.committed.at(-1)!])}`;
+    // `open` has the uncommitted proposals. Nothing was committed, so it can only have grown.
     if (term.open.length === old.open.length) return undefined;
     const { zxid, value } = term.open.at(-1)!.transaction;
     return `A client writes w${value}, and ${name} proposes it as ${showZxid(zxid)}`;
@@ -217,7 +220,10 @@ export function describeMessage(message: ToFollower | ToLeader): string {
   }
 }
 
-/** The value of a transaction, if its zxid does not identify it. */
+/**
+ * The value of a transaction, if its zxid does not identify it. That happens only in faulty variants, where a
+ * follower corrupts a value, or two leaders use the same zxid.
+ */
 export function distinguishingValue(zab: Zab, transaction: Transaction): string | undefined {
   if (!contains(zab.everProposed, transaction)) return "garbage";
   const namesakes = [...zab.everProposed].filter(({ zxid }) => isSameZxid(zxid, transaction.zxid));

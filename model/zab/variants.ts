@@ -66,8 +66,10 @@ export const variants: { readonly [name: string]: Variant } = {
     summary: "a new leader continues the highest epoch instead of beginning the next one",
     breaks: "Agreement",
     parameters: { failures: 2 },
+    // Followers have accepted a reused epoch before. Unless that counts as a promise, no quorum would form.
     rules: () => ({ newEpoch: (highest) => Math.max(1, highest), isPromise: () => true }),
   },
+  // This breaks nothing: a follower still refuses an older epoch, and promises each epoch only once.
   "own-epoch": {
     summary: "a leader proposes the epoch after its own, whatever its followers have accepted",
     parameters: { failures: 2 },
@@ -214,6 +216,8 @@ export const variants: { readonly [name: string]: Variant } = {
     parameters: { transactions: 1, reads: 1 },
     expects: [readsLinearizable, syncsLinearizable],
     read(zab, rules, server) {
+      // A newer leader needs a quorum that has accepted a newer epoch. Quorums overlap, so there is no such
+      // leader while a quorum still has this server's epoch.
       const loyal = rules.servers.filter((each) => zab.acceptedEpoch[each] === zab.currentEpoch[server]);
       return isInSync(zab, server) && loyal.length >= rules.quorum
         ? localRead(zab, rules, server)
@@ -250,7 +254,10 @@ function after<Name extends StepName>(name: Name, mistake: Steps[Name]): Partial
   };
 }
 
-/** The step leaves another log on the disk of a server that does not lead. */
+/**
+ * The step leaves a wrong log on the disk of a server that does not lead. `wrong` computes it from the log
+ * that the correct step has written, and the log before the step.
+ */
 function withWrongLog(
   name: "AcceptHistory" | "AcceptProposal",
   wrong: (right: readonly Transaction[], old: readonly Transaction[]) => readonly Transaction[],
@@ -263,7 +270,9 @@ function withWrongLog(
   return { [name]: step };
 }
 
-/** The step sends no message of this type. */
+/**
+ * The step sends no message of this type: it runs as usual, and these messages are removed from the queues.
+ */
 function withoutMessage(name: "CountSynced" | "CountAck", type: ToFollower["type"]): Partial<Steps> {
   return after(name, (zab, { servers }) => {
     for (const each of servers)

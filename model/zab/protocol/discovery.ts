@@ -1,6 +1,14 @@
 /*
  * Phase 1: a prospective leader agrees on a new epoch with a quorum, and picks the most recent of their
  * histories.
+ *
+ *     follower   CEPOCH     the last epoch that it has accepted
+ *     leader     NEWEPOCH   a higher epoch than any in a quorum
+ *     follower   ACK-E      its promise to follow no older epoch, and its history
+ *
+ * A leader's `term` says which message it `awaits` from a quorum, and who has `answered`.
+ * `progress[leader][follower]` is the last of these messages from that follower, or null without a
+ * connection.
  */
 import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { followersAt, leave, receive, reply, send } from "./network.ts";
@@ -15,12 +23,13 @@ import { sendHistory } from "./synchronization.ts";
  * another. If that one is still looking, it begins to lead.
  */
 export function Follow(zab: Zab, _: Rules, follower: Server, leader: Server): Outcome {
+  // A server that returns must wait until the leader has closed its end of their old connection.
   if (zab.leader[follower] !== null || zab.progress[leader][follower] !== null) return disabled;
   if (zab.leader[leader] !== null && zab.leader[leader] !== leader) return disabled;
   if (zab.leader[leader] === null) {
     zab.leader[leader] = leader;
     zab.term[leader] = { awaits: "CEPOCH", answered: setOf(leader), highestEpoch: zab.acceptedEpoch[leader] };
-    // The leader needs no messages for its own two responses in this phase.
+    // The leader counts itself towards both quorums of this phase, without sending itself messages.
     zab.progress[leader][leader] = "ACK-E";
   }
   zab.leader[follower] = leader;
@@ -76,7 +85,10 @@ export function CountPromise(zab: Zab, rules: Rules, leader: Server, follower: S
   if (message === undefined) return disabled;
   zab.progress[leader][follower] = "ACK-E";
   const term = zab.term[leader]!;
+  // The history is already chosen, and this latecomer gets it at once.
   if (term.awaits !== "ACK-E") return sendHistory(zab, leader, follower);
+  // The follower may have promised this epoch to another leader. If it counted here too, two leaders could
+  // get a quorum for one epoch. It still gets the history once others have formed the quorum.
   if (message.promise === null) return;
 
   const answered = term.answered.with(follower);
@@ -84,6 +96,8 @@ export function CountPromise(zab: Zab, rules: Rules, leader: Server, follower: S
   zab.term[leader] = { ...term, answered, best };
   if (answered.size < rules.quorum) return;
 
+  // This time `answered` begins empty. The leader sends the history to itself, too, and counts only after it
+  // has adopted it like any follower.
   zab.term[leader] = { awaits: "ACK-LD", answered: setOf(), initial: best.log };
   for (const each of followersAt(zab, rules, leader, "ACK-E")) sendHistory(zab, leader, each);
 }

@@ -2,6 +2,9 @@
  * A failure strikes one server. The others notice it later, each by itself. So a leader that has lost its
  * followers still takes writes and answers reads, while another leader may already commit. A partition needs
  * no step: its messages just wait.
+ *
+ * So a connection has two ends, which close separately. The follower's end is open while `leader[follower]`
+ * names the leader. The leader's end is open while `progress[leader][follower]` is not null.
  */
 import { disabled, type Server } from "../../specification/index.ts";
 import { commonLength, type Log } from "./log.ts";
@@ -11,6 +14,7 @@ import type { Outcome, Zab } from "./state.ts";
 
 /** A server crashes and restarts with its disk. One that gives up after a timeout does just the same. */
 export function Crash(zab: Zab, rules: Rules, server: Server): Outcome {
+  // A server without a leader has only its disk, so a crash would change nothing.
   if (zab.leader[server] === null) return disabled;
   leave(zab, rules, server);
 }
@@ -25,6 +29,7 @@ export function CrashInSync(zab: Zab, rules: Rules, follower: Server, length: nu
   const [message] = zab.toFollower[follower];
   if (message?.type !== "NEWLEADER") return disabled;
   const offered = offeredLog(zab, follower);
+  // The prefix that the follower shares with the leader's history is never removed.
   if (length < commonLength(zab.log[follower], message.history) || length > offered.length) return disabled;
   zab.log[follower] = offered.slice(0, length);
   leave(zab, rules, follower);
@@ -58,16 +63,20 @@ export function StepDown(zab: Zab, rules: Rules, leader: Server): Outcome {
 }
 
 /**
- * The connected followers, without those for which the leader would wait in vain. A real leader finds that
- * out by a timeout.
+ * The connected servers that can still count towards the leader's quorum, including the leader itself. For
+ * the others it would wait in vain, which a real leader finds out by a timeout.
  */
 function supporters(zab: Zab, rules: Rules, leader: Server): readonly Server[] {
   const term = zab.term[leader]!;
   return followersAt(zab, rules, leader, "connected", "CEPOCH", "ACK-E", "ACK-LD").filter((follower) => {
+    // The leader has not chosen its epoch yet, so nobody has a reason to refuse it.
     if (term.awaits === "CEPOCH") return true;
+    // A follower that has accepted a later epoch will leave when it gets this leader's.
     const willRefuse = rules.isStale(zab.acceptedEpoch[leader], zab.acceptedEpoch[follower]);
-    const hasAnswered = zab.progress[leader][follower] === "ACK-E";
-    const gaveNoPromise = term.awaits === "ACK-E" && hasAnswered && !term.answered.has(follower);
+    // A follower that had accepted this epoch before sends ACK-E without a promise. The leader notes the
+    // message in `progress`, but `term.answered` counts only promises. No second ACK-E will come.
+    const hasAckArrived = zab.progress[leader][follower] === "ACK-E";
+    const gaveNoPromise = term.awaits === "ACK-E" && hasAckArrived && !term.answered.has(follower);
     return !willRefuse && !gaveNoPromise;
   });
 }
