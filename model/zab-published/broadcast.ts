@@ -13,7 +13,13 @@ import {
 } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** Phase 3: an established leader broadcasts transactions, a two-phase commit without aborts. */
+/**
+ * Phase 3: an established leader broadcasts transactions, a two-phase commit without aborts. Server i acts,
+ * and j has sent the message. `pc` records the action. `violate` flags a case that should be impossible.
+ *
+ * Indexes count from 1. `zxidToIndex` returns one outside of the history unless the zxid is there exactly
+ * once.
+ */
 export function broadcasting(constants: Constants): Action<Zab>[] {
   const { eachServer, eachPair, servers, maxTransactionNum } = constants;
 
@@ -24,6 +30,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const epoch = now.currentEpoch[i];
     const [lastEpoch, lastCounter] = lastZxidOfHistory(now.history[i]);
     const zxid: ZabZxid = lastEpoch === epoch ? [epoch, lastCounter + 1] : [epoch, 1];
+    // `ackSid` has the servers that acknowledge the transaction. The leader counts itself from the start.
     const history = [...now.history[i], { zxid, value: now.nClientRequest, ackSid: setOf(i), epoch }];
     next.history[i] = history;
     next.nClientRequest = now.nClientRequest + 1;
@@ -61,6 +68,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
       next.history[i] = [...history, txn];
       reply(next, i, j, { mtype: "ACK", mzxid: msg.mzxid });
     } else {
+      // NEWLEADER may already have brought this transaction. Any other proposal out of turn is an error.
       const index = zxidToIndex(history, msg.mzxid);
       if (index <= 0 || index > history.length) violate(now, next, "proposalInconsistent");
       discard(next, j, i);
@@ -84,6 +92,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const index = zxidToIndex(history, msg.mzxid);
     const missing = index < 1 || index > history.length;
     const ackIndex = lastAckIndex(history, j);
+    // A follower must acknowledge transactions in their order, without a gap.
     const outOfOrder = ackIndex !== undefined && ackIndex + 1 !== index;
     if (missing || outOfOrder) {
       if (countTrue(missing, outOfOrder) < disjunct) return disabled;
@@ -94,6 +103,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
       const noneOutstanding = now.lastCommitted[i].index >= history.length;
       const hasCommitted = !zxidGreater(msg.mzxid, now.lastCommitted[i].zxid);
       if (noneOutstanding || hasCommitted) {
+        // The ACK is late: the transaction was committed without it.
         if (countTrue(noneOutstanding, hasCommitted) < disjunct) return disabled;
         discard(next, j, i);
       } else {
@@ -149,6 +159,7 @@ function tryToCommit(
   if (earlierUncommitted || noQuorum) return countTrue(earlierUncommitted, noQuorum);
   if (committed + 1 !== index) violate(now, next, "commitInconsistent");
   next.lastCommitted[leader] = { index, zxid };
+  // Only followers that have acknowledged NEWLEADER get COMMIT. The others will learn of it from COMMITLD.
   const recipients = connectedSids(now.ackldRecv[leader]);
   broadcast(now, next, leader, recipients, { mtype: "COMMIT", mzxid: zxid });
   return 1;

@@ -20,6 +20,10 @@ import type { Constants } from "./constants.ts";
 /**
  * Phase 1: a prospective leader learns its followers' epochs and histories, and proposes a new epoch. In each
  * action named "...Process...", server i handles the next message from server j. `pc` records the action.
+ *
+ * `cepochRecv` and `ackeRecv` have the answers to the leader, and begin with its own. An answer still counts
+ * towards a quorum (`sids`) after its sender has left, but only `connectedSids` get messages. `violate` flags
+ * a case that should be impossible.
  */
 export function discovery(constants: Constants): Action<Zab>[] {
   const { eachPair, servers, isQuorum, maxEpoch } = constants;
@@ -48,6 +52,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
   const LeaderProcessCEPOCH = zab.action("LeaderProcessCEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "CEPOCH");
+    // `now.maxEpoch` is the highest epoch so far, and the constant `maxEpoch` is its bound.
     if (msg === undefined || now.maxEpoch >= maxEpoch || !now.learners[i].has(j)) return disabled;
     const cepochRecv = updateRecv(now.cepochRecv[i], { sid: j, connected: true, epoch: msg.mepoch });
     let acceptedEpoch = now.acceptedEpoch[i];
@@ -123,6 +128,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
         const ackeRecv = updateRecv(now.ackeRecv[i], entry);
         const history = initAcksid(determineInitialHistory(ackeRecv), setOf(i));
         next.currentEpoch[i] = epoch;
+        // This records the leaders of each epoch for an invariant. Epoch 1 is at position 0.
         next.epochLeader = now.epochLeader.map((leaders, at) =>
           at + 1 === epoch ? leaders.with(i) : leaders,
         );
@@ -149,6 +155,7 @@ function determineInitialHistory(ackeRecv: FiniteSet<AckeEntry>): History {
     (one.peerLastEpoch === other.peerLastEpoch &&
       !zxidGreater(lastZxidOfHistory(other.peerHistory), lastZxidOfHistory(one.peerHistory)));
   const selected = ackeRecv.find((one) => ackeRecv.every((other) => moreRecentOrEqual(one, other)));
+  // The set has a quorum, and any two entries can be compared, so one of them is the most recent.
   return (selected as AckeEntry).peerHistory;
 }
 

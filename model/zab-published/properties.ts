@@ -108,6 +108,7 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     (now, i, j) => {
       if (i === j || now.lastCommitted[i].index < 2 || now.lastCommitted[j].index < 2) return vacuous;
       const deliveredByJ = delivered(now, j);
+      // If i has delivered a before b, and j has delivered b, then j must have delivered a before it.
       return forAllOrderedPairs(delivered(now, i), (a, b) => precedes(deliveredByJ, a, b));
     },
   );
@@ -157,6 +158,7 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
         return vacuous;
       if (now.role[j] !== "FOLLOWING" || now.zabState[j] !== "BROADCAST") return vacuous;
       if (now.lastCommitted[j].index === 0 || !now.learners[i].has(j)) return vacuous;
+      // Only earlier epochs count: the leader must have delivered those before it began to broadcast.
       const earlier = delivered(now, j).filter(({ zxid: [epoch] }) => epoch < now.currentEpoch[i]);
       if (earlier.length === 0) return vacuous;
       const deliveredByI = delivered(now, i);
@@ -178,6 +180,9 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
   ];
 }
 
+/**
+ * A leader counts as established once it has finished discovery, and has made the new epoch its current one.
+ */
 function isEstablished(now: Read, i: Server): boolean {
   const phase = now.zabState[i];
   return now.role[i] === "LEADING" && (phase === "SYNCHRONIZATION" || phase === "BROADCAST");
@@ -194,7 +199,7 @@ function contains(txns: readonly Txn[], txn: Txn): boolean {
   return txns.some((other) => txnEqual(other, txn));
 }
 
-/** Whether a comes before b; vacuous if b is absent. */
+/** Whether a comes before b. It is vacuous if b is absent, and false if b is there without a. */
 function precedes(txns: readonly Txn[], a: Txn, b: Txn): PropertyResult {
   const indexOfB = txns.findIndex((txn) => txnEqual(txn, b));
   if (indexOfB === -1) return vacuous;
@@ -210,7 +215,10 @@ function forAllOrderedPairs(txns: readonly Txn[], holds: (a: Txn, b: Txn) => Pro
   );
 }
 
-/** What each primary (a server in an epoch) has broadcast, in the order of the zxids. */
+/**
+ * What each primary (a server in an epoch) has broadcast, in the order of the zxids. `proposalMsgsLog` has
+ * all proposals ever sent, and counts a leader's initial history as broadcast in its epoch.
+ */
 function broadcastsOfPrimaries(now: Read): readonly (readonly Txn[])[] {
   const broadcasts = new Map<string, Proposal[]>();
   for (const proposal of now.proposalMsgsLog) {

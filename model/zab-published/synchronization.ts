@@ -5,7 +5,12 @@ import { followerShutdown, removeLearner } from "./switching.ts";
 import { lastZxidOfHistory, updateAcksid, zxidToIndex } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** Phase 2: the followers adopt the leader's initial history, and a quorum of them establishes the leader. */
+/**
+ * Phase 2: the followers adopt the leader's initial history, and a quorum of them establishes the leader.
+ *
+ * In each action, server i handles the next message from server j, and `pc` records the action. `violate`
+ * flags a case that should be impossible, which the invariant ShouldNotBeTriggered then reports.
+ */
 export function synchronization(constants: Constants): Action<Zab>[] {
   const { eachPair, isQuorum } = constants;
 
@@ -21,6 +26,7 @@ export function synchronization(constants: Constants): Action<Zab>[] {
       next.history[i] = history;
       reply(next, i, j, { mtype: "ACKLD", mzxid: lastZxidOfHistory(history) });
     } else {
+      // This is not the epoch that the follower has accepted, so it disconnects and looks for a leader.
       followerShutdown(next, i);
       clean(next, i, j);
       removeLearner(now, next, j, i);
@@ -36,9 +42,11 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "ACKLD");
     if (msg === undefined || !now.learners[i].has(j)) return disabled;
+    // `ackldRecv` begins with the leader's own entry, so the leader counts towards the quorum.
     const ackldRecv = updateRecv(now.ackldRecv[i], { sid: j, connected: true });
     const history = now.history[i];
     if (isQuorum(sids(now.ackldRecv[i]))) {
+      // There was a quorum before this ACKLD. The latecomer is told all that has been committed by now.
       if (now.zabState[i] !== "BROADCAST") violate(now, next, "stateInconsistent");
       reply(next, i, j, { mtype: "COMMITLD", mzxid: now.lastCommitted[i].zxid });
     } else {
@@ -53,6 +61,7 @@ export function synchronization(constants: Constants): Action<Zab>[] {
       }
     }
     next.ackldRecv[i] = ackldRecv;
+    // ACKLD also acknowledges every transaction that NEWLEADER has brought.
     next.history[i] = updateAcksid(history, j, msg.mzxid);
     next.pc = ["LeaderProcessACKLD", i, j];
   });
@@ -63,6 +72,8 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     const msg = pending(now, j, i, "COMMITLD");
     if (msg === undefined || now.connectInfo[i] !== j) return disabled;
     const index = zxidToIndex(now.history[i], msg.mzxid);
+    // Index 0 is valid, and means that nothing is committed. -1 means that the zxid occurs twice, and an
+    // index beyond the end that it is missing.
     if (index < 0 || index > now.history[i].length) violate(now, next, "proposalInconsistent");
     next.lastCommitted[i] = { index, zxid: msg.mzxid };
     next.zabState[i] = "BROADCAST";
