@@ -4,7 +4,11 @@ import { crash, depose, leave, restart } from "./quorum-peer.ts";
 import { remember, zookeeper, type ZooKeeper } from "./state.ts";
 import { withoutNewestSnapshot } from "./zk-database.ts";
 
-/** What happens to servers. */
+/**
+ * What happens to servers. Each kind of fault has a counter in the state, which `bounds` limits. After
+ * `crash`, a server has only its disk. After `leave`, it also keeps its database in memory, and looks for a
+ * leader. `code.fixed(id)` is true if the server's release has the fix of that defect.
+ */
 export function faults(constants: Constants): Action<ZooKeeper>[] {
   const { eachServer, bounds, upgraded } = constants;
 
@@ -61,6 +65,7 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
     "PowerCut",
     eachServer,
     (now, next, i) => {
+      // With a synced snapshot, a power cut does the same as Crash, so it needs no step of its own.
       if (now.crashes >= bounds.crashes || now.disk[i].isSnapshotSynced) return disabled;
       crash(constants, now, next, i, withoutNewestSnapshot(now.disk[i]));
     },
@@ -83,8 +88,10 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
       if ((peer.state !== "FOLLOWING" && peer.state !== "LEADING") || peer.queuedRequests.length === 0)
         return disabled;
       const database = now.database[i];
+      // Without the fix, the process keeps appending after the torn record, where nobody will read it.
       const keepsTornLog = isTorn && !ownConstants(constants, now.isUpgraded, i).code.fixed("torn-record");
       leave(constants, now, next, i, {
+        // The log thread has ended, so the transactions in its queue are never written.
         peer: { ...peer, queuedRequests: [] },
         database: keepsTornLog ? { ...database, openLog: { ...database.openLog, isTorn: true } } : database,
       });
@@ -97,6 +104,7 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
   const ReadWithoutLeader = zookeeper.action("ReadWithoutLeader", eachServer, (now, next, i) => {
     if (!bounds.readOnlyMode || now.peer[i].state !== "LOOKING") return disabled;
     if (ownConstants(constants, now.isUpgraded, i).code.fixed("read-only")) return disabled;
+    // The tree may have writes that were never committed. ReadIsKept fails if a later leader lacks them.
     remember(next, "read", now.database[i].dataTree);
   });
 

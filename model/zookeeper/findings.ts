@@ -12,6 +12,15 @@ import type { Read } from "./state.ts";
 import { describeStep } from "./words.ts";
 import { describeZxid, epochOf, type Transactions } from "./zxid.ts";
 
+/*
+ * Sentences for the counterexamples of the ZooKeeper model. A write is its zxid, and a server's `dataTree`
+ * lists the writes that it has applied.
+ *
+ * A leader updates a learner with a DIFF, which it builds from a cache of recent writes (`committedLog`). If
+ * a server applies a write without caching it, and later leads, its DIFFs lack that write. Both steps look
+ * harmless, so `explanation` points them out.
+ */
+
 /** The sentence for a step that keeps writes out of a DIFF, with those writes; undefined for other steps. */
 export function explanation(before: Read, after: Read, taken: Taken): string | undefined {
   const [i, j] = taken.parameters as readonly [Server, Server];
@@ -31,6 +40,7 @@ function describeUncachedWrites(before: Read, after: Read, learner: Server): str
 
 function describeIncompleteDiff(after: Read, leader: Server, learner: Server): string | undefined {
   const packets = after.msgs[leader][learner];
+  // The learner will have what it has applied already, and what the packets bring.
   const known = [...after.database[learner].dataTree, ...packets.map(({ zxid }) => zxid)];
   const omitted = after.database[leader].dataTree.filter((zxid) => !known.includes(zxid)).map(describeZxid);
   if (packets[0]?.type !== "DIFF" || omitted.length === 0) return undefined;
@@ -40,6 +50,7 @@ function describeIncompleteDiff(after: Read, leader: Server, learner: Server): s
 /** What is wrong at the end of a counterexample. */
 export function finding({ property, parameters, now }: Breach<Read>): BreachDescription | undefined {
   if (property === "QuorumServesAgain") return { sentence: "No leader and follower can ever serve again" };
+  // The parameters are those for which the invariant has failed: one server, or a pair.
   const [i, j] = parameters as readonly Server[];
   if (i === undefined) return undefined;
   return j === undefined ? describeServer(property, now, i) : describePair(property, now, i, j);
@@ -92,6 +103,7 @@ function describePair(property: string, now: Read, i: Server, j: Server): Breach
   const marked = [name, otherName];
   switch (property) {
     case "SameHistory": {
+      // The invariant fails only for the pair in which the history of i is not longer than that of j.
       const missing = firstMissing(now, i, now.database[j].dataTree);
       if (missing === undefined)
         return { sentence: `${name} and ${otherName} have applied their writes in different orders`, marked };

@@ -7,7 +7,15 @@ import { zookeeper, type Database, type Following, type ZooKeeper } from "./stat
 import { addCommittedProposal, append, processTxn } from "./zk-database.ts";
 import { describeZxid, type Zxid } from "./zxid.ts";
 
-/** What a follower does after its synchronization, and its threads. */
+/**
+ * What a follower does after its synchronization, and its threads. A proposal enters two queues at once:
+ *
+ *     queuedRequests   until the log thread has written and acknowledged it
+ *     pendingTxns      until its COMMIT arrives
+ *
+ * The queues are independent, so a follower can apply a transaction that it has not logged yet. With
+ * `bounds.slowCommits`, a committed transaction waits in `committedRequests` before it is applied.
+ */
 export function broadcast(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, eachServer, bounds } = constants;
 
@@ -16,6 +24,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     const peer = now.peer[i];
     if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "BROADCAST") return disabled;
     const packet = nextPacket(now, j, i);
+    // sessions.ts handles REVALIDATE.
     if (packet === null || packet.type === "REVALIDATE") return disabled;
     if (packet.type === "PROPOSAL") next.peer[i] = logRequest(peer, packet.zxid);
     else {
@@ -25,6 +34,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
         commit(ownConstants(constants, now.isUpgraded, i), now.database[i], logging, packet.zxid),
       );
       if (after instanceof JavaException) {
+        // `leave` drops the connection with all its packets, so this one need not be taken.
         leave(constants, now, next, i, { exception: after });
         return;
       }
@@ -60,7 +70,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     },
   );
 
-  /** `CommitProcessor.run`, where it is slow. */
+  /** `CommitProcessor.run` applies one transaction. Without `slowCommits`, `commit` has done that at once. */
   const CommitProcessor = zookeeper.action("CommitProcessor", eachServer, (now, next, i) => {
     const peer = now.peer[i];
     if (!bounds.slowCommits || peer.state !== "FOLLOWING") return disabled;
@@ -116,6 +126,7 @@ export function commit(
   zxid: Zxid,
 ): { readonly database: Database; readonly peer: Following } {
   const [first, ...pendingTxns] = peer.pendingTxns;
+  // A commit without any pending proposal is ignored. One for the wrong proposal ends the process.
   if (first === undefined) return { database, peer };
   if (first !== zxid)
     throw new JavaException(
@@ -129,7 +140,7 @@ export function commit(
   return { database: finalRequestProcessor(constants, database, zxid), peer: { ...peer, pendingTxns } };
 }
 
-/** `FinalRequestProcessor.processRequest` */
+/** `FinalRequestProcessor.processRequest`: applies a transaction, and caches it for later DIFFs. */
 export function finalRequestProcessor(constants: Constants, database: Database, zxid: Zxid): Database {
   return addCommittedProposal(constants, processTxn(database, zxid), zxid);
 }

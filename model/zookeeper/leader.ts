@@ -54,6 +54,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
       return disabled;
     const database = now.database[i];
     if (!isStartOfEpoch(database.lastProcessedZxid) || !propose(constants, now, next, i)) return disabled;
+    // The defect: the leader's last zxid now names this proposal, which it has not applied.
     next.database[i] = { ...database, lastProcessedZxid: database.lastProcessedZxid + 1 };
   });
 
@@ -85,6 +86,8 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
       return;
     }
     takePacket(next, j, i);
+    // `leader.acknowledged` has the followers that have acknowledged NEWLEADER. A follower's first ACK is
+    // taken for that one. If the real ACK of NEWLEADER comes later, it is ignored.
     if (!leader.acknowledged.has(j)) waitForNewLeaderAck(constants, now, next, i, j, leader);
     else if (!isStartOfEpoch(packet.zxid)) processAck(constants, now, next, i, j, leader, packet.zxid);
   });
@@ -125,6 +128,7 @@ export function propose(
     outstandingProposals: [...leader.outstandingProposals, { zxid, acks: setOf() }],
     queuedRequests: bounds.slowLeaderDisk ? [...leader.queuedRequests, zxid] : [],
   };
+  // Observers get no proposals. They get INFORM at the commit.
   for (const follower of votersIn(now, leader.forwardingFollowers))
     send(next, i, follower, [{ type: "PROPOSAL", zxid }]);
   next.transactions = now.transactions + 1;
@@ -147,6 +151,7 @@ function waitForNewLeaderAck(
     send(next, i, j, [{ type: "UPTODATE", zxid: 0 }]);
     return;
   }
+  // The 1 is the leader itself. Observers do not count.
   if (!isQuorum(1 + votersIn(now, acknowledged).size)) {
     next.peer[i] = { ...leader, acknowledged };
     return;
@@ -169,6 +174,7 @@ function processAck(
   leader: Leading,
   zxid: Zxid,
 ): void {
+  // A late ACK matches nothing, because a committed proposal has left this list.
   const outstandingProposals = leader.outstandingProposals.map((proposal) =>
     proposal.zxid === zxid ? { ...proposal, acks: proposal.acks.with(j) } : proposal,
   );

@@ -55,10 +55,13 @@ export function syncFollower(
 
   const minCommittedLog = committedLog[0] ?? lastProcessedZxid;
   const maxCommittedLog = committedLog.at(-1) ?? lastProcessedZxid;
+  // The learner is ahead, and must drop its surplus. But a zxid such as 3.0 only marks the start of an epoch.
+  // It names no transaction, so such a learner gets SNAP below.
   if (peerLastZxid > maxCommittedLog && !isStartOfEpoch(peerLastZxid))
     return { packets: [{ type: "TRUNC", zxid: maxCommittedLog }], currentZxid: maxCommittedLog };
   if (minCommittedLog <= peerLastZxid && peerLastZxid <= maxCommittedLog)
     return queueCommittedProposals(committedLog, peerLastZxid, maxCommittedLog) ?? snap;
+  // With this fix, a leader never reads its log files for a learner.
   if (code.fixed("ZOOKEEPER-2846") || peerLastZxid > minCommittedLog) return snap;
 
   // The learner is older than committedLog, so the log files must supply what lies in between.
@@ -139,6 +142,7 @@ function getProposalsFromTxnLog(
   minCommittedLog: Zxid,
   sizeLimit: number,
 ): Transactions {
+  // An empty log counts as one that begins too late.
   if (log.length > sizeLimit || (log[0] ?? Infinity) > peerLastZxid) return [];
   const end = log.findIndex((zxid) => zxid > minCommittedLog);
   return end < 0 ? log : log.slice(0, end);
@@ -158,10 +162,11 @@ function queueCommittedProposals(
   lastCommittedZxid: Zxid,
 ): Sync | undefined {
   const next = committedLog.find((zxid) => zxid >= peerLastZxid);
-  // No transaction has the first zxid of an epoch, so the learner has nothing that the leader lacks.
+  // DIFF is enough if the leader has the learner's last transaction. It is also used if the learner is at the
+  // start of an epoch, because that zxid names no transaction that the leader could lack.
   if (next === peerLastZxid || isStartOfEpoch(peerLastZxid))
     return withProposals({ type: "DIFF", zxid: lastCommittedZxid }, committedLog, peerLastZxid);
-  // A learner cannot truncate to another epoch.
+  // The leader lacks the learner's last transaction. TRUNC can remove it, but not across epochs.
   if (next === undefined || epochOf(next) !== epochOf(peerLastZxid)) return undefined;
   const prevProposalZxid = committedLog.findLast((zxid) => zxid < peerLastZxid) ?? -1;
   return withProposals({ type: "TRUNC", zxid: prevProposalZxid }, committedLog, peerLastZxid);
@@ -169,7 +174,8 @@ function queueCommittedProposals(
 
 /** `opPacket`, which is DIFF or TRUNC, and then the transactions after the learner's last one. */
 function withProposals(opPacket: Packet, committedLog: Transactions, peerLastZxid: Zxid): Sync {
-  // A transaction is skipped unless it is newer than all before it, so none is sent twice.
+  // The log files and the cache overlap, so the list can have a transaction twice. To send it only once, a
+  // transaction is skipped unless it is newer than all before it.
   const missing = committedLog.filter(
     (zxid, index) => zxid > Math.max(peerLastZxid, ...committedLog.slice(0, index)),
   );

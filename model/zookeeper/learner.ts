@@ -58,8 +58,9 @@ interface Result extends Omit<Learner, "isObserver"> {
 /** Synchronization: a follower adopts the leader's history, packet by packet. */
 export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
-  // After how many writes a crash can come. NEWLEADER writes a snapshot in two halves, each transaction, and
-  // the epoch.
+  // The numbers of disk writes after which a crash can come. NEWLEADER writes two halves of a snapshot, each
+  // transaction, and the epoch. A crash after the last write is an ordinary Crash, so that one is not
+  // counted.
   const writeCounts = Array.from({ length: bounds.transactions + 2 }, (_, index) => index + 1);
 
   /** `Learner.syncWithLeader`: follower i processes the next packet of its leader j. */
@@ -79,7 +80,8 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     const replacesDatabase = packet.type === "SNAP" || packet.type === "TRUNC";
     const learner = {
       isObserver: now.isObserver[i],
-      // The thread that writes a snapshot keeps the DataTree that it began with.
+      // A running snapshot thread keeps the DataTree that it began with. So the model lets it finish now,
+      // before that tree is replaced.
       disk: replacesDatabase ? withSnapshotThread(serverConstants, now, i) : now.disk[i],
       database: now.database[i],
       peer,
@@ -156,6 +158,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       const { disk, database } = learner;
       const result = attempt(() => newLeader(serverConstants, learner));
       if (result instanceof JavaException) return disabled;
+      // What a successful NEWLEADER would have added to the log stays in the buffer instead.
       const buffer = result.disk.log.slice(disk.log.length);
       if (buffer.length === 0) return disabled;
       const openLog = { ...database.openLog, buffer };
@@ -219,6 +222,7 @@ function syncWithLeader(serverConstants: Constants, learner: Learner, packet: Pa
     case "COMMIT":
       return commitInSync(serverConstants, learner, zxid);
     case "INFORM": {
+      // For an observer, this packet is a proposal and its commit in one.
       enforceContinuousProposal(serverConstants, peer, zxid);
       const proposed = { ...peer, packetsNotLogged: [...peer.packetsNotLogged, zxid] };
       return commitInSync(serverConstants, { ...learner, peer: proposed }, zxid);
@@ -236,6 +240,7 @@ function syncWithLeader(serverConstants: Constants, learner: Learner, packet: Pa
 function enforceContinuousProposal({ code }: Constants, { packetsNotLogged }: Following, zxid: Zxid): void {
   const lastQueued = packetsNotLogged.at(-1);
   if (!code.fixed("ZOOKEEPER-4925") || lastQueued === undefined || zxid === lastQueued + 1) return;
+  // Zxids may jump only into a later epoch.
   if (epochOf(zxid) <= epochOf(lastQueued))
     throw new JavaException(
       `Exception in Learner.enforceContinuousProposal: ${describeZxid(zxid)} does not follow ${describeZxid(lastQueued)}`,
@@ -268,6 +273,8 @@ function commitInSync(serverConstants: Constants, { disk, database, peer }: Lear
 /** `ZooKeeperServer.processTxn` as `syncWithLeader` calls it. */
 function apply(serverConstants: Constants, database: Database, zxid: Zxid): Database {
   const applied = processTxn(database, zxid);
+  // Without the fix, the transaction is missing from committedLog, and so from any DIFF that this server
+  // sends.
   return serverConstants.code.fixed("ZOOKEEPER-4925")
     ? addCommittedProposal(serverConstants, applied, zxid)
     : applied;
@@ -305,6 +312,7 @@ function newLeader(serverConstants: Constants, learner: Learner): Result {
     intermediateDisks: disks.slice(0, -1),
     database: applied.reduce((result, zxid) => apply(serverConstants, result, zxid), database),
     peer: after,
+    // The ACK of NEWLEADER carries the start of the new epoch.
     acks: [makeZxid(disk.acceptedEpoch, 0)],
   };
 }

@@ -35,6 +35,8 @@ function dataRow(now: Read, i: Server): PictureRow {
 function logRow(now: Read, earlier: readonly Read[], i: Server): PictureRow {
   const { log } = now.disk[i];
   const peer = now.peer[i];
+  // A proposal can wait in three places: in the synchronization, in the log thread's queue, and in the queue
+  // of a log thread that has outlived an earlier term.
   const queued = [
     ...(peer.state === "FOLLOWING" ? peer.packetsNotLogged : []),
     ...("queuedRequests" in peer ? peer.queuedRequests : []),
@@ -88,6 +90,7 @@ function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
  */
 export function missingFromCommittedLog({ database }: Read, i: Server): Transactions {
   const { dataTree, committedLog } = database[i];
+  // The cache has only recent transactions, so those before its first are no holes. An empty cache has none.
   return dataTree.filter((zxid) => zxid > (committedLog[0] ?? Infinity) && !committedLog.includes(zxid));
 }
 
@@ -100,6 +103,7 @@ function requiredWrites(now: Read, i: Server): Transactions {
   if (!("phase" in peer) || peer.phase !== "BROADCAST") return [];
   const known = [...now.acknowledged, ...now.read];
   const last = now.database[i].lastProcessedZxid;
+  // A follower or a deposed leader may lag. It has lost a write only if it has already passed that zxid.
   return peer.state === "LEADING" && !peer.isDeposed ? known : known.filter((zxid) => zxid < last);
 }
 

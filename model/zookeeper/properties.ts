@@ -74,7 +74,8 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     (now, i) => {
       const peer = now.peer[i];
       if (peer.state !== "FOLLOWING" || peer.phase !== "BROADCAST") return vacuous;
-      // Nobody can miss a write that the leader itself has not applied.
+      // `synchronizedZxid` is the last commit that the follower got before NEWLEADER. If the leader itself
+      // has not applied that write, no client has seen it, so none can miss it here.
       if (!now.read.includes(peer.synchronizedZxid)) return vacuous;
       return now.database[i].dataTree.includes(peer.synchronizedZxid);
     },
@@ -107,6 +108,8 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
         return vacuous;
       if (leader.state !== "LEADING" || follower.state !== "FOLLOWING" || follower.leader !== i)
         return vacuous;
+      // The follower has all of the leader's data once nothing is proposed, in flight, or waiting to be
+      // applied.
       const isQuiet = leader.outstandingProposals.length === 0 && now.msgs[i][j].length === 0;
       if (!isQuiet || follower.committedRequests.length > 0) return vacuous;
       // `ZooKeeperServer.processConnectRequest` refuses a client that has seen a newer zxid than the server.
@@ -185,6 +188,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
 
 /** The numbers of the writes of the client that moves between servers, in the order of this server's log. */
 export function loggedWrites(now: Read, server: Server): readonly number[] {
+  // A zxid that belongs to no write of this client gives `[]`, which `flatMap` leaves out.
   return now.disk[server].log.flatMap(
     (zxid) => now.sessionWrites.findLast((each) => each.zxid === zxid)?.write ?? [],
   );
@@ -231,6 +235,7 @@ function serves(now: Read, server: Server): boolean {
   return (peer.state === "LEADING" || peer.state === "FOLLOWING") && peer.phase === "BROADCAST";
 }
 
+/** A deposed leader has lost its followers without noticing. It still `serves`, but does not count here. */
 function leads(now: Read, server: Server): boolean {
   const peer = now.peer[server];
   return peer.state === "LEADING" && peer.phase === "BROADCAST" && !peer.isDeposed;

@@ -46,8 +46,10 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
 
   /**
    * `FastLeaderElection.lookForLeader` and `Leader.lead`: server i leads a new epoch, and j follows it. The
-   * third server may be looking, too, and late. Differs: of two equal servers either may win, not only the
-   * one with the higher id.
+   * two are a quorum, so the third server is not asked, even if it is looking and has a more recent history.
+   * Its vote may simply have come too late.
+   *
+   * Differs: of two equal servers either may win, not only the one with the higher id.
    */
   const Elect = zookeeper.action("Elect", eachPair, (now, next, i, j) => {
     const epoch = epochToPropose(constants, now, i, j);
@@ -302,6 +304,7 @@ function start(
   disk: Disk,
   exception: string | null,
 ): void {
+  // No thread of the old process survives.
   next.orphanedRequests[server] = [];
   next.orphanedCommit[server] = null;
   next.snapshotThread[server] = null;
@@ -345,8 +348,10 @@ function endConnections(constants: Constants, now: Read, next: Draft, server: Se
 /** The leader continues without this follower if it still has a quorum. Otherwise its term ends, too. */
 function loseFollower(constants: Constants, now: Read, next: Draft, leader: Server, follower: Server): void {
   disconnect(next, leader, follower);
+  // A leader drops all followers in the step that ends its term. So the leader of a follower still leads.
   const leading = now.peer[leader] as Leading;
   const forwardingFollowers = leading.forwardingFollowers.without(follower);
+  // The 1 is the leader itself. Observers do not count.
   if (constants.isQuorum(1 + votersIn(now, forwardingFollowers).size)) {
     next.peer[leader] = {
       ...leading,

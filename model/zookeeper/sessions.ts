@@ -39,18 +39,20 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
     const connection = now.client.connection + 1;
     next.client = { ...now.client, connection };
     if (peer.state === "LEADING") {
+      // The leader keeps the record of the owner, so it has nobody to ask.
       const owner: Owner = { server: i, connection };
       next.peer[i] = { ...peer, owner, session: { ...peer.session, connection, isValid: true } };
       return;
     }
-    // `Learner.validateSession` writes to the leader at once, past the requests that wait in the follower.
+    // `Learner.validateSession` writes to the leader at once. So REVALIDATE overtakes the writes that still
+    // wait in this follower.
     next.peer[i] = { ...peer, session: { ...peer.session, connection, isValid: false } };
     send(next, i, peer.leader, [{ type: "REVALIDATE", zxid: 0, connection }]);
   });
 
   /**
-   * `Leader.revalidateSession`: leader i hands the session to its follower j, past the requests that wait in
-   * the leader.
+   * `Leader.revalidateSession`: leader i makes its follower j the session's owner. This takes effect at once,
+   * so the writes that already wait in the leader are checked against the new owner.
    */
   const RevalidateSession = zookeeper.action("RevalidateSession", eachPair, (now, next, i, j) => {
     const leader = now.peer[i];
@@ -67,6 +69,8 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
     const packet = nextPacket(now, j, i);
     if (peer.state !== "FOLLOWING" || packet?.type !== "REVALIDATE") return disabled;
     takePacket(next, j, i);
+    // With the fix, a response for an earlier connection is dropped. Without it, it validates the current
+    // one.
     if (tellsConnectionsApart(now, i) && packet.connection !== peer.session.connection) return;
     next.peer[i] = { ...peer, session: { ...peer.session, isValid: true } };
   });
@@ -75,6 +79,7 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
   const SubmitRequest = zookeeper.action("SubmitRequest", eachServer, (now, next, i) => {
     const peer = serving(now, i);
     const { connection, writes } = now.client;
+    // The client sends only on its newest connection, and only after the server has accepted that.
     if (peer?.session.isValid !== true || peer.session.connection !== connection) return disabled;
     if (writes >= bounds.transactions) return disabled;
     const requests: Session["requests"] = [
@@ -135,6 +140,7 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
       return;
     }
     if (!propose(constants, now, next, i, leader)) return disabled;
+    // `peer` is the state before the proposal, so this is the zxid that `propose` has just given out.
     next.sessionWrites = [...now.sessionWrites, { write: request.write, zxid: peer.lastProposed + 1 }];
   });
 

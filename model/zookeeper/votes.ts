@@ -19,6 +19,13 @@ import { counterOf, epochOf, type Zxid } from "./zxid.ts";
  * The model `fast-leader-election` in place of the one step in which a leader is elected. Servers exchange
  * votes until each believes in a leader, and only then connect to it. Differs: a server that starts again
  * remembers its round, and continues an election that it was in.
+ *
+ * A server has two roles here. `state[i]` is the result of its election, and `peer[i].state` is what it
+ * really does. So a server that has won, but has no follower yet, is LEADING in the first and LOOKING in the
+ * second.
+ *
+ * The other files know only the type `ZooKeeper`. The casts below are safe because these functions are used
+ * only if `bounds.rounds` is positive, and `withInitialVotes` has then added the variables.
  */
 interface WithVotes extends ZooKeeper, Fle {
   /** True from the beginning of a server's election until it has connected to others. */
@@ -50,6 +57,7 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
 
   /** `QuorumPeer.run`: server i has no leader, or could not connect to the one that it believed in. */
   const LookForLeader = withVotes.action("LookForLeader", eachServer, (now, next, i) => {
+    // The server must have no leader, and must not be voting already.
     if (now.peer[i].state !== "LOOKING" || now.state[i] === "LOOKING") return disabled;
     next.isElecting[i] = true;
     // The election reads the epoch again if the server joins a later round.
@@ -59,7 +67,7 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
   });
 
   const actions = [...lookForLeader(servers, counting), workerReceiver(servers)];
-  // Here servers leave their leader for other reasons.
+  // ZabTimeout lets a server give up its role at any time. Here faults do that, and LookForLeader follows.
   const others = actions.filter(({ name }) => name !== "ZabTimeout");
   return [LookForLeader, ...others] as unknown as readonly Action<ZooKeeper>[];
 }
@@ -67,7 +75,8 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
 /** Whether server i believes that it leads, and j, which has no leader, also believes that i leads. */
 export function isElected(now: Read, i: Server, j: Server): boolean {
   const { isElecting, peer, state, currentVote } = now as Now<WithVotes>;
-  // A looking server's vote is left from an earlier term until it has begun a new election.
+  // A server that has lost its leader keeps its old vote until it begins a new election. That vote must not
+  // count. Only a server i that already leads needs no new election.
   if (!isElecting[j] || (peer[i].state === "LOOKING" && !isElecting[i])) return false;
   return state[i] === "LEADING" && state[j] === "FOLLOWING" && currentVote[j].proposedLeader === i;
 }
@@ -89,6 +98,7 @@ export function withinRounds({ servers: { members }, bounds }: Constants, now: R
       members.every(
         (j) =>
           votes.electionMsgs[i][j].length <= 1 &&
+          // `version` counts the notifications that i has recorded from j in one round.
           votes.receiveVotes[i][j].version <= 1 &&
           votes.outOfElection[i][j].version <= 1,
       ),

@@ -83,6 +83,7 @@ function describeBroadcast(step: Step): string | undefined {
     case "Propose": {
       const leader = before.peer[i];
       const zxid = describeZxid(leader.state === "LEADING" ? leader.lastProposed + 1 : 0);
+      // A leader with a slow disk has only queued the write, and logs it in a later step.
       const logs = queued(after.peer[i]).length > 0 ? "" : "logs it, and ";
       return `a client writes ${zxid}: ${name} ${logs}proposes it`;
     }
@@ -140,6 +141,7 @@ function describeSession(step: Step): string | undefined {
       return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}, and queues it`;
     case "PrepRequestProcessor": {
       const write = `the client's write ${nextWrite(before.peer[i])}`;
+      // `transactions` counts the proposals, so it stays the same if the write is refused.
       const isRefused = after.transactions === before.transactions;
       if (isRefused) return `${name} refuses ${write}, because the session has moved`;
       const zxid = describeZxid(after.sessionWrites.at(-1)!.zxid);
@@ -194,6 +196,9 @@ function list(zxids: readonly number[]): string {
   return zxids.map(describeZxid).join(" ") || "nothing";
 }
 
+/**
+ * The packet that a step handles. Pass the state before the step, in which it is still first in its queue.
+ */
 function nextPacket(now: Read, from: Server, to: Server): string {
   return describePacket(now.msgs[from][to][0]!);
 }
@@ -212,6 +217,7 @@ function nextWrite(peer: Now<Peer>): number | undefined {
   return "session" in peer ? peer.session.requests[0]?.write : undefined;
 }
 
+/** The transactions that wait for the server's log thread, the oldest first. */
 function queued(peer: Now<Peer>): readonly number[] {
   return peer.state === "FOLLOWING" || peer.state === "LEADING" ? peer.queuedRequests : [];
 }

@@ -3,6 +3,15 @@ import { JavaException } from "./java-exception.ts";
 import { emptySnapshot, newLog, type Database, type Disk, type OpenLog, type Snapshot } from "./state.ts";
 import { describeZxid, epochOf, type Transactions, type Zxid } from "./zxid.ts";
 
+/*
+ * What a server stores. Its `Disk` has a snapshot and a log. Its `Database`, in memory, has the applied
+ * transactions (`dataTree`) and a cache of the latest ones (`committedLog`). A transaction is just its zxid,
+ * and a snapshot's *name* is the zxid in its file name.
+ *
+ * Each function mirrors a Java method, defects included. `code.fixed(id)` is true if the release has that
+ * fix.
+ */
+
 /** `ZKDatabase.loadDataBase`: the newest snapshot, and the log entries after it. */
 export function loadDataBase(constants: Constants, disk: Disk, openLog: OpenLog = newLog): Database {
   const { transactions, zxid } = disk.snapshot;
@@ -37,6 +46,7 @@ export function processTxn(database: Database, zxid: Zxid): Database {
   const { dataTree, lastProcessedZxid } = database;
   return {
     ...database,
+    // A snapshot can hold transactions beyond its name, so the replay of the log may bring one again.
     dataTree: dataTree.includes(zxid) ? dataTree : [...dataTree, zxid],
     lastProcessedZxid: Math.max(lastProcessedZxid, zxid),
   };
@@ -47,6 +57,7 @@ export function addCommittedProposal({ code, bounds }: Constants, database: Data
   const maxCommittedLog = database.committedLog.at(-1);
   if (code.fixed("ZOOKEEPER-4925") && maxCommittedLog !== undefined) {
     if (zxid <= maxCommittedLog) return database;
+    // Zxids may jump only into a later epoch.
     const leavesHole = zxid !== maxCommittedLog + 1 && epochOf(zxid) <= epochOf(maxCommittedLog);
     if (leavesHole)
       throw new JavaException(
@@ -71,7 +82,8 @@ export function append(disk: Disk, { openLog }: Database, zxid: Zxid): Disk {
  */
 export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
   const { snapshot, log } = disk;
-  // FileTxnIterator is positioned after the first transaction that is not older, even if that one is newer.
+  // The log is cut after the first transaction that is not older than the zxid. Without the fix, that one
+  // stays even if it is newer: [1:1, 2:1] truncated to 1:2 still has 2:1.
   const first = log.findIndex((each) => each >= zxid);
   if (first < 0)
     throw new JavaException(
@@ -106,6 +118,7 @@ export function takeSnapshot(
     ...disk,
     snapshot: { zxid: lastProcessedZxid, transactions: dataTree },
     olderSnapshot: isReplaced ? olderSnapshot : previous,
+    // Only a power cut can lose a snapshot. Without those, the flag stays true, which saves states.
     isSnapshotSynced: isSynced || !bounds.powerCuts,
   };
 }

@@ -40,6 +40,8 @@ export const zookeeperModel: ModelDefinition = {
   source: "apache/zookeeper, the sources of each release",
   parameters: parameterDeclarations,
   exploration: { symmetry: true },
+  // The defects that the chosen releases have, each with the parameters that fix it. A violation is blamed on
+  // those without which it does not happen.
   defects(parameters) {
     const choice = choiceOf(parameters);
     return modelledDefects
@@ -48,7 +50,9 @@ export const zookeeperModel: ModelDefinition = {
   },
   build(parameters) {
     const [code, upgradedCode] = choiceOf(parameters).codes;
+    // `parameterDeclarations` declares each field of `Bounds` under the same name.
     const constants = constantsOf(parameters as unknown as Bounds, code, upgradedCode);
+    // With rounds, servers exchange votes (votes.ts). Without them, a leader is elected in one step.
     const withRounds = constants.bounds.rounds > 0;
     if (withRounds && constants.bounds.observers > 0)
       throw new InputError("--rounds with --observers", "only servers that vote can elect by votes");
@@ -89,7 +93,7 @@ export const zookeeperModel: ModelDefinition = {
 interface CodeChoice {
   /** What the servers run, and what they are upgraded to. */
   readonly codes: readonly [Code] | readonly [Code, Code];
-  /** The ids of the defects in `--with` and in `--without`. */
+  /** The ids of the defects whose fixes are added to the release (`--with`), or taken out (`--without`). */
   readonly added: readonly string[];
   readonly removed: readonly string[];
 }
@@ -107,6 +111,7 @@ function choiceOf(parameters: Parameters): CodeChoice {
     modelledDefects.map(({ id }) => id).filter((id) => String(list).split(",").includes(shortId(id)));
   const { release, upgradeTo } = parameters;
   const addsAll = String(parameters["with"]).split(",").includes("all");
+  // `--with all` stands for every fix that the release lacks.
   const added = idsIn(addsAll ? repairs(String(release)) : parameters["with"]);
   const removed = idsIn(parameters["without"]);
   const code = codeOf(String(release), added, removed);
