@@ -148,6 +148,8 @@ export class EventScanner {
     return this.#readTrailingFields(end) ? end : notRecognised;
   }
 
+  // The `#read...` methods advance through the line. They return false if it has another form than expected.
+
   /** Reads the znode at the beginning of a value. False for other objects and lists. */
   #readKey(): boolean {
     const bytes = this.#bytes;
@@ -190,6 +192,7 @@ export class EventScanner {
     return at > from && at - from <= digitsMax;
   }
 
+  /** Tells the four types apart by their first letter, and "invoke" from "info" by the third. */
   #readType(): boolean {
     const first = this.#bytes[this.#offset];
     if (first === letterO) this.type = "ok";
@@ -225,6 +228,8 @@ export class EventScanner {
     // Each round reads one `,"name":content` that ends before `end`.
     for (;;) {
       const isText = bytes[end - 1] === quote;
+      // Anything else, such as a closing brace, ends the value or a Stat. So all trailing fields have been
+      // read.
       if (!isText && !isDigit(bytes[end - 1])) break;
       const start = isText ? this.#lastIndexOf(quote, end - 2) : this.#lastIndexOf(colon, end - 2) + 1;
       const nameEnd = start - '":'.length;
@@ -232,7 +237,7 @@ export class EventScanner {
       if (bytes[start - 1] !== colon || bytes[nameEnd] !== quote) return false;
       const nameStart = this.#lastIndexOf(quote, nameEnd - 1) + 1;
       const field = trailingField(nameEnd - nameStart, bytes[nameStart], isText);
-      // The value itself is a number or a string.
+      // The scan has reached the field "value", whose content is a number or a string.
       if (field === undefined) break;
 
       if (field === "zxid") {
@@ -258,8 +263,9 @@ export class EventScanner {
   }
 
   /**
-   * True if a Stat ends here that is not part of the value. It hides the fields in front of it. Such a Stat
-   * ends with `"numChildren":0}`, while one inside the value is followed by the value's own brace.
+   * True if the event's own field `stat` ends here. The backward scan stops at its brace and would miss the
+   * fields before it, so JSON.parse must read such a line. This Stat ends with `"numChildren":0}`, while one
+   * inside the value is followed by a second brace.
    */
   #isStat(end: number): boolean {
     const bytes = this.#bytes;

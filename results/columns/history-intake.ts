@@ -129,9 +129,12 @@ export class HistoryIntake {
     const rows = this.#count;
     const originNs = this.#originNs ?? 0;
     const spanNs = Math.max(1, this.#lastNs - originNs);
+    // The columns are copied, because the worker hands their memory to the page while this intake continues.
     const cut = Object.fromEntries(
       Object.entries(this.#columns).map(([name, column]) => [name, column.slice(0, rows)]),
     ) as unknown as ReturnType<typeof newColumns>;
+    // An open operation is drawn up to the last event. Only the copy says so, as its completion may still
+    // come.
     for (let row = 0; row < rows; row++) if (cut.end[row] === notCompleted) cut.end[row] = spanNs;
     const { functions, keys, servers, sessions } = this.#vocabulary;
     const names = {
@@ -170,6 +173,7 @@ export class HistoryIntake {
     head.time = scanned.time;
     head.process = scanned.process;
     head.type = scanned.type;
+    // The scanner reads no `f` from a watch event. The old one does no harm, because that event gets no row.
     head.f = this.#functionOf(scanned.f);
     this.#add(scanned);
     return end;
@@ -200,6 +204,8 @@ export class HistoryIntake {
     this.#events++;
     if (this.#count === this.#columns.start.length) this.#grow();
     const nextRow = this.#count;
+    // For an invocation, `check` takes the next row, which raises `#count` (see the constructor). For a
+    // completion, it returns the row of the invocation.
     const completedRow = this.#rules.check(head);
     this.#lastNs = head.time;
     const columns = this.#columns;
@@ -222,6 +228,7 @@ export class HistoryIntake {
       head.type === "ok"
         ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
         : kinds.indexOf(kindOf(head.f, head.type));
+    // If the completion names no server or session, those of the invocation stay.
     if (server !== noName) columns.server[completedRow] = server;
     if (session !== noName) columns.session[completedRow] = session;
     columns.zxid[completedRow] = zxid;

@@ -54,6 +54,7 @@ export class Names {
     return decoder.decode(this.#bytes.subarray(this.#startOf(number), this.#ends[number]));
   }
 
+  /** A copy of the used part, so that a transfer to the page leaves this table intact. */
   get data(): NameData {
     return {
       bytes: this.#bytes.slice(0, this.#startOf(this.#count)),
@@ -61,6 +62,7 @@ export class Names {
     };
   }
 
+  /** A text starts where the one before it ends. For `#count`, that is the end of all texts. */
   #startOf(number: number): number {
     return number === 0 ? 0 : this.#ends[number - 1]!;
   }
@@ -85,6 +87,7 @@ export class Names {
     this.#ends[number] = end;
     this.#hashes[number] = hash;
     this.#slots[slot] = number + 1;
+    // This comes last, because `slot` is a position in the old table.
     if (this.#count * 2 > this.#slots.length) this.#rehash();
     return number;
   }
@@ -124,6 +127,7 @@ export class NameList {
     let text = this.#texts.get(number);
     if (text === undefined) {
       const { bytes, ends } = this.#data;
+      // Text 0 has no predecessor, and starts at 0. An unknown number ends at 0, which gives an empty range.
       text = decoder.decode(bytes.subarray(ends[number - 1] ?? 0, ends[number] ?? 0));
       this.#texts.set(number, text);
     }
