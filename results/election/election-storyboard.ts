@@ -83,10 +83,14 @@ function withNamedSessions(events: readonly Event[], { session }: Finding): read
   const taken = new Set(clients.values());
   let client = 0;
   while (taken.has(programProcess(client))) client++;
+  // The made-up event comes before all others. Its index -1 cannot be one that the finding names.
   return [{ ...clientSessionDraft(client, "session", session), index: -1, time: 0 }, ...events];
 }
 
-/** The harness ends a session by taking it over and closing it. Its client does none of that. */
+/**
+ * The harness ends a session by connecting with it and closing it. These events carry the client's session,
+ * so they would look like the client's own. They are left out.
+ */
 function withoutTakeovers(events: readonly Event[]): readonly Event[] {
   const ended = new Set<unknown>();
   return events.filter(({ f, value, session }) => {
@@ -112,6 +116,7 @@ function withinElection(
   const isRootKnown = root !== undefined && kindsWithPath.includes(kind);
   return events.filter((event) => {
     const path = pathOf(event);
+    // Invocations stay, so that each remaining reply still finds its request.
     if (named.includes(event.index) || event.type === "invoke") return true;
     if (path === undefined) return event.f !== "ping";
     const ensuresParent = parents.has(path) && (event.f === "create" || event.f === "exists");
@@ -133,8 +138,8 @@ function ancestorsOfCreated(events: readonly Event[]): ReadonlySet<string> {
 const pauseNs = 5e8;
 
 /**
- * Others may hear of a deletion before its reply arrives. So that reply moves up to its request, unless it
- * was delayed.
+ * Another client may get NodeDeleted before the deleting client gets its reply, which would show the effect
+ * before its cause. So that reply moves up to the place of its request, unless it was delayed by `pauseNs`.
  */
 function inCausalOrder(events: readonly Event[]): readonly Event[] {
   const invocations = invocationsOf(events);
@@ -175,12 +180,13 @@ function joinIndexes(
   scene: ElectionScene,
 ): ReadonlyMap<string | undefined, number> {
   const joinedAt = new Map<string | undefined, number>();
-  // The latest first, so that a client's earliest anchor decides.
+  // A client may have several anchors. Its earliest is handled last, and so overwrites the others.
   for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
     const client = scene.clientOf(anchor);
     const ofClient = narrated.filter(
       (event) => event.index <= anchor.index && scene.clientOf(event) === client,
     );
+    // A client joins when it is asked to lead or to lock. If that was not recorded, its create stands in.
     const createdEvent = ofClient.findLast(({ f }) => f === "create") ?? anchor;
     const asked = ofClient.findLast(
       ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= createdEvent.index,
@@ -205,6 +211,7 @@ function selectRelevantEvents(
   const recentEvents = narrated.filter(({ index }) => index >= begin);
   if (new Set(recentEvents.map((event) => scene.clientOf(event))).size <= lanesMax) return recentEvents;
 
+  // A client without an anchor has no entry, and no event's index reaches Infinity.
   const isOfAnchorClient = (event: Event): boolean =>
     event.index >= (joinedAt.get(scene.clientOf(event)) ?? Infinity);
   const usedPaths = new Set(recentEvents.filter(isOfAnchorClient).flatMap((event) => pathOf(event) ?? []));
@@ -213,6 +220,7 @@ function selectRelevantEvents(
     (event.f === "create" || event.f === "delete") &&
     usedPaths.has(pathOf(event) ?? "");
   const owners = new Set(narrated.filter(changesUsedZnode).map(({ session }) => session));
+  // The event "session-ended" has its session in `value`; the other two have it in `session`.
   const endsOwner = ({ f, session, value }: Event): boolean =>
     ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
   return recentEvents.filter(
@@ -235,7 +243,8 @@ function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonl
 }
 
 /**
- * Plays all `events` on the scene, and makes a frame at each `chosenEvents` one. Both have the same order.
+ * Plays all `events` on the scene, and makes a frame for each of the `chosenEvents`. These must be among the
+ * `events`, in the same order.
  */
 function buildFrames(
   events: readonly Event[],

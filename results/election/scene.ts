@@ -57,9 +57,11 @@ const watchesMax = 2;
 export class ElectionScene {
   readonly znodes: Map<string, Znode> = new Map();
   readonly #clients = new Map<string, Client>();
+  /** The process "program-N" of each session. */
   readonly #owners: ReadonlyMap<string, Event["process"]>;
   readonly #endedSessions = new Set<string | undefined>();
   readonly #unansweredCreates: Event[] = [];
+  /** The highest zxid that any client has seen so far. A reply with a lower one is *late*. */
   #latestZxid = 0;
 
   constructor(events: readonly Event[]) {
@@ -139,10 +141,12 @@ export class ElectionScene {
 
   /** Learns from a reply or a watch event which znodes exist, and who owns them. */
   #changeZnodes(event: Event): void {
+    // With Infinity, an event without a zxid never counts as late.
     const { type, f, value, error, session, zxid = Infinity } = event;
     const { path, children, stat } = fieldsOf(value);
     if (typeof path !== "string") return;
     const isCreated = f === "create" && type === "ok";
+    // The reply may be recorded after the end of its session, which has already deleted an ephemeral znode.
     if (isCreated && !this.#endedSessions.has(session)) this.#add(path, event);
 
     // A late reply, or one of a server that lags, shows an earlier state: a znode that it lacks may have been
@@ -179,6 +183,7 @@ export class ElectionScene {
     const creation = creates.findLast(({ value }) =>
       requestedPaths.includes(String(fieldsOf(value)["path"])),
     );
+    // One create explains only one znode.
     if (creation !== undefined) creates.splice(creates.indexOf(creation), 1);
     this.#add(path, creation);
   }
@@ -207,6 +212,7 @@ export class ElectionScene {
   #drawClient(name: string, role: string): PicturePart {
     const { claims, waits, condition, watches, session } = this.#ensureClient(name);
     const paths = [...this.znodes.keys()];
+    // The scene need not know a parent itself. It exists if it has a child.
     const exists = (path: string): boolean =>
       paths.some((each) => each === path || parentPath(each) === path);
     const facts = [...watches]

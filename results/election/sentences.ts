@@ -18,6 +18,7 @@ const guid = /(?:_c_)?(?=[\da-f-]{16}|[\dA-Z]{16})(\w{4})[\da-fA-Z-]{11,}[-_]+/;
 
 /** A znode's name without the zeros of its number, and with the start of its GUID: "3fa2…lock-7". */
 export function shortName(path: string): string {
+  // This also accepts a bare name. Paths from a model mention a client as "<c1>".
   const name = nodeName(`/${path}`).replaceAll(/[<>]/g, "");
   // The "#" keeps the number apart from a GUID. It stays unless a non-digit precedes it: "n-7", but "c1#7".
   return name
@@ -42,8 +43,11 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
 export function narrationOf(event: Event, role: string): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
-  if (typeof process === "number") return type === "invoke" ? undefined : describeCompletion(event);
+  // Numbered processes send requests to ZooKeeper. A request is told once, at its completion.
+  const isRequest = typeof process === "number";
+  if (isRequest) return type === "invoke" ? undefined : describeCompletion(event);
   if (process === watchesProcess) return { text: `receives ${f} for ${shortName(String(path))}` };
+  // The rest is what a client is asked to do, what it claims, and what happens to it.
   if (type === "invoke")
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
   if (isWaiting(f) && type === "fail") return { text: "has stopped waiting" };
@@ -51,6 +55,7 @@ export function narrationOf(event: Event, role: string): Narration | undefined {
     return { text: `is now ${role}${typeof token === "number" ? `, with token ${token}` : ""}` };
   if (f === "connect")
     return { text: resumed === true ? "reconnects with the same session" : "opens a session" };
+  // `f` comes from a file, and could be a name such as "constructor".
   return Object.hasOwn(eventsOfClients, f) ? eventsOfClients[f] : undefined;
 }
 
