@@ -141,6 +141,7 @@ export function goneSince(
   // Both forms that `placeOf` can give to a failure of this job.
   const possiblePlaces = (job: PlannedJob): readonly string[] => [describeTopic(job), job.topic.where];
   const planned = new Set(jobs.flatMap(possiblePlaces));
+  // If one job of a place has not finished, the failure may only have been missed there.
   const leftOpen = new Set(
     jobs.filter(({ id }) => results.get(id)?.status !== "done").flatMap(possiblePlaces),
   );
@@ -188,7 +189,8 @@ export function causesOf(failures: readonly FailureGroup[]): readonly FailureCau
     return { verdict, property, groups, jobs, isNew, where: describePlaces(groups), others: [] as string[] };
   });
   const causes: typeof properties = [];
-  // New failures come first, so they cannot join old ones.
+  // A property can join only an earlier one in this order. New failures come first, so an old one cannot hide
+  // them. Then come those with more jobs, so a possible cause precedes the properties that it covers.
   for (const candidate of properties.toSorted(byUrgency)) {
     const cause = causes.find(
       ({ verdict, jobs }) =>
@@ -205,6 +207,7 @@ export function causesOf(failures: readonly FailureGroup[]): readonly FailureCau
 function describePlaces(groups: readonly FailureGroup[]): string {
   const names = [...new Set(groups.map(({ run }) => run?.workload))];
   const ensembles = [...new Set(groups.map(({ run }) => run?.ensemble))];
+  // Each group is a different pair of workload and ensemble. So if the numbers match, every pair has failed.
   const isProduct = !ensembles.includes(undefined) && names.length * ensembles.length === groups.length;
   return isProduct
     ? `${names.join(", ")} on ${ensembles.join(", ")}`

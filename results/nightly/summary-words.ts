@@ -38,8 +38,10 @@ export function failsNightlyRun(
   return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
 }
 
+/** The counts of the jobs, and what has changed since the previous nightly run. */
 export function headline(summary: NightlySummary): string {
   const { failures, comparedWith, gone } = summary;
+  // A known defect that is only reported does not count as a new failure.
   const fresh = failures.filter(({ isNew, verdict }) => isNew && failsNightlyRun(verdict, summary)).length;
   const news =
     comparedWith === null || fresh + gone.length === 0
@@ -48,7 +50,7 @@ export function headline(summary: NightlySummary): string {
   return `${countsOf(summary)}${news}.`;
 }
 
-/** The reason why a nightly run did not run all of its jobs; "" if it did. */
+/** Why a nightly run did not run all of its jobs, with a space before it for appending; "" if it ran all. */
 export function endingSentence({ ending, jobs }: NightlySummary): string {
   const left = jobs.filter(({ status }) => status === "not run").length;
   const jobsLeft = `${left} ${left === 1 ? "job was" : "jobs were"} not run`;
@@ -64,7 +66,7 @@ export function endingSentence({ ending, jobs }: NightlySummary): string {
   }
 }
 
-/** What a nightly run has not covered, whether or not its plan asks for it. */
+/** What the plan has but no nightly run has exercised yet, and then what the plan does not contain. */
 export function notCovered({ never, unplanned }: NightlyCoverage): readonly string[] {
   return [...never, ...unplanned];
 }
