@@ -20,9 +20,11 @@ export function StatePicture({
   readonly marked: readonly string[];
 }): ComponentChild {
   const items = picture.flatMap(({ rows = [] }) => rows.flatMap(({ items }) => items));
+  // Only transactions have a state, such as "committed". Other items, such as znodes, get no column.
   const transactions = items.filter(({ state }) => state !== undefined);
   const columns = [...new Set(transactions.map(({ text }) => text))].toSorted(byNumbers);
   const used = states.filter((state) => transactions.some((item) => item.state === state));
+  // `marked` mixes the names of parts, such as "s1", with the texts of items, such as "2:1".
   const markedItems = marked.filter((text) => !picture.some(({ name }) => name === text));
   const longest = Math.max(3, ...columns.map(({ length }) => length));
   return (
@@ -31,6 +33,7 @@ export function StatePicture({
         <Part
           key={part.name}
           part={part}
+          // Without an earlier picture, a part is compared with itself, so nothing in it is new.
           old={before === undefined ? part : before.find(({ name }) => name === part.name)}
           isMarked={marked.includes(part.name)}
           marked={markedItems}
@@ -170,6 +173,7 @@ function inColumns(
   items: readonly PictureItem[],
   columns: readonly string[],
 ): readonly (PictureItem | undefined)[] {
+  // Lost transactions are listed after the others, so they must not count in the test of the order.
   const presentItems = items.filter(({ state }) => state !== "lost");
   const columnIndexes = presentItems.map(({ text }) => columns.indexOf(text));
   const areTransactions = !columnIndexes.includes(-1);

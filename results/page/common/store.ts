@@ -63,6 +63,7 @@ function withReaders(
     hrefOf: hrefOfEntry,
     follow: () => () => {},
     followConnection: () => () => {},
+    // `parts` overrides the four defaults above.
     ...parts,
     text: async (id, path) => (await read(id, path)).text(),
     json: async <T>(id: string, path: string) => {
@@ -107,12 +108,14 @@ function remoteStore(isServed: boolean): Store {
     listing: async (id) => (await get(addresses.listing(id), id, fresh)).json() as Promise<Listing>,
     url: async (id, path) => new URL(addresses.file(id, path), document.baseURI).href,
     async tail(id, path, from) {
-      // Request the last known byte too, because an empty range is an error.
-      const known = Math.max(0, from - 1);
-      const headers = { range: `bytes=${known}-` };
+      // If the file has not grown, a range from its end gets status 416. So this starts one byte earlier.
+      const rangeStart = Math.max(0, from - 1);
+      const headers = { range: `bytes=${rangeStart}-` };
       const response = await get(addresses.file(id, path), path, { ...fresh, headers });
       const bytes = new Uint8Array(await response.arrayBuffer());
-      return bytes.subarray(response.status === 206 ? from - known : from);
+      // A server that ignores ranges sends the whole file.
+      const isPartial = response.status === 206;
+      return bytes.subarray(isPartial ? from - rangeStart : from);
     },
     ...(isServed ? { follow: followServer, followConnection } : {}),
   });
@@ -121,7 +124,9 @@ function remoteStore(isServed: boolean): Store {
 /** The self-contained file of each kind of entry. */
 const pageFile = { run: "report.html", exploration: "report.html", nightly: "summary.html" } as const;
 
+/** The store of a self-contained page, which carries its files gzipped and in Base64. */
 function inlinedStore({ index, listings, files }: InlinedData): Store {
+  // The map keeps promises, so two requests at the same time unpack a file only once.
   const urls = new Map<string, Promise<string>>();
   const [own] = index.entries;
   const url = (id: string, path: string): Promise<string> => {
@@ -171,6 +176,10 @@ async function unpack(packed: string | undefined, name: string): Promise<Respons
   return new Response(new Blob([fromBase64(packed)]).stream().pipeThrough(new DecompressionStream("gzip")));
 }
 
-/** Browsers since 2025 do this themselves, many times faster. */
-const { fromBase64 = (text: string) => Uint8Array.from(atob(text), (character) => character.charCodeAt(0)) } =
-  Uint8Array as { fromBase64?: (text: string) => Uint8Array<ArrayBuffer> };
+/** Browsers since 2025 have this function, which is many times faster than the one below. */
+const nativeFromBase64 = (Uint8Array as { fromBase64?: typeof fromBase64 }).fromBase64;
+
+function fromBase64(text: string): Uint8Array<ArrayBuffer> {
+  if (nativeFromBase64 !== undefined) return nativeFromBase64(text);
+  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+}

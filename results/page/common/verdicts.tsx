@@ -19,11 +19,13 @@ const alikeMin = 3;
  * untested properties share one line at the end.
  */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
+  // Each group has a `root` verdict, and the violations that have the same cause (`caused`).
   const { groups, untested } = groupByCause(verdicts);
   const roots = groups.map(({ root }) => root);
   const inconclusive = roots.filter(({ verdict }) => verdict === "unknown");
   const reason = inconclusive[0]?.detail ?? "";
   const areAlike = inconclusive.length >= alikeMin && inconclusive.every(({ detail }) => detail === reason);
+  // All verdicts share this function. It describes an issue in full only the first time, and later names it.
   const describe = describeEachOnce();
   return (
     <section id="verdicts">
@@ -87,6 +89,7 @@ function VerdictDetails({
   readonly describe: Describe;
 }): ComponentChild {
   const { name, violation, issues = [], resembles = [], findings = [], messages = [], evidence } = verdict;
+  // Opens the first tab, and clears the selection and the zoom, so that this violation comes into view.
   const show = (): void => {
     setParameters(
       {
@@ -158,7 +161,7 @@ function Findings({ findings }: { readonly findings: NonNullable<Verdict["findin
   );
 }
 
-/** Counts that are usually 0. */
+/** Counts that are usually 0, and are shown only if they are not. */
 const usuallyNone: ReadonlySet<string> = new Set(["violations", "violated", "undecided", "failed"]);
 /** Counts that the verdict's sentence already contains. */
 const inSentence: ReadonlySet<string> = new Set(["checked", "planned", "applied"]);

@@ -27,6 +27,7 @@ export function Exploration({ path, parameters }: ViewProps): ComponentChild {
     <EntryPage id={path}>
       {(listing) => {
         const has = (file: string): boolean => listing.files.some(({ path }) => path === file);
+        // Until the result has been written, the page shows the progress.
         return has("exploration.json") && listing.entry.state !== "unreadable" ? (
           <Loaded listing={listing} parameters={parameters} />
         ) : (
@@ -68,6 +69,7 @@ function Details(props: DetailsProps): ComponentChild {
   const shownPath = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
   const otherPaths = paths.filter((path) => path !== shownPath);
   const alternatives = useAlternatives(entry.id, otherPaths);
+  // `Tabs` leaves out each entry that is false, and opens the first of the others.
   const verdicts = result.verdicts.length > 0 && {
     name: "verdicts",
     title: "Verdicts",
@@ -252,7 +254,9 @@ function useAlternatives(id: string, ownPaths: readonly ShownPath[]): readonly A
   return [...own, ...stored];
 }
 
+/** Tells from the index alone whether an entry has a path, so that its files need not be loaded. */
 function hasPath({ kind, outcome, state }: Entry): boolean {
+  // The search for a witness checks no property, so it ends without an outcome.
   const showsWitness = outcome === null && state === "ended";
   return kind === "exploration" && (outcome === "violated" || showsWitness);
 }
@@ -273,6 +277,7 @@ function CompareTab({
 }): ComponentChild {
   const chosen = parameters.get("with") ?? alternatives[0]!.key;
   const loaded = useLoaded(
+    // The address may name an exploration that is not in the list, or not yet. Then `chosen` is its id.
     () => alternatives.find(({ key }) => key === chosen)?.load() ?? loadPath(chosen),
     [chosen],
   );

@@ -44,9 +44,11 @@ interface ByHandProps {
   readonly parameters: URLSearchParams;
 }
 
+/** `walk` is the path that the address asks for. `walked` is what the model has computed for it. */
 function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
   const requestedStep = parameters.get("step");
   const at = requestedStep === null ? walk.steps.length : Number(requestedStep);
+  // Each render parses a new `walk` object from the address, so only its JSON shows whether it has changed.
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   // The reader's display settings persist when the path changes.
   const settings = Object.fromEntries(
@@ -264,6 +266,8 @@ function InitialStateChoice({
         min="1"
         max={initials}
         value={walk.initial + 1}
+        // The reader counts initial states from 1, and the address from 0. The old steps need not be possible
+        // from another initial state, so they are dropped.
         onChange={(event) => {
           const initial = Number(event.currentTarget.value) - 1;
           setParameters({
@@ -288,6 +292,7 @@ function useAbandonedPaths(walk: ChosenPath): readonly ChosenPath[] {
   useEffect(() => {
     const before = last.current;
     last.current = walk;
+    // A path that was only extended is not lost.
     const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
     if (isPrefix) return;
     setAbandonedPaths((abandoned) => {

@@ -20,6 +20,8 @@ export function Causes({
   readonly listing: Listing;
 }): ComponentChild {
   const causes = causesOf(failures);
+  // The other causes are known defects that are only reported. A nightly run in progress has no summary yet,
+  // so every cause counts as failing.
   const failing = causes.filter(({ verdict }) => failsNightlyRun(verdict, summary ?? {})).length;
   return (
     <section id="causes">
@@ -64,6 +66,8 @@ interface CauseProps {
 function CauseEntry(props: CauseProps): ComponentChild {
   const { listing, cause } = props;
   const { groups, jobs, where, others } = cause;
+  // A cause has at least one group: its failures in one place. The first one speaks for all. `baseline` says
+  // what a stock release did, and `shrunk` is the command of a smaller run that fails in the same way.
   const { verdict, summary, meaning, baseline, shrunk } = groups[0]!;
   const command = shrunk ?? jobs[0]?.command ?? "";
   return (
@@ -110,6 +114,7 @@ function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: Caus
   const [first] = jobs;
   const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
 
+  // Without an earlier nightly run every failure is new, so the badge "new" would say nothing.
   return (
     <div class="failure-head">
       <Badge outcome={verdict} />

@@ -14,6 +14,7 @@ export function Jobs({
   readonly jobs: readonly ShownJob[];
   readonly listing: Listing;
 }): ComponentChild {
+  // `byWeight` lists the outcomes from the worst. Jobs that still wait have no result, and come last.
   const rank = ({ state, result }: ShownJob): number => {
     if (state === "running") return -1;
     return result === null ? byWeight.length : byWeight.indexOf(result.verdict);
@@ -47,6 +48,7 @@ export function Jobs({
 
 function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listing }): ComponentChild {
   const { id, topic, state, result } = job;
+  // A status other than "done" says why a job has no verdict. A job without a result has nothing to explain.
   const { status = "done", detail = "" } = result ?? {};
   const statusText = detail === "" || detail === status ? status : `${status}: ${detail}`;
   return (
@@ -85,7 +87,8 @@ export function JobLinks({
   readonly job: { readonly id: string; readonly directory: string | null; readonly isDone: boolean };
   readonly listing: Listing;
 }): ComponentChild {
-  // While a job is running, only its folder is known.
+  // `inner` has the runs within this nightly run. A running job has no `directory` yet, so its run is found
+  // below the job's folder. A finished job whose directory is missing has had it deleted.
   const run = inner.find((each) =>
     directory === null
       ? each.id.startsWith(`${entry.id}/runs/${id}/`)

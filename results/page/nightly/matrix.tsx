@@ -23,6 +23,7 @@ export function Matrices({
 }: {
   readonly nightlyRun: ShownNightlyRun;
   readonly listing: Listing;
+  /** The key of the cell whose jobs are listed below its table. */
   readonly chosen: string | null;
 }): ComponentChild {
   return matricesOf(jobs, earlier).map((matrix) => {
@@ -91,6 +92,7 @@ function Table({
         <tbody>
           {rows.map(({ name, faults, cells }, row) => (
             <tr key={`${name} ${faults}`}>
+              {/* A workload has a row for each set of faults. Only the first shows its name. */}
               <th scope="row">{rows[row - 1]?.name === name ? "" : name}</th>
               {hasFaults ? <td class="faults">{faults}</td> : null}
               {cells.map((cell, column) => (
@@ -113,6 +115,10 @@ const cellWords: { readonly [outcome in Outcome]: string } = {
   unknown: "unknown",
 };
 
+/**
+ * "violated in 1 of 3": the worst outcome, and how many of the jobs that ran have it. "…" says more will
+ * come.
+ */
 function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen: boolean }): ComponentChild {
   const { key, jobs, outcome, history } = cell;
   const ran = jobs.flatMap(({ result }) => (result === null || result.status === "not run" ? [] : result));
@@ -168,6 +174,7 @@ function History({ history }: { readonly history: Cell["history"] }): ComponentC
             key={nightlyRun.id}
             class={outcome}
             x={x * barPitch}
+            // SVG counts y from the top. The tallest bar fills the height, and all stand on the bottom edge.
             y={heights.violated - heights[outcome]}
             width={barPitch - 1}
             height={heights[outcome]}

@@ -34,6 +34,8 @@ export function Controls({ view, grouping, filter, search }: ControlsProps): Com
   const { history, window, selected, focus } = view;
   const isFiltered = grouping !== "process" || Object.keys(filter).length > 0;
   const [showsFilters, setShowsFilters] = useState(isFiltered);
+  // A filter in the address opens the panel. Clearing the last filter does not close it under the reader's
+  // hand.
   useEffect(() => setShowsFilters((was) => was || isFiltered), [isFiltered]);
   return (
     <div class="controls">
@@ -138,6 +140,7 @@ function Choice({
 }): ComponentChild {
   const offered = useMemo(() => mostFrequent(names, column), [names]);
   const chosen = filter[name];
+  // The address may name a value that is too rare to be offered. The list must still show it.
   const all = chosen === undefined || offered.includes(chosen) ? offered : [chosen, ...offered];
   return (
     <select
@@ -156,6 +159,7 @@ function Choice({
   );
 }
 
+/** The most frequent names, in alphabetical order. `column` has each operation's number in `names`. */
 function mostFrequent(names: NameList, column: Int32Array): readonly string[] {
   const counts = new Float64Array(names.length);
   for (const number of column) counts[number]!++;
@@ -182,6 +186,7 @@ function SearchBox({
   /** Wraps around at the ends of the history. */
   const selectMatch = (direction: "next" | "previous"): void => {
     if (rows === undefined || rows.length === 0) return;
+    // `rows` ascend. Without a selection, `selected` is -1, so the next match is the first.
     const next = rows.find((row) => row > selected) ?? rows[0]!;
     const previous = rows.findLast((row) => row < selected) ?? rows.at(-1)!;
     selectOperation(history, direction === "next" ? next : previous);
@@ -189,6 +194,7 @@ function SearchBox({
   const submit = (event: Event): void => {
     event.preventDefault();
     const wanted = input.current?.value ?? "";
+    // Submitting the same text again steps through its matches.
     if (wanted === text) selectMatch("next");
     else setParameters({ find: wanted || undefined });
   };

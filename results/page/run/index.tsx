@@ -46,6 +46,7 @@ export function Run({ path, parameters }: ViewProps): ComponentChild {
 
 function Loaded({ listing, parameters }: Props): ComponentChild {
   const { id, state } = listing.entry;
+  // With the third argument, the facts are loaded again whenever the entry's files change.
   const facts = useLoaded(() => readFacts(id), [id], id);
   return (
     <>
@@ -78,10 +79,10 @@ function WithOperations(props: ContentProps): ComponentChild {
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
   const finding = electionFindingOf(verdict, verdicts);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
-  // Assumed until the history has been read.
+  // While the history is still being read, it is assumed to have operations, as nearly all do.
   const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
-
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
+  // This tab is shown only with a finding, which comes from a verdict. So both are defined here.
   const counterexample = (): ComponentChild => (
     <WithHistory opened={opened}>
       {(history) => (
@@ -139,6 +140,7 @@ function TimelineTab({ listing, parameters, facts, files, opened, logs }: Timeli
   const { id, state } = listing.entry;
   const { verdicts } = facts;
   const { manifest } = files;
+  // If the evidence is in the servers' transaction logs, a brief picture of those comes before the timeline.
   const isOnDisks = diskViolationsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
   return (
     <>
@@ -213,6 +215,7 @@ function filesTab(listing: Listing, facts: Facts): Tab {
   };
 }
 
+/** A real manifest has no field `notes`. */
 function isCheckedFile(facts: Facts): facts is CheckedFile {
   return "notes" in facts;
 }

@@ -44,7 +44,10 @@ export function WithHistory({
   }
 }
 
-/** A run's operations on a time axis. Beside them are the selected operation, the violation and `tested`. */
+/**
+ * A run's operations on a time axis. Beside them are the selected operation, the violation, and `tested`,
+ * which is the caller's summary of what the run has tested.
+ */
 export function RunHistory({
   tested,
   ...run
@@ -56,7 +59,9 @@ export function RunHistory({
   } = run;
   const { read } = history;
   const view = useTimelineView(run);
+  // `marked` has the violation's operations, `focus` its time, and `shades` the periods of the faults.
   const { verdict, clients, servers, marked, focus, selected, shades, window } = view;
+  // The manifest's count is final only when the run is complete.
   const operations = manifest?.status === "complete" ? manifest.operations : history.operations.count;
 
   return (
@@ -94,6 +99,7 @@ export function RunHistory({
             history={history}
             numbers={marked}
             faults={shades.filter(({ from }) => focus !== undefined && from <= focus.timeNs)}
+            // The page's headline already quotes the worst verdict.
             isHeadline={verdict === fromTheWorst(verdicts)[0]}
           />
         )}
@@ -119,6 +125,7 @@ function MomentPanes({
   view,
 }: RunProps & { readonly view: TimelineView }): ComponentChild {
   const { moment, focus } = view;
+  // Each tab is false if it has nothing to show. `Tabs` opens the first one that is not.
   const logs = serverLogFiles(files).length > 0 && {
     name: "logs",
     title: "Server logs",

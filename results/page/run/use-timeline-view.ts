@@ -53,6 +53,7 @@ export function useTimelineView(run: RunProps): RunView {
   const clients = countWorkers(files.manifest);
   const lanes = useMemo(
     () => arrangeLanes(history, grouping, filter, clients),
+    // `filter` is a new object in each render, so its fields are listed instead.
     [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
   const search = useFound(history, parameters.get("find") ?? "");
@@ -87,6 +88,7 @@ export function useTimelineView(run: RunProps): RunView {
 
 function useBands({ history, verdicts, files }: RunProps, servers: Servers): readonly Band[] {
   const { read } = history;
+  // An application does not record when it leads, so the worker infers these claims from its requests.
   const implied = useLoaded(async () => {
     const application = applicationIn(verdicts);
     return application && history.file.claims(application);
@@ -125,6 +127,7 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
   // The last period that this hook wrote or applied. Without it, each write would move the window again.
   const written = useRef<string | undefined>(undefined);
   const inAddress = `${parameters.get("from")} ${parameters.get("to")}`;
+  // From the address, which has seconds, to the window, which has ns.
   useEffect(() => {
     if (!parameters.has("from") || inAddress === written.current) return;
     written.current = inAddress;
@@ -133,6 +136,7 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
     if (to > from) window.glideTo(from, to);
   }, [inAddress]);
 
+  // From the window to the address, once the movement has stopped.
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const write = (): void => {
@@ -168,6 +172,8 @@ function useMomentInView(
     const isOpening = !hasOpened.current;
     hasOpened.current = true;
     const isVisible = timeNs >= window.from && timeNs <= window.to;
+    // A page opens with the whole run, in which every moment is visible. It still zooms to the moment, unless
+    // the link has a period of its own.
     const staysInPlace = isOpening ? parameters.has("from") : isVisible;
     if (staysInPlace || kind === "end") return;
 

@@ -73,13 +73,14 @@ export function walk(chosenPath: ChosenPath, at: number): WalkResult {
   const model = modelOf(chosenPath);
   const { initial, steps } = follow(model, chosenPath);
   const path = pathOf(model, initial, steps);
+  // The state after `at` steps, or after the last possible one. Index -1 gives the initial state.
   const here = steps[Math.min(at, steps.length) - 1]?.state ?? initial;
   return {
     described: describePath(model, path),
     next: nextSteps(model, here).map((step) => describeNext(model, here, step)),
     initials: model.initial.length,
     impossible: chosenPath.steps.slice(steps.length),
-    // The text of the model's functions is not the same in a browser.
+    // A signature depends on the source text of the model's functions, which differs in the page's bundle.
     trace: { ...traceOf(model, null, path), signature: "" },
   };
 }
@@ -108,6 +109,7 @@ export function seek(chosenPath: ChosenPath, property: string): readonly string[
   const queue: ReachedState[] = [{ state: start }];
   for (const reachedState of queue) {
     for (const step of nextSteps(model, reachedState.state)) {
+      // This comes before the test for known states, because a step into one can still break a step property.
       if (isFound(reachedState.state, step)) return [...steps, ...stepsTo(reachedState), step].map(callOf);
       const key = stateKey(step.state);
       if (seen.has(key) || model.constraint?.(step.state as Now<unknown>) === false) continue;
@@ -196,7 +198,10 @@ function follow(
   return { initial, steps };
 }
 
-/** Each step that is possible in a state. Two parameter lists with the same text lead to the same state. */
+/**
+ * Each step that is possible in a state. An action may offer the same parameters twice. Both lead to the same
+ * state, so only one is kept.
+ */
 function nextSteps(model: Model<unknown>, state: unknown): readonly PathStep[] {
   const actions = new Map(model.actions.map((action) => [action.name, action]));
   const steps = successors(model, state).map(({ action, parameters, state }) => ({

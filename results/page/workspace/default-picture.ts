@@ -24,6 +24,7 @@ function pictureOf(state: Iterable<Entry>, isShown: (variable: string) => boolea
   const byOwner = new Map<string, Entry[]>();
   const sharedEntries: Entry[] = [];
   for (const [entry, value] of state) {
+    // A plain variable, such as "count", does not match the pattern. It keeps its name, and has no owner.
     const [, variable = entry, owner, secondIndex] = indexedEntry.exec(entry) ?? [];
     if (secondIndex !== undefined || !isShown(variable)) continue;
     if (owner === undefined) sharedEntries.push([variable, value]);
@@ -49,6 +50,8 @@ function partOf(name: string, entries: readonly Entry[]): PicturePart {
   );
   const role = name === "shared" || state === undefined ? undefined : plain(state[1]);
   const tone = tones.find(([, form]) => form.test(role ?? ""))?.[0];
+  // The entry that gave the role is not repeated. Of the others, single values become facts, and collections
+  // become rows unless they are empty.
   const otherEntries = entries.filter((entry) => role === undefined || entry !== state);
   return {
     name,
@@ -66,10 +69,12 @@ function partOf(name: string, entries: readonly Entry[]): PicturePart {
 
 /** The elements of a sequence or a set; undefined for any other value. */
 function elementsOf(value: EncodedValue): readonly EncodedValue[] | undefined {
+  // A sequence is encoded as an array, and a set as `{"#set": [...]}`.
   const list = (value as { readonly "#set"?: unknown } | null)?.["#set"] ?? value;
   return Array.isArray(list) ? (list as readonly EncodedValue[]) : undefined;
 }
 
+/** A value without a record's outer brackets and without TLA+'s notation: "term 1, value v1". */
 function plain(value: EncodedValue): string {
   return withoutNotation(showValue(value).replace(/^\[(.*)\]$/s, "$1"));
 }

@@ -62,13 +62,16 @@ export function Diagram(props: DiagramProps): ComponentChild {
 /** Computes the position of everything in the diagram. */
 function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, tops } }: DiagramProps) {
   const pictures = frames.map(({ picture }) => picture);
+  // Frame 0 is the initial state, and frame n follows step n. So `steps` and `events` have step n at n - 1.
   const steps = frames.slice(1);
   const laneWidth = width / Math.max(1, lanes.length);
   const height = tops.at(-1) ?? 0;
   const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
+  // Remarks and gaps have rows too, so a step's number is not the index of its row.
   const middles = new Map(
     rows.flatMap((row, index) => ("step" in row ? [[row.step, (tops[index]! + tops[index + 1]!) / 2]] : [])),
   );
+  // The step after the last one has no row. It lies at the bottom edge, where the lanes end.
   const y = (wanted: number): number => middles.get(wanted) ?? height;
 
   const partAt = (at: number, lane: string): PicturePart | undefined =>
@@ -119,6 +122,9 @@ const arrowhead = (
   </defs>
 );
 
+/**
+ * Each lane is one line for each frame, from its step to the next, so that its colour can follow its role.
+ */
 function Lanes({ board: { lanes, frames }, layout: { x, y, partAt }, step }: LayerProps): ComponentChild {
   return lanes.flatMap((lane) =>
     frames.map((_, index) => (
@@ -258,6 +264,7 @@ function bundleArrows(arrows: readonly MessageArrow[]): readonly Bundle[] {
 
 /**
  * A message that is lost or still in flight ends on its way. One that arrives ends before the event's dot.
+ * `sent` and `taken` are steps; `taken` is null if the message is still in flight at the end.
  */
 function segmentOf(
   { from, to, sent, taken, lost }: MessageArrow,
@@ -271,6 +278,7 @@ function segmentOf(
   const dy = (taken === null ? Math.min(height, y1 + inFlightDrop) : y(taken)) - y1;
   const ending = lost ? "lost" : "received";
   const kind = taken === null ? "waiting" : ending;
+  // The minimum keeps a very short arrow from pointing backwards, and avoids a division by 0.
   const length = Math.max(dotGap, Math.hypot(dx, dy));
   const part = kind === "received" ? 1 - dotGap / length : drawnShares[kind];
   const drop = taken === sent ? replyDrop : 0;

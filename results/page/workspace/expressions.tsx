@@ -28,7 +28,8 @@ export function Expression({
   readonly text: string;
   readonly choose: (step: number) => void;
 }): ComponentChild {
-  const [typed, type] = useState(text);
+  // `typed` is what the field shows. It becomes `text`, and is evaluated, only when the form is submitted.
+  const [typed, setTyped] = useState(text);
   const values = useMemo(() => (text === "" ? [] : valuesOf(shown, text)), [shown, text]);
   const example = exampleFor(shown);
   return (
@@ -47,7 +48,7 @@ export function Expression({
           placeholder={example}
           spellcheck={false}
           autocomplete="off"
-          onInput={(event) => type(event.currentTarget.value)}
+          onInput={(event) => setTyped(event.currentTarget.value)}
         />
       </label>
       <button type="submit">Evaluate</button>
@@ -83,6 +84,7 @@ function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly string
   } catch (error) {
     return [`This is not an expression: ${messageOf(error)}`];
   }
+  // Besides `now`, an expression may name servers and clients, as in `now.role[s1]`. The lane "" is nobody's.
   const names = identitiesIn([path.initial, ...path.steps.flatMap(({ parameters }) => parameters)]);
   for (const lane of spaceTime.lanes) if (lane !== "") names.add(lane);
   const identities = [...names].map((name) => [name, decodeValue({ "#id": name })] as const);
@@ -99,6 +101,7 @@ function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly string
 /** The names of the identities that values contain: "s1". */
 function identitiesIn(values: readonly EncodedValue[]): Set<string> {
   const names = new Set<string>();
+  // An identity is encoded as `{"#id": "s1"}`. `stringify` serves only to visit every nested field.
   JSON.stringify(values, (key, value: unknown) => {
     if (key === "#id") names.add(String(value));
     return value;

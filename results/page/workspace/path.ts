@@ -27,8 +27,8 @@ export type DiagramRow =
  * - A path with a `loop` violates liveness. Its last steps repeat forever.
  * - A path with a `trap` reaches a state from which a goal is unreachable. Its last steps show why.
  *
- * A `departure` is the first step in which a seeded defect differs from the correct model. It has the tone of
- * a loop, which is that of any remark that is not the violation itself.
+ * A `departure` is the first step in which a seeded defect differs from the correct model. Its remark borrows
+ * the tone "loop", because it is not the violation itself.
  */
 export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
   const { steps, length, trap, loop, kind } = path;
@@ -36,7 +36,8 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
   for (let step = 0; step <= steps.length; step++) {
     rows.push({ step });
     if (details?.departure?.step === step) rows.push({ remark: details.departure.sentence, tone: "loop" });
-    // `length` counts the states up to the violation. A trap has more steps after those.
+    // `length` counts the states up to the violation, including the initial one. So the violation is at step
+    // `length - 1`. A path with a trap has more steps after that.
     if (trap !== undefined && step === length - 1 && step < steps.length) {
       rows.push({ remark: "From here on, the goal is unreachable. The next steps show why.", tone: "bad" });
     }
@@ -44,6 +45,7 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
       rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
     }
   }
+  // The closing remark. A plain walk that found nothing has none.
   if (trap !== undefined) rows.push({ remark: ends[trap], tone: "bad" });
   else if (loop !== undefined) {
     rows.push({ remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" });
@@ -78,7 +80,7 @@ export function entriesOf(state: EncodedValue): ReadonlyMap<string, EncodedValue
   return entries;
 }
 
-/** The encoding of a table. A JavaScript Map has the same, and also a class. */
+/** A table is encoded with "#map". So is a JavaScript Map, but that also has a "#class", and is not split. */
 interface EncodedTable {
   readonly "#map"?: readonly (readonly [key: EncodedValue, entry: EncodedValue])[];
   readonly "#class"?: string;

@@ -5,6 +5,11 @@ import { Data } from "../common/text.tsx";
 import { entriesOf, stateAt, variableOf, type ShownPath } from "./path.ts";
 import { ValueView } from "./value.tsx";
 
+/*
+ * Shows a model's variables. A variable such as `role` has one *entry* for each server: "role[s1]". A *lane*
+ * is such a server or client. Step 0 is the initial state, so step n is `path.steps[n - 1]`.
+ */
+
 /** What a step changed, in its smallest parts. */
 export function Changes({
   shown: { path },
@@ -52,8 +57,10 @@ export function StateTable({
   );
   const changed = new Set(path.steps[step - 1]?.changes.map(({ entry }) => entry));
   const lanes = spaceTime.lanes.filter((lane) => entries.some(([entry]) => entry.endsWith(`[${lane}]`)));
+  // "role[s1]" belongs to s1. A channel such as "msgs[s2][s1]" belongs to no single lane.
   const ofLane = (entry: string): boolean => lanes.some((lane) => entry === `${variableOf(entry)}[${lane}]`);
-  // Empty channels and sets would hide the rest.
+  // Empty sequences (<<>>) and sets ({}) would crowd out the rest. They appear only if this step emptied
+  // them.
   const others = entries.filter(
     ([entry, value]) => !ofLane(entry) && (changed.has(entry) || !["<<>>", "{}"].includes(showValue(value))),
   );
@@ -100,6 +107,8 @@ export function VariableChoice({
   const names = Object.keys(path.initial as object);
   const toggle = (name: string): void => {
     const next = hidden.includes(name) ? hidden.filter((each) => each !== name) : [...hidden, name];
+    // An empty list stays in the address. Without the parameter, the unchanged variables would be hidden
+    // again.
     setParameters({ hide: next.join(",") });
   };
   return (
@@ -116,7 +125,7 @@ export function VariableChoice({
   );
 }
 
-/** The variables that no step of the path changes. */
+/** The variables that are hidden by default: those that no step changes. A path without steps hides none. */
 export function unchangedVariables({ path }: ShownPath): readonly string[] {
   if (path.steps.length === 0) return [];
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));

@@ -27,6 +27,7 @@ interface StepsProps {
 export function Steps({ board, rows, step, chooseRow, head }: StepsProps): ComponentChild {
   const { lanes, frames, marked } = board;
   const pictures = frames.map(({ picture }) => picture);
+  // `marked` names what the violation is about: lanes, which are its culprits, and items such as zxids.
   const markedItems = marked.filter((name) => !lanes.includes(name));
 
   const [list, listSize] = useSize<HTMLOListElement>();
@@ -47,6 +48,8 @@ export function Steps({ board, rows, step, chooseRow, head }: StepsProps): Compo
     if (step === frames.length - 1) scroller.scrollTop = scroller.scrollHeight;
     else line?.scrollIntoView({ block: "nearest" });
   }, [step, tops]);
+  // `tops` has each row's top, and the bottom of the last. After the rows change, it is stale for one render.
+  const isMeasured = tops.length === rows.length + 1;
 
   return (
     <div class="steps" style={{ "--lanes": Math.max(1, lanes.length), "--rows": rows.length }}>
@@ -68,9 +71,7 @@ export function Steps({ board, rows, step, chooseRow, head }: StepsProps): Compo
           ))}
         </ol>
         <div class="diagram" ref={diagram}>
-          {tops.length === rows.length + 1 ? (
-            <Diagram board={board} rows={rows} step={step} geometry={{ width, tops }} />
-          ) : null}
+          {isMeasured ? <Diagram board={board} rows={rows} step={step} geometry={{ width, tops }} /> : null}
         </div>
       </div>
       <Legend
@@ -122,6 +123,7 @@ function Row({
   readonly marked: readonly string[];
   readonly choose: () => void;
 }): ComponentChild {
+  // When two paths are compared, an empty row keeps this one level with a step that only the other has.
   if ("isGap" in row) return <li />;
   if ("remark" in row) {
     return (

@@ -78,11 +78,13 @@ function State({
   readonly pictures: readonly Picture[];
   readonly step: number;
 }): ComponentChild {
-  const all = details?.finding?.marked ?? [];
-  const markedItems = all.filter((name) => !spaceTime.lanes.includes(name));
-  // A transaction or a znode is marked from the start. A server or a client is marked once the property is
-  // broken.
-  const marked = step >= path.length - 1 ? all : markedItems;
+  const allMarked = details?.finding?.marked ?? [];
+  const markedItems = allMarked.filter((name) => !spaceTime.lanes.includes(name));
+  // `path.length` counts the states up to the violation, including the initial one.
+  const isViolated = step >= path.length - 1;
+  // A transaction or a znode is marked from the start, but a server or a client only from the violation on.
+  const marked = isViolated ? allMarked : markedItems;
+  // `sent` and `taken` are steps. `taken` is null for a message that is still in flight at the end.
   const inFlight = spaceTime.arrows.filter(({ sent, taken }) => sent <= step && (taken ?? Infinity) > step);
   const sources = details?.steps[step - 1]?.sources ?? [];
   return (
@@ -136,6 +138,7 @@ function Step({
   readonly step: number;
   readonly hidden: readonly string[];
 }): ComponentChild {
+  // Guards are quoted from the action's source text. In the page's minified bundle, `undefined` is `void 0`.
   const guards = shown.details?.steps[step - 1]?.guards ?? [];
   return (
     <>

@@ -6,6 +6,14 @@ import type { Focus, Period } from "../timeline/time-window.ts";
 import { firstResponseTime } from "../history/zxid-times.ts";
 import { noRow } from "../../../columns/operation-table.ts";
 
+/*
+ * Places a violation on the timeline. There are two time origins: events and violations have the history's
+ * time, while operations and all results here count from the timeline's start, `originNs`.
+ */
+
+/** An operation's row in the operation table. */
+type Row = number;
+
 /** The violation that is in focus: the one that was chosen by name, or the worst. */
 export function violationInFocus(verdicts: readonly Verdict[], name: string | null): Verdict | undefined {
   const violatedVerdicts = fromTheWorst(verdicts).filter(({ violation }) => violation !== undefined);
@@ -13,8 +21,8 @@ export function violationInFocus(verdicts: readonly Verdict[], name: string | nu
 }
 
 /** The operations of a violation in the order of its events, with the numbers shown to the reader, from 1. */
-export function numbersOf(verdict: Verdict | undefined, history: History): ReadonlyMap<number, number> {
-  const numbers = new Map<number, number>();
+export function numbersOf(verdict: Verdict | undefined, history: History): ReadonlyMap<Row, number> {
+  const numbers = new Map<Row, number>();
   for (const event of verdict?.violation?.events ?? []) {
     const operation = history.rowOf(event);
     if (operation !== noRow && !numbers.has(operation)) numbers.set(operation, numbers.size + 1);
@@ -31,6 +39,8 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   const { violation, messages = [] } = verdict;
   const { operations, read } = history;
 
+  // `earliest` is the first event that cannot be explained. Without it, the last event completes the
+  // violation.
   const decisiveEvent = violation.earliest ?? violation.events.at(-1);
   if (decisiveEvent !== undefined) {
     const times = [decisiveEvent, ...violation.events].flatMap((event) => timesOf(event, history));
@@ -48,6 +58,7 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
 
   if (violation.time !== undefined) return focusAround(violation.time - read.originNs);
 
+  // A finding on a disk has no time. It is dated by the first response with its zxid or a later one.
   const zxid = diskViolationsOf(verdict)[0]?.zxid;
   if (zxid === undefined) return undefined;
   const responseTime = firstResponseTime(operations, zxid);

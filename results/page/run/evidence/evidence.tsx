@@ -16,6 +16,7 @@ interface EvidenceProps {
   readonly verdict: Verdict;
   readonly history: History;
   readonly clients: number | undefined;
+  /** The number that the timeline shows for each operation of the violation, by the operation's row. */
   readonly numbers: ReadonlyMap<number, number>;
   /** The faults that began before the violation. */
   readonly faults: readonly Span[];
@@ -70,7 +71,8 @@ export function Evidence(props: EvidenceProps): ComponentChild {
 function Proof({ verdict, history, clients, numbers }: EvidenceProps): ComponentChild {
   const { violation, messages = [] } = verdict;
   const { events = [], earliest } = violation ?? {};
-  // A request and its response share one entry.
+  // A request and its response have the same number, and so share one entry. An event outside of any
+  // operation, such as a claim to lead, gets a text as its key, and an entry of its own.
   const groups = Map.groupBy(events, (event) => numbers.get(history.rowOf(event)) ?? `event ${event.index}`);
 
   return (
@@ -114,7 +116,9 @@ const claimWords: ReadonlyMap<string, string> = new Map([
 ]);
 
 interface OperationProps {
+  /** A text stands for an event that is no operation. It has no bar in the timeline, and so no button. */
   readonly number: number | string;
+  /** The request, the response, or both; never empty. */
   readonly events: readonly Event[];
   readonly earliest: Event | undefined;
   readonly history: History;

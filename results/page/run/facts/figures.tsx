@@ -27,6 +27,7 @@ export function Figures({
   const { lost, checked = 0 } = lossesIn(verdicts);
   const evidence = manifest?.evidence;
   const gap = evidence?.longestOutage;
+  // If the clients were not zabcheck's own workers, their sessions are the only way to count them.
   const isTraffic = history !== undefined && countWorkers(manifest) === undefined;
   const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);
 
@@ -58,6 +59,7 @@ export function Figures({
 
 function LatencyFigure({ latencies }: { readonly latencies: Float64Array }): ComponentChild {
   if (latencies.length === 0) return null;
+  // The nearest rank: the smallest latency that at least this share of the requests does not exceed.
   const quantile = (share: number): string => lengthText(latencies[Math.ceil(share * latencies.length) - 1]!);
   return <Figure name="Latency, p99" value={quantile(0.99)}>{`median ${quantile(0.5)}`}</Figure>;
 }
@@ -82,6 +84,7 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
 
 /** Counts lost writes by the clients' reads, or by the servers' disks if the workload has no such check. */
 function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; readonly checked?: number } {
+  // A check that decided nothing must not show up as "0 lost".
   const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
   const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
     .map((check) => decided.find(({ name }) => name === check)?.counts)
@@ -120,6 +123,7 @@ function latenciesOf({
   processes,
   functions,
 }: History): Float64Array {
+  // The columns hold numbers that stand for kinds and names. These two tables are indexed by those numbers.
   const isOk = kinds.map((each) => outcomeOf(each) === "ok");
   const isNumbered = Array.from({ length: processes.length }, (_, number) =>
     /^\d+$/.test(processes.at(number)),
@@ -134,5 +138,6 @@ function latenciesOf({
     if (isOfRecipe && hasRequests) continue;
     if (isOk[kind[row]!]) latencies[filled++] = end[row]! - start[row]!;
   }
+  // Unlike an ordinary array, a typed array sorts by value.
   return latencies.subarray(0, filled).sort();
 }

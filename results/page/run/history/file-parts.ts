@@ -25,10 +25,13 @@ export class FileParts {
       const part = (await this.#whole).slice(from, from + bytesMin);
       return new Uint8Array(await part.arrayBuffer());
     }
+    // zabcheck's server accepts only ranges without an end. The loop below cancels the download when it has
+    // enough.
     const response = await fetch(this.#url, { headers: { range: `bytes=${from}-` }, cache: "no-cache" });
     if (response.status === rangeStatus.beyondTheEnd) return new Uint8Array();
     if (!response.ok) throw new Error(`The history cannot be read any more (${response.status}).`);
     if (response.status !== rangeStatus.partialContent) {
+      // The server has ignored the range. The second call reads from `#whole`, so it does not recurse again.
       this.#whole = response.blob();
       return this.read(from, bytesMin);
     }
@@ -47,6 +50,8 @@ export class FileParts {
     const lines = new Map<number, Uint8Array>();
     for (const group of groupNearby(positions)) {
       const first = group[0]!;
+      // The length of the last line is unknown, so these bytes may end within it. `#line` then reads it
+      // again.
       const bytes = await this.read(first, group.at(-1)! - first + 1);
       for (const start of group) {
         const end = bytes.indexOf(lineFeed, start - first);
@@ -61,6 +66,7 @@ export class FileParts {
       const found = await this.read(from, bytes);
       const end = found.indexOf(lineFeed);
       if (end !== -1) return found.subarray(0, end);
+      // A short read means that the file ends here, without a line feed.
       if (found.length < bytes) return found;
     }
   }

@@ -24,11 +24,13 @@ async function readMore(): Promise<void> {
   const from = intake.bytes;
   const headers = from === 0 ? {} : { range: `bytes=${from}-` };
   const response = await fetch(address, { headers, cache: "no-cache" });
+  // The file has not grown since the last read.
   if (response.status === rangeStatus.beyondTheEnd) return;
   if (response.status === 404) throw new Error("This run has no history.");
   if (!response.ok) throw new Error(`The server responds with status ${response.status}.`);
 
-  // A server without range requests sends everything again.
+  // A server without range requests sends everything again. The known bytes are skipped, over several chunks
+  // if necessary.
   let skip = response.status === rangeStatus.partialContent ? 0 : from;
   let reportedBytes = from;
   for await (const chunk of chunksOf(response)) {
@@ -65,6 +67,7 @@ async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
 /** How many events before a finding can explain it. A whole nightly run does not fit into a browser. */
 const contextMax = 200_000;
 
+/** An application does not record when it leads. This adds such *claims*, as inferred from its requests. */
 async function readWithClaims(application: ElectionOptions): Promise<readonly Event[]> {
   const events: Event[] = [];
   await forEachEvent((event) => events.push(event));
@@ -104,6 +107,7 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
       return { isOpen: true };
     case "more":
       await readMore();
+      // In a growing file, an incomplete last line is not torn: its rest is still to come.
       if (!request.isGrowing) intake.finish();
       return { history: intake.history };
     case "events":
@@ -121,6 +125,9 @@ async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
   }
 }
 
+/**
+ * Resolves when all requests so far are answered. It never rejects, as `handleAfter` reports each failure.
+ */
 let queue: Promise<void> = Promise.resolve();
 addEventListener("message", ({ data }: MessageEvent<NumberedRequest>) => {
   queue = handleAfter(queue, data);

@@ -64,6 +64,7 @@ export async function serverBand(
 ): Promise<Band | undefined> {
   const log = await readServerLines(text.split(/\r?\n/), { server, kind });
   if (log === undefined) return undefined;
+  // From the log's clock to the history's, and from there to the timeline's, which starts at `originNs`.
   const toRunTime = (timeMs: number): number => (timeMs - zeroMs) * 1e6 - originNs;
   const placed = log.events.flatMap((event): readonly TimedEvent[] =>
     event.timeMs === undefined ? [] : [{ ...event, timeNs: toRunTime(event.timeMs) }],
@@ -108,6 +109,7 @@ function spansOf(
     const state = stateAfter[kind];
     return state === undefined ? [] : [{ state, at: timeNs, epoch }];
   });
+  // A killed server logs nothing about its end, so that comes from the faults.
   const deaths = downtimes
     .filter(({ state }) => state === "down")
     .map(({ state, from }) => ({ state, at: from, epoch: undefined }));
@@ -126,7 +128,7 @@ function spanOf(state: ServerState, from: number, to: number, epoch?: number): S
   return { from, to, label, colour: `--${state}`, state, epoch };
 }
 
-const stops: { readonly [kind: string]: Downtime["state"] } = {
+const stateByFaultKind: { readonly [kind: string]: Downtime["state"] } = {
   kill: "down",
   "power-cut": "down",
   pause: "paused",
@@ -139,14 +141,16 @@ function findDowntimes(
   originNs: number,
   spanNs: number,
 ): readonly Downtime[] {
-  const stopping = new Map<number, Downtime["state"]>();
+  // Only a fault's event "apply" names its servers, and only its interval has its end. The id connects the
+  // two.
+  const stateByFaultId = new Map<number, Downtime["state"]>();
   for (const { id, fault } of faultEvents(events)) {
     if (fault === undefined) continue;
-    const state = stops[fault.kind];
-    if (state !== undefined && serversOf(fault).includes(server)) stopping.set(id, state);
+    const state = stateByFaultKind[fault.kind];
+    if (state !== undefined && serversOf(fault).includes(server)) stateByFaultId.set(id, state);
   }
   return faultIntervals(events, originNs + spanNs).flatMap(({ id, startNs, endNs }) => {
-    const state = stopping.get(id);
+    const state = stateByFaultId.get(id);
     return state === undefined ? [] : [{ state, from: startNs - originNs, to: endNs - originNs }];
   });
 }
@@ -162,6 +166,7 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
       spans.some(({ state, epoch }) => state === "leads" && epoch === span.epoch),
     );
     if (leader !== undefined && span.epoch !== undefined) return `${leader.label}, epoch ${span.epoch}`;
+    // Spans are cut off at time 0, so a message from before the run counts as sent at 0.
     const last = greetings.findLast(
       ({ to, timeNs }) => to === server && timeNs < span.to && Math.max(0, timeNs) >= span.from,
     );

@@ -75,6 +75,8 @@ function waitsIn(
     const to = operations.end[row]!;
     if (isWaiting(f)) waits.push({ process: processes.at(operations.process[row]!), f, from, to });
   }
+  // Implied events are not in the table. So they are paired here, and their times are made relative to the
+  // start.
   const since = new Map<Event["process"], number>();
   for (const { process, type, f, time } of implied.filter((event) => isWaiting(event.f))) {
     const to = time - read.originNs;
@@ -90,6 +92,7 @@ function waitsIn(
  */
 export function roleBands(history: History, implied: readonly Event[] = []): readonly Band[] {
   const { others, originNs, spanNs } = history.read;
+  // A tenure is a period in which one client claims to lead or to hold the lock.
   const tenures = tenuresIn([...others, ...implied]);
   if (tenures.length === 0) return [];
   const waits = waitsIn(history, implied);
@@ -111,12 +114,18 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
   }));
 }
 
-/** Puts spans into as few rows as possible, so that none covers another one. */
+/**
+ * Puts each span into the first row that is free, so that none covers another one. The spans must be in the
+ * order of their starts.
+ */
 function inRows(label: string, spans: readonly Span[]): readonly Band[] {
   const rows: { until: number; readonly spans: Span[] }[] = [];
   for (const span of spans) {
     let row = rows.find(({ until }) => until <= span.from);
-    if (row === undefined) rows.push((row = { until: 0, spans: [] }));
+    if (row === undefined) {
+      row = { until: 0, spans: [] };
+      rows.push(row);
+    }
     row.until = span.to;
     row.spans.push(span);
   }

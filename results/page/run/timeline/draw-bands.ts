@@ -15,7 +15,10 @@ const dotRadius = 2.5;
 
 const opacity = { span: 0.4, shade: 0.09 };
 
-/** The time axis, and below it the bands. */
+/**
+ * The time axis, and below it the bands: rows with boxes for periods and dots for moments. Their names are in
+ * the *gutter*, which is the margin on the left. `x` turns a time into a position.
+ */
 export function drawBands(sheet: Sheet, bands: readonly Band[], window: TimeWindow): void {
   const { context, width, colour } = sheet;
   const { x } = axisOf(window, width);
@@ -44,9 +47,12 @@ export function drawBands(sheet: Sheet, bands: readonly Band[], window: TimeWind
 function drawSpan({ context, width, colour }: Sheet, window: TimeWindow, span: Span, y: number): void {
   if (span.to < window.from || span.from > window.to) return;
   const { x } = axisOf(window, width);
+  // The box is cut to the visible part, so the label of a long span stays in view.
   const left = Math.max(gutterOf(width), x(span.from));
   const right = Math.min(width, x(span.to));
+  // Even the shortest span is two pixels wide.
   const box = { top: y + 1, width: Math.max(2, right - left - 1), height: bandHeight - 3 };
+  // A family of faults may have no CSS variable of its own. `colour` then returns "".
   context.fillStyle = colour(span.colour) || colour("--fault");
   context.globalAlpha = opacity.span;
   context.fillRect(left, box.top, box.width, box.height);

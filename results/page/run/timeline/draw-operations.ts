@@ -96,6 +96,7 @@ type Strip = Pick<Box, "y" | "height">;
 function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatching: CanvasPattern): void {
   const { lanes, window, searchHits, textOf } = scene;
   const { x } = axisOf(window, sheet.width);
+  // For each pixel column, the style of the most important narrow operation in it.
   const pixels = Array.from<Style | undefined>({ length: Math.ceil(sheet.width) });
   // The columns of `lanes` hold one lane after another, each in the order of time. `at` is a position in
   // them.
@@ -115,6 +116,7 @@ function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatchi
     drawBar(sheet, box, style, hatching);
     if (box.width >= labelledWidthMin) drawLabel(sheet, box, style, textOf(operation));
   }
+  // Only now is the winner of each pixel known.
   drawPixels(sheet, pixels, strip);
 }
 
@@ -158,6 +160,7 @@ function drawBar(
     // A thin line is sharp only in the middle of a pixel.
     context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
   } else if (width >= labelledWidthMin) {
+    // The bar is pale so that its label can be read. Its foot and its left edge have the full colour.
     fillBottom(height, opacity.labelled);
     fillBottom(Math.max(edgeWidth, Math.round(height * style.height * footShare)));
     context.fillRect(x, y, edgeWidth, height);
@@ -203,6 +206,7 @@ function frameOf(
   { first, top, laneHeight }: VisibleRows,
   operation: number,
 ): Box | undefined {
+  // Without a selection, the operation is `noRow`, which has no entry.
   const lane = lanes.laneOf[operation] ?? noLane;
   const y = top + (lane - first) * laneHeight;
   if (lane === noLane || y < -laneHeight || y > height) return undefined;

@@ -40,11 +40,14 @@ export function useGestures(
   window: TimeWindow,
   gestures: Gestures,
 ): void {
+  // Each render brings new callbacks. The tracker reads them through this ref, so a render does not end a
+  // drag.
   const latest = useRef(gestures);
   latest.current = gestures;
   useEffect(() => {
     const element = canvas.current;
     if (element === null) return undefined;
+    // The listeners are not passive, so that `wheel` can keep the browser from zooming the page.
     const ends = new AbortController();
     const on = <Name extends keyof HTMLElementEventMap>(
       name: Name,
@@ -84,6 +87,7 @@ class GestureTracker {
     const point = this.#locate(event);
     this.#pointers.set(event.pointerId, point);
     this.#start = { ...point, marksRange: event.shiftKey };
+    // A second finger begins a pinch at once, so lifting it is never a click.
     this.#isDragging = this.#pointers.size > 1;
     this.#canvas.setPointerCapture(event.pointerId);
   }
@@ -105,9 +109,11 @@ class GestureTracker {
       markRange?.(rangeBetween(start, point));
     } else if (secondFinger !== undefined) {
       const distance = ({ x }: CanvasPoint): number => Math.max(pinchMin, Math.abs(x - secondFinger.x));
+      // The time under the other finger stays in place. Spreading the fingers shortens the visible period.
       this.#window.zoom(distance(last) / distance(point), this.#timeAt(secondFinger.x));
     } else {
       this.#pan(last.x - point.x);
+      // The browser itself scrolls for a finger (`touch-action: pan-y`).
       if (event.pointerType !== "touch") scroll?.(last.y - point.y);
     }
   }
@@ -143,6 +149,7 @@ class GestureTracker {
 
     event.preventDefault();
     if (isZoom) this.#window.zoom(zoomPerWheelPixel ** event.deltaY, this.#timeAt(this.#locate(event).x));
+    // With Shift, a browser may report the movement on either axis.
     else this.#pan(event.deltaX || event.deltaY);
   }
 

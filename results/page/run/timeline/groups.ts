@@ -57,6 +57,7 @@ export function clientName(process: number | string, clients: number | undefined
  */
 function groupBySession({ operations, processes, sessions }: History): Groups {
   const { process, session } = operations;
+  // The groups of the sessions follow those of all processes. A group without operations gets no row.
   const labels = [
     ...Array.from({ length: processes.length }, (_, number) => clientName(processes.at(number), undefined)),
     ...Array.from({ length: sessions.length }, (_, number) => shortenSession(sessions.at(number))),
@@ -111,6 +112,7 @@ function groupByWorker(history: History, clients: number | undefined): Groups {
   const groupOfProcess = new Int32Array(history.processes.length);
   for (const [group, { processes }] of workers.entries())
     for (const process of processes) groupOfProcess[process] = group;
+  // With a recipe, each client has two groups: "c1" for the recipe's operations, and "c1 requests".
   const suffix = workers.some(isOfRecipe) ? " requests" : "";
   return {
     labels: workers.map(({ name }) => (isNumber(name) ? nameOfClient(name) + suffix : nameOfProcess(name))),
@@ -125,6 +127,7 @@ function findWorkers(history: History, clients: number | undefined): Worker[] {
     let name = history.processes.at(process);
     let worker: Worker | undefined;
     if (isNumber(name) && clients !== undefined) {
+      // The process number tells the worker. A process of no worker is the harness's own.
       name = String(workerOf(Number(name), clients) ?? "harness");
       worker = workers.find((worker) => worker.name === name);
     } else if (isNumber(name)) {
@@ -153,6 +156,7 @@ function lifetimesOf({ operations }: History): ReadonlyMap<number, { from: numbe
   return lifetimes;
 }
 
+/** Whether a process or a worker has a number as its name, which means that it sends requests. */
 function isNumber(name: string): boolean {
   return /^\d+$/.test(name);
 }

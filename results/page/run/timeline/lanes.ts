@@ -62,6 +62,7 @@ export function arrangeLanes(
 
   const laneEndsByGroup = labels.map((): number[] => []);
   const laneWithinGroup = new Int32Array(count).fill(noLane);
+  // The table is in the order of the starts, so taking the first free lane needs the fewest lanes.
   for (let operation = 0; operation < count; operation++) {
     if (!passes(operation)) continue;
     const laneEnds = laneEndsByGroup[groupOf(operation)]!;
@@ -87,6 +88,7 @@ export function arrangeLanes(
  */
 function occupyLane(laneEnds: number[], start: number, end: number): number {
   const freeLane = laneEnds.findIndex((laneEnd) => laneEnd <= start);
+  // At the limit, the last lane takes the operation although it is busy. Its end must then not move back.
   const lane = freeLane === -1 ? Math.min(laneEnds.length, lanesOfGroupMax - 1) : freeLane;
   laneEnds[lane] = Math.max(laneEnds[lane] ?? 0, end);
   return lane;
@@ -127,6 +129,7 @@ function compileFilter(
   const tests: ((row: number) => boolean)[] = [];
   const addTest = (column: Int32Array, names: NameList, wanted: string | undefined): void => {
     if (wanted === undefined) return;
+    // An unknown name gives -1, which matches no operation.
     const number = names.indexOf(wanted);
     tests.push((row) => column[row] === number);
   };
@@ -146,7 +149,9 @@ export function firstEndingFrom({ begins, end }: Lanes, lane: number, time: numb
   return begin + firstThat(begins[lane + 1]! - begin, (at) => end[begin + at]! >= time);
 }
 
-/** The position of an operation in the lanes' lists. */
+/**
+ * The position of an operation that has a lane. Operations ascend within a lane, so a binary search finds it.
+ */
 export function positionOf({ begins, operations, laneOf }: Lanes, operation: number): number {
   const lane = laneOf[operation]!;
   const begin = begins[lane]!;
@@ -160,6 +165,7 @@ export function operationAt(lanes: Lanes, lane: number, time: number, reachNs: n
     const isInLane = position >= lanes.begins[lane]! && position < lanes.begins[lane + 1]!;
     return isInLane ? Math.max(0, lanes.start[position]! - time, time - lanes.end[position]!) : Infinity;
   };
+  // Only two operations can be the nearest: the first that has not ended by then, and the one before it.
   const next = firstEndingFrom(lanes, lane, time);
   const nearest = distanceTo(next - 1) < distanceTo(next) ? next - 1 : next;
   return distanceTo(nearest) <= reachNs ? lanes.operations[nearest]! : noRow;

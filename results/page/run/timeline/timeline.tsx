@@ -54,14 +54,16 @@ export interface TimelineView {
 /** The operations of a run as bars on a time axis, with the faults above them and the whole run below. */
 export function Timeline(view: TimelineView): ComponentChild {
   const { history, lanes } = view;
+  // Scrolling and the arrival of an operation's text change no state, so this counter forces a render.
   const [, nextRound] = useReducer((round: number) => round + 1, 0);
   const redraw = (): void => nextRound(undefined);
   const texts = useMemo(() => new OperationTexts(history, redraw), [history]);
   const [tip, setTip] = useState<Tip>();
 
-  const choice = useRef<HTMLDivElement>(null);
+  // The box that shows a drag with Shift. Its style is set directly, so that a movement redraws no canvas.
+  const rangeBox = useRef<HTMLDivElement>(null);
   const markRange = (range: PixelRange | undefined): void => {
-    const { style } = choice.current!;
+    const { style } = rangeBox.current!;
     style.display = range === undefined ? "none" : "block";
     if (range === undefined) return;
     style.left = `${range.from}px`;
@@ -73,7 +75,7 @@ export function Timeline(view: TimelineView): ComponentChild {
       <BandCanvas view={view} markRange={markRange} setTip={setTip} />
       {lanes.labels.length === 0 ? <p class="none">No operation matches.</p> : null}
       <OperationCanvas view={view} markRange={markRange} setTip={setTip} texts={texts} redraw={redraw} />
-      <div class="choice" ref={choice} />
+      <div class="choice" ref={rangeBox} />
       <Overview {...view} />
       {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} />}
     </div>
@@ -137,7 +139,8 @@ function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCa
     if (x < gutterOf(width)) return noRow;
     const lane = first + Math.floor((y - top) / laneHeight);
     const { timeAt } = axisOf(window, width);
-    return operationAt(lanes, lane, timeAt(x), timeAt(reachPixels) - timeAt(0));
+    const reachNs = timeAt(reachPixels) - timeAt(0);
+    return operationAt(lanes, lane, timeAt(x), reachNs);
   };
   useGestures(canvas, window, {
     markRange,
@@ -228,6 +231,7 @@ function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: T
         lanes.laneOf[row] !== noLane && end[row]! >= window.from && start[row]! <= window.to;
       selectOperation(
         history,
+        // After the last one, this gives -1, which is `noRow`.
         index.findIndex((_, row) => row > selected && isSeen(row)),
       );
     },
@@ -243,6 +247,7 @@ type Tip = { readonly x: number; readonly y: number } & (
   | { readonly text: string }
 );
 
+/** The tooltip for a point among the bands: the messages, spans and moments near it. "" if there are none. */
 function bandText({ bands, messages, window }: TimelineView, width: number, { x, y }: CanvasPoint): string {
   const band = bands[Math.floor((y - axisHeight) / bandHeight)];
   if (y < axisHeight || band === undefined || x < gutterOf(width)) return "";

@@ -66,8 +66,10 @@ export class ObservedTree {
     if (op === "create") this.#observations.push({ ...znode, ...author, kind: "created" });
     else if (op === "setData") this.#observations.push({ ...znode, ...author, kind: "written" });
     else if (op === "getData") this.#observations.push({ ...znode, kind: "seen" });
-    else if (Array.isArray(children))
+    else if (Array.isArray(children)) {
+      // The list has been the same since the last change of the children, so it is dated by that `pzxid`.
       this.#observations.push({ kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat });
+    }
   }
 
   /** A server holds one watch for each key, so setting it again before it fires changes nothing. */
@@ -85,12 +87,14 @@ export class ObservedTree {
     for (const kind of kindsFiredBy(type)) {
       const key = keyOf(kind, String(path), session);
       const watch = this.#waiting.get(key);
+      // `#watches` has the same object, and keeps it.
       if (watch !== undefined) watch.firedAt = zxid;
       this.#waiting.delete(key);
     }
   }
 
   #endSession(session: string | undefined, zxid: Zxid): void {
+    // An end may be reported several times. The first report is the closest to it.
     if (session === undefined || this.#ends.has(session)) return;
     this.#ends.set(session, zxid);
     this.#observations.push({ kind: "ended", zxid, session });
@@ -115,6 +119,7 @@ function partsOf({
   return (operations as readonly Json[]).flatMap((operation, index) => {
     const result = (results as readonly Json[])[index];
     if (!isRecord(operation) || !isRecord(result)) return [];
+    // The result's fields win. For a sequential create, it has the path that was really created.
     return [{ op: String(operation["op"]), fields: { ...operation, ...result } }];
   });
 }

@@ -35,6 +35,7 @@ export function replayLog(text: string): ReplayedLog {
   for (const line of text.split("\n")) {
     if (line === "") continue;
     const { committed, body, ...rest } = JSON.parse(line) as Line;
+    // The lines of a real server lack this field, and all count.
     if (committed === false) continue;
     const header = { ...rest, zxid: Number(rest.zxid) };
     zxids.push(header.zxid);
@@ -47,16 +48,18 @@ export function replayLog(text: string): ReplayedLog {
 /** Applies a transaction. Returns the changes of its own znodes, and then those of their parents. */
 function apply(tree: ZnodeTree, header: TransactionHeader, body: TransactionBody): readonly Change[] {
   const parts = body.type === "multi" ? body.transactions : [body];
+  // These two need the tree before the transaction: afterwards, a closed session has no ephemerals to list.
   const touched = [...new Set(parts.flatMap((part) => pathsOf(part, tree, header.session)))];
   const existed = new Set(touched.filter((path) => tree.node(path) !== undefined));
   tree.applyWithoutResponse(header, body);
 
+  // A parent's `pzxid` moves only if a child was created or deleted, and not if one was written.
   const changedParents = [...new Set(touched.map(parentPath))].filter(
     (path) => !touched.includes(path) && tree.node(path)?.pzxid === header.zxid,
   );
   return [
     ...touched.map((path) => changeOf(tree, path, existed.has(path), header)),
-    ...changedParents.map((path) => childrenOf(tree, path, header.zxid)),
+    ...changedParents.map((path) => changeOfParent(tree, path, header.zxid)),
   ];
 }
 
@@ -65,6 +68,7 @@ function pathsOf(
   tree: ZnodeTree,
   session: string,
 ): readonly string[] {
+  // Older releases do not list the deleted ephemerals in the transaction.
   if (body.type === "closeSession") return body.paths ?? [...tree.ephemeralsOf(session)];
   return "path" in body && body.type !== "check" ? [body.path] : [];
 }
@@ -76,7 +80,7 @@ function changeOf(tree: ZnodeTree, path: string, existed: boolean, header: Trans
   return { zxid, path, kind: existed ? "written" : "created", data: node.data, stat: statOf(node), session };
 }
 
-function childrenOf(tree: ZnodeTree, path: string, zxid: Zxid): Change {
+function changeOfParent(tree: ZnodeTree, path: string, zxid: Zxid): Change {
   const node = tree.node(path)!;
   return { zxid, path, kind: "children", data: node.data, stat: statOf(node) };
 }

@@ -46,12 +46,16 @@ class KnownTree {
   takeChange(change: Change): void {
     const { kind, path, zxid } = change;
     const znode = this.#znodes.get(path);
-    // A multi can delete a znode and create it again. The watch event is then about the old znode.
+    // A deletion without a session comes from a watch event. If the znode was created at the same zxid, a
+    // multi has deleted it and created it again. The event is then about the old znode, and must not remove
+    // the new.
     const isWatchEvent = kind === "deleted" && change.session === undefined;
     if (isWatchEvent && znode?.stat.czxid === zxid) return;
     this.#record(change);
 
     const parent = this.#znodes.get(parentPath(path));
+    // A deletion may be seen several times: in its reply, and in watch events. Only the first finds the
+    // znode, so the parent counts it once.
     const changesParent = kind === "created" || (kind === "deleted" && znode !== undefined);
     if (parent === undefined || !changesParent) return;
     this.#recordChildCounts(parent.path, zxid, {
@@ -61,6 +65,7 @@ class KnownTree {
   }
 
   takeList({ path, zxid, names, stat }: Extract<TreeSighting, { kind: "listed" }>): void {
+    // A list has no data and no Stat of its children, so it can remove known znodes but cannot add any.
     const listed = new Set(names);
     for (const child of this.#children.get(path) ?? [])
       if (!listed.has(nodeName(child))) this.#record(deletion(child, zxid));
@@ -84,6 +89,7 @@ class KnownTree {
     this.changes.push(change);
     if (stat === null) this.#znodes.delete(path);
     else this.#znodes.set(path, { ...change, stat });
+    // `parentPath("/")` is "/", and the root must not become its own child.
     if (path === "/") return;
 
     const siblings = this.#children.get(parentPath(path)) ?? new Set();

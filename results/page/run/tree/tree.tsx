@@ -64,8 +64,10 @@ async function readTree(files: RunFiles, history: History, wanted: string | unde
   const source = wanted ?? sourcesOf(files)[0]!;
   if (source === responses) return observed;
   const { ends, ...log } = replayLog(await store.text(files.listing.entry.id, `servers/${source}/log.jsonl`));
+  // Plain reads do not count, because their zxid can be the start of an epoch, which is in no log.
   const lastWrite = changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
   if (wanted === undefined && (log.zxids.at(-1) ?? 0) < lastWrite) return observed;
+  // A log has no watches, so these come from the responses. But it knows exactly when their sessions ended.
   const ended = watches.map((watch) => ({ ...watch, endedAt: ends.get(watch.session) ?? watch.endedAt }));
   return { source, ...log, watches: ended };
 }
@@ -113,6 +115,7 @@ function TreeAt({
 }: TreeProps & { readonly tree: TreeHistory }): ComponentChild {
   const { changes, watches, source, zxids } = tree;
   const zxid = moment.zxid ?? zxids.at(-1)!;
+  // The zxid to compare with; NaN if the address has none.
   const since = parseZxid(parameters.get("since") ?? "");
   const isComparing = !Number.isNaN(since);
   // The first zxid of an epoch, such as 2:0, is not a transaction.
@@ -162,6 +165,7 @@ function ZxidControls({
   readonly since: number;
 }): ComponentChild {
   const isComparing = !Number.isNaN(since);
+  // The selected zxid need not be in this source. The slider then stands at the last one before it.
   const position = Math.max(0, firstThat(zxids.length, (index) => zxids[index]! > zxid) - 1);
   const selectPosition = (index: number): void =>
     selectZxid(zxids[Math.max(0, Math.min(zxids.length - 1, index))]!);

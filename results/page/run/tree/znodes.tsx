@@ -9,6 +9,9 @@ import type { ZnodeDifference, TimedWatch, ZnodeState } from "../history/changes
 /** The reader must filter to see further rows. */
 const rowsMax = 300;
 
+/** The `ephemeralOwner` of a znode that is not ephemeral. */
+const noOwner = "0x0";
+
 interface ZnodesProps {
   readonly znodes: readonly ZnodeState[];
   readonly zxid: number;
@@ -16,10 +19,12 @@ interface ZnodesProps {
   readonly selectedPath: string | undefined;
 }
 
+/** The table of the znodes just after the transaction `zxid`. */
 export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentChild {
   const [filter, setFilter] = useState("");
   const states = znodes
     .filter(({ path }) => path.includes(filter))
+    // The sort is stable, so all other znodes keep their order.
     .sort((a, b) => Number(b.path === selectedPath) - Number(a.path === selectedPath));
   return (
     <>
@@ -47,13 +52,14 @@ export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentCh
               <tr
                 key={path}
                 aria-current={path === selectedPath}
+                // This transaction wrote the znode. The class is the page's highlight for a decisive row.
                 class={stat.mzxid === zxid ? "earliest" : undefined}
               >
                 <td class="value mono">
                   <details>
                     <summary>
                       <Data text={path} />{" "}
-                      {stat.ephemeralOwner === "0x0" ? null : <span class="badge plain">ephemeral</span>}
+                      {stat.ephemeralOwner === noOwner ? null : <span class="badge plain">ephemeral</span>}
                     </summary>
                     <StatList stat={stat} />
                   </details>
@@ -92,6 +98,9 @@ function StatList({ stat }: { readonly stat: Stat }): ComponentChild {
   );
 }
 
+/**
+ * The znodes that differ between two zxids. `before` or `after` is undefined where a znode does not exist.
+ */
 export function Differences({
   differences,
 }: {
@@ -148,11 +157,13 @@ export function Sessions({
   fired,
 }: {
   readonly znodes: readonly ZnodeState[];
+  /** The watches that still wait after the selected transaction. */
   readonly watches: readonly TimedWatch[];
+  /** Those that this transaction has triggered. */
   readonly fired: readonly TimedWatch[];
 }): ComponentChild {
   const owned = Map.groupBy(
-    znodes.filter(({ stat }) => stat.ephemeralOwner !== "0x0"),
+    znodes.filter(({ stat }) => stat.ephemeralOwner !== noOwner),
     ({ stat }) => stat.ephemeralOwner,
   );
   const watched = Map.groupBy(watches, ({ session }) => session);
