@@ -33,6 +33,7 @@ export function stampOfEntry(directory: string): string | undefined {
   return names
     ?.map((name) => {
       const stat = statSync(join(directory, name), { throwIfNoEntry: false });
+      // A manifest is replaced by renaming a new file, so its inode changes even if its time and size do not.
       return stat === undefined ? "" : `${stat.mtimeMs} ${stat.size} ${stat.ino}`;
     })
     .join();
@@ -44,6 +45,8 @@ export function stampOfEntry(directory: string): string | undefined {
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
   const isNightly = existsSync(join(directory, nightlyFiles.nightlyRun));
   try {
+    // The folder may come from somebody else. Reading a pipe could block forever, and a link may lead
+    // anywhere.
     for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));
     return isNightly ? describeNightlyRun(directory, id, isAlive) : describeRun(directory, id, isAlive);
   } catch (error) {
@@ -105,7 +108,8 @@ function setupOf(manifest: Manifest): string {
 }
 
 /**
- * A reproduction that works is a success for zabcheck, but must not look like good news about the servers.
+ * A reproduction has the outcome "holds" if it shows its defect as expected. That must not look like good
+ * news about the servers, so the list shows it as a known defect.
  */
 function showsDefect({ kind, outcome, verdicts }: Manifest): boolean {
   return (
@@ -173,6 +177,7 @@ function unreadable(id: string, kind: Entry["kind"], problem: string): Entry {
 
 /** The reason why an entry cannot be read. For another format version, it says which zabcheck can read it. */
 function problemOf(kind: "run" | "nightly", head: string, error: unknown): string {
+  // The file is read again without its schema, which would reject another version before that can be named.
   let content: Json;
   try {
     refuseSpecialFiles(head);

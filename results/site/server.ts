@@ -42,6 +42,7 @@ export async function servePage(
     async close() {
       await new Promise((resolve) => {
         server.close(resolve);
+        // `close` waits for open connections, and the event streams of `follow` never end by themselves.
         server.closeAllConnections();
       });
     },
@@ -76,6 +77,7 @@ function handleRequest(
     return sendText(response, 405, "Only GET is allowed.");
 
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
+  // The path is split before it is decoded, so that "%2F" cannot add a level. `reader` refuses "..".
   const parts = path.slice(1).split("/").map(decode);
   if (parts.some((part) => part === undefined || part.includes("/")))
     return sendText(response, 400, "Not a valid address.");
@@ -126,6 +128,7 @@ function send(response: ServerResponse, type: string, text: string): void {
  * the browser shows them as text; a report may run its scripts, but without access to this server.
  */
 function sendFile(path: string, request: IncomingMessage, response: ServerResponse): void {
+  // `path` has no links left. O_NOFOLLOW refuses a file that has been replaced by a link since.
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   const { size } = fstatSync(descriptor);
   const isPage = path.endsWith(".html");
@@ -136,6 +139,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
   response.setHeader("content-type", `${isPage ? "text/html" : "text/plain"}; charset=utf-8`);
   response.setHeader("accept-ranges", "bytes");
 
+  // Any other form of range is ignored, and gets the whole file.
   const range = /^bytes=(\d{1,15})-$/.exec(request.headers.range ?? "");
   const isPart = range !== null;
   const start = isPart ? Number(range[1]) : 0;
@@ -151,7 +155,8 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
     response.end();
     return;
   }
-  // The file may grow meanwhile. Send only the announced length.
+  // The file may grow meanwhile, so only the announced length is sent. With `fd`, the stream ignores its
+  // path, and closes the descriptor at its end.
   const stream = createReadStream("", { fd: descriptor, start, end: size - 1, highWaterMark: 1 << 20 });
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());
@@ -161,6 +166,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
 /** Server-sent events: a line whenever one of these parts of the store has changed. */
 function follow(reader: StoreReader, ids: readonly string[], response: ServerResponse): void {
   response.writeHead(200, { "content-type": "text/event-stream" });
+  // Tells the browser to reconnect after one second.
   response.write("retry: 1000\n\n");
   const stamps = new Map(ids.map((id) => [id, reader.stamp(id)]));
   const compare = (): void => {

@@ -27,6 +27,7 @@ export class StoreReader {
 
   /** Everything at the top of the store, the newest first. Empty if the folder does not exist. */
   index(): StoreIndex {
+    // An entry is a run, an exploration or a nightly run. Its id is its path: "<scenario>/<name>".
     const entries = foldersIn(this.root)
       .flatMap((scenario) => foldersIn(join(this.root, scenario)).map((name) => `${scenario}/${name}`))
       .flatMap((id) => this.#entry(join(this.root, id), id) ?? []);
@@ -48,6 +49,7 @@ export class StoreReader {
           const bytes = lstatSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0;
           files.push({ path, bytes });
         } else if (item.isDirectory()) {
+          // A run within a nightly run is an entry of its own, so its files are not listed here.
           const entry = this.#entry(join(directory, path), `${id}/${path}`);
           if (entry === undefined) walk(path);
           else inner.push(entry);
@@ -80,6 +82,8 @@ export class StoreReader {
       return undefined;
     try {
       const real = realpathSync(join(this.root, path));
+      // The root may itself be a link. Without the separator, "/results-old" would count as within
+      // "/results".
       return real.startsWith(realpathSync(this.root) + sep) ? real : undefined;
     } catch {
       return undefined;
@@ -91,7 +95,7 @@ export class StoreReader {
     const stamp = stampOfEntry(directory);
     if (stamp === undefined) return undefined;
     const known = this.#cache.get(id);
-    // Whether an entry is running can change even if these files do not.
+    // "going on" and "killed" depend on whether the writer seems alive, which the stamp does not show.
     const isFinal = known !== undefined && !["going on", "killed"].includes(known.entry.state);
     if (isFinal && known.stamp === stamp) return known.entry;
     const entry = describeEntry(directory, id, this.#isAlive);
@@ -121,5 +125,6 @@ function newestFirst(entries: readonly Entry[]): readonly Entry[] {
 
 /** An entry that cannot be read is sorted by its name, which begins with the time. */
 function timeOf({ startedAt, id }: Entry): string {
+  // Without "-" and ":", a start has the form of those names: "20260101T120000".
   return startedAt === "" ? basename(id) : startedAt.replaceAll(/[-:]/g, "");
 }
