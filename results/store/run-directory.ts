@@ -101,6 +101,7 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
     const folder = join(resolve(root), fileName(this.#manifest.scenario));
     try {
       mkdirSync(folder, { recursive: true });
+      // `makeNew` reserves a free name with an empty folder, which the rename then replaces.
       const path = makeNew(folder, nameOf(this.#manifest));
       renameSync(this.#path, path);
       this.#path = path;
@@ -125,8 +126,9 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
 export function writeAtomically(path: string, content: string | Uint8Array): void {
   const draft = `${path}.${process.pid}.tmp`;
   try {
-    // A received folder may have a link with this name.
+    // A folder from somebody else may have a link with this name, and the write would follow it.
     rmSync(draft, { force: true });
+    // The content must be on the disk before the rename. Otherwise a power cut could leave an empty file.
     writeFileSync(draft, content, { flush: true });
     renameSync(draft, path);
   } catch (error) {
@@ -135,7 +137,10 @@ export function writeAtomically(path: string, content: string | Uint8Array): voi
   }
 }
 
-/** Throws InputError for a link, a pipe or a device at or below a path. It may lead anywhere, or not end. */
+/**
+ * Throws InputError for a link, a pipe or a device at or below a path. A link may lead to any file, and
+ * reading a pipe or a device may never end.
+ */
 export function refuseSpecialFiles(path: string): void {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined || found.isFile()) return;
@@ -181,6 +186,7 @@ function withCurrentNames(manifest: Manifest): Manifest {
   const options = Object.entries(manifest.spec).map(
     ([name, value]) => [name.replace(/^subject/, "program"), value] as const,
   );
+  // `workload` is repeated only for the compiler, because `fromEntries` loses the types of single keys.
   return { ...manifest, spec: { ...Object.fromEntries(options), workload: manifest.spec.workload } };
 }
 
@@ -206,6 +212,7 @@ export function readRunManifest(directory: string): RunManifest {
 export function findRun(name: string, root: string): string {
   const found = candidates(name, root).find(holdsRun);
   if (found !== undefined) {
+    // The next run moves the link "latest", so the caller gets its present target.
     const link = lstatSync(found).isSymbolicLink();
     return link ? resolve(dirname(found), readlinkSync(found)) : resolve(found);
   }
