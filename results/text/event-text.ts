@@ -5,7 +5,7 @@ import { formatZxid } from "../../model/zxid.ts";
 const briefCharactersMax = 160;
 const jsonCharactersMax = 120;
 
-/** The value of an invocation without braces and quotes. */
+/** The value of an invocation without braces and quotes: "/a data=x version=3". */
 export function brief(value: Json): string {
   if (!isRecord(value)) return cut(show(value), briefCharactersMax);
   const fields = Object.entries(value).map(([name, field]) =>
@@ -14,7 +14,10 @@ export function brief(value: Json): string {
   return cut(fields.join(" "), briefCharactersMax);
 }
 
-/** The new information in a completion's value: data and version of a znode, or all of it. */
+/**
+ * What a completion adds to its request, whose fields it repeats: a znode's data, version and children, as in
+ * "x, version 4". A value with none of these is shown whole.
+ */
 export function result(value: Json): string {
   if (!isRecord(value)) return cut(show(value), briefCharactersMax);
   const parts: string[] = [];
@@ -25,6 +28,7 @@ export function result(value: Json): string {
   return parts.length === 0 ? brief(value) : cut(parts.join(", "), briefCharactersMax);
 }
 
+/** A text has no quotes unless it is empty, and would be invisible without them. */
 function show(value: Json): string {
   return typeof value === "string" && value !== "" ? value : JSON.stringify(value);
 }
@@ -46,6 +50,7 @@ export function formatEvent(event: Event & { readonly line?: number }, isBrief: 
   const name = line === undefined ? `event ${index}` : `line ${line}`;
   const summarize = type === "ok" ? result : brief;
   const shown = isBrief ? summarize(value) : cut(JSON.stringify(value), jsonCharactersMax);
+  // "client-1" is shown as "c1". A numbered process keeps its number.
   const actor = typeof process === "string" ? nameOfProcess(process) : process;
   // In a successful response, null is a result. Elsewhere it means that there is no value.
   const action = `${actor} ${type} ${f}${value === null && type !== "ok" ? "" : ` ${shown}`}`;

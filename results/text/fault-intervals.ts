@@ -19,20 +19,21 @@ export function faultIntervals(
   events: readonly Event[],
   endNs: number = events.at(-1)?.time ?? 0,
 ): readonly FaultInterval[] {
-  const open = new Map<number, FaultInterval & { endNs: number }>();
+  const intervalsById = new Map<number, FaultInterval & { endNs: number }>();
   for (const event of faultEvents(events)) {
     const { id, family, action, time } = event;
     if (action === "apply") {
-      open.set(id, { id, family, label: faultLabel(event), startNs: time, endNs });
+      // The interval lasts until the end, unless a later event shortens it.
+      intervalsById.set(id, { id, family, label: faultLabel(event), startNs: time, endNs });
     } else if (action === "undone" || action === "failed") {
-      const fault = open.get(id);
+      const fault = intervalsById.get(id);
       if (fault !== undefined) fault.endNs = time;
     } else if (action === "skipped") {
       // The fault did not fit the state of the ensemble, so nothing was done.
-      open.delete(id);
+      intervalsById.delete(id);
     }
   }
-  return [...open.values()];
+  return [...intervalsById.values()];
 }
 
 /** A short description of a fault: its plan and, if known, the servers that it hit. */
@@ -42,6 +43,8 @@ export function faultLabel({
   fault,
   leader,
 }: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
+  // `plan` is what the schedule asked for, and `fault` what that meant at the time. A step of a written
+  // schedule is already a text, such as "kill L".
   if (typeof plan["step"] === "string") return plan["step"];
   if (family === "failpoints") {
     const server = fault === undefined ? [] : serversOf(fault).slice(0, 1);
@@ -82,5 +85,6 @@ export function lettersIn(events: readonly Event[], servers: readonly string[]):
 
 /** "kill s2" for the step "kill L". */
 export function withServerNames(step: string, letters: ReadonlyMap<string, string>): string {
+  // Only a capital that is a word of its own names a server, so the letters of "ACK" stay.
   return step.replaceAll(/(?<= )[A-Z](?= |$)/g, (letter) => letters.get(letter) ?? letter);
 }

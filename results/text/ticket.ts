@@ -8,10 +8,14 @@ import { gravest, headlineOf } from "./headline.ts";
 /** The number of a violation's events in a ticket. */
 const quotedMax = 8;
 
-/** The result of a run as plain text, for a ticket. */
+/**
+ * The result of a run as plain text, for a ticket. The worst verdict is told in full. Violations with the
+ * same cause are only named, and every other cause gets one line.
+ */
 export function ticketOf(title: string, manifest: Manifest): string {
   const { verdicts, command } = manifest;
   const worst = gravest(verdicts);
+  // A group's `root` is the verdict that stands for its cause.
   const otherGroups = groupByCause(verdicts).groups.filter(
     ({ root }) => root !== worst && root.verdict !== "holds",
   );
@@ -25,6 +29,8 @@ export function ticketOf(title: string, manifest: Manifest): string {
     headlineOf(verdicts),
   ];
   if (worst?.meaning !== undefined && worst.verdict !== "holds") lines.push(`Expected: ${worst.meaning}`);
+  // `issues` are known defects that explain the violation. Those in `resembles` only look alike, without
+  // proof.
   for (const issue of worst?.issues ?? []) lines.push(`Known as ${describeIssue(issue)}`);
   for (const issue of worst?.resembles ?? []) lines.push(`Resembles ${describeIssue(issue)}`);
   if (caused.length > 0) lines.push(`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`);
