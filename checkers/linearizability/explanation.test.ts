@@ -90,6 +90,20 @@ test.each<[string, number[], number, number[], boolean]>([
   },
 );
 
+test.each(["known", "unknown"])(
+  "a violation is not called minimal if the oracle gives up on a question: states in between %s",
+  (states) => {
+    const oracle = new Oracle(casRegister(), Infinity);
+    if (states === "unknown") oracle.statesByLevel = () => undefined;
+    const failsFrom = oracle.failsFrom.bind(oracle);
+    oracle.failsFrom = (operations, specification) =>
+      operations.length === 1 ? undefined : failsFrom(operations, specification);
+    // The second read fails alone, but that is the question without an answer.
+    const { events } = new HistoryBuilder().invoke(0, "read").ok(0, null).invoke(0, "read").ok(0, 9);
+    expect(minimise(operationsOf(events), 1, [], oracle)).toMatchObject({ kept: [0, 1], isMinimal: false });
+  },
+);
+
 /** Seven concurrent calls, and then one whose response nothing explains. */
 function crowd(put: string, take: string): readonly TimedOperation[] {
   const history = new HistoryBuilder();

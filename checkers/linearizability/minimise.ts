@@ -16,10 +16,13 @@ import type { Oracle } from "./oracle.ts";
 
 const noCut = rankBeforeAll;
 
+/** Whether the operations still fail if only these are kept. Undefined if the oracle gives up. */
+type Trial = (kept: readonly number[]) => boolean | undefined;
+
 export interface MinimalFailure {
   /** Indexes of the operations that are needed for the failure, ascending. */
   readonly kept: readonly number[];
-  /** False if time ran out before the set was minimal. */
+  /** False if the oracle gave up on a smaller set, which may therefore fail too. */
   readonly isMinimal: boolean;
   /**
    * They fail from each of these states: the initial one, and all that the object can be in before they
@@ -63,8 +66,7 @@ function minimiseWhole<State>(
     (index) => index !== earliest && hasResponse(operations[index]!),
   );
   const suspects = involved.filter((index) => index !== earliest);
-  const fails = (kept: readonly number[]): boolean =>
-    oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle)) ?? false;
+  const fails: Trial = (kept) => oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle));
   const from = [oracle.specification.initial];
 
   const window = failingWindow(candidates, suspects, fails, oracle);
@@ -73,8 +75,8 @@ function minimiseWhole<State>(
     return { kept: withEarliest(unreduced, earliest), isMinimal: false, from, cut: noCut };
   }
 
-  const kept = quickXplain(window, fails);
-  return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: noCut };
+  const { kept, isMinimal } = quickXplain(window, fails);
+  return { kept: withEarliest(kept, earliest), isMinimal, from, cut: noCut };
 }
 
 /** Also true of an operation that was answered after the completion in question. */
@@ -125,18 +127,18 @@ function minimiseAfterCut<State>(
 
   const recentIndexes = [...operations.keys()].filter((index) => operations[index]!.return > cut);
   const recentOperations = recentIndexes.map((index) => operations[index]!);
-  const fails = (kept: readonly number[]): boolean => {
+  const fails: Trial = (kept) => {
     const keptAmongRecent = [earliest, ...kept].map((index) => recentIndexes.indexOf(index));
-    return oracle.failsFromAll(relaxAllExcept(recentOperations, keptAmongRecent, oracle), from) ?? false;
+    return oracle.failsFromAll(relaxAllExcept(recentOperations, keptAmongRecent, oracle), from);
   };
 
   // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
   const mayBeKept = (operation: TimedOperation): boolean => operation.call > cut && hasResponse(operation);
   const candidates = recentIndexes.filter((index) => index !== earliest && mayBeKept(operations[index]!));
-  if (!fails(candidates)) return undefined;
+  if (fails(candidates) !== true) return undefined;
 
-  const kept = quickXplain(candidates, fails);
-  return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut };
+  const { kept, isMinimal } = quickXplain(candidates, fails);
+  return { kept: withEarliest(kept, earliest), isMinimal, from, cut };
 }
 
 /** The initial state and these states, each once. */
@@ -152,13 +154,13 @@ function withInitialState<State>(states: Iterable<State>, { specification }: Ora
 function failingWindow(
   answered: readonly number[],
   involved: readonly number[],
-  fails: (kept: readonly number[]) => boolean,
+  fails: Trial,
   oracle: Oracle<unknown>,
 ): readonly number[] | undefined {
-  if (involved.length > 0 && fails(involved)) return involved;
+  if (involved.length > 0 && fails(involved) === true) return involved;
   for (let size = 8; !oracle.isOutOfTime; size *= 4) {
     const window = answered.slice(-size);
-    if (fails(window)) return window;
+    if (fails(window) === true) return window;
     if (size >= answered.length) return undefined;
   }
   return undefined;
@@ -171,11 +173,17 @@ function failingWindow(
  */
 function quickXplain(
   candidates: readonly number[],
-  fails: (kept: readonly number[]) => boolean,
-): readonly number[] {
+  fails: Trial,
+): Pick<MinimalFailure, "kept" | "isMinimal"> {
+  let isMinimal = true;
+
   /** What `background` needs from `part` in order to fail. */
-  const needed = (background: readonly number[], part: readonly number[]): readonly number[] =>
-    fails(background) ? [] : bisect(background, part);
+  const needed = (background: readonly number[], part: readonly number[]): readonly number[] => {
+    const failsAlone = fails(background);
+    // Without an answer we keep some of `part`. The result then still fails, but may be too large.
+    if (failsAlone === undefined && part.length > 0) isMinimal = false;
+    return failsAlone === true ? [] : bisect(background, part);
+  };
 
   /** Like `needed`, for a background that is known not to fail by itself. */
   const bisect = (background: readonly number[], part: readonly number[]): readonly number[] => {
@@ -186,7 +194,9 @@ function quickXplain(
     if (fromOlder.length === 0) return bisect(background, newer);
     return [...fromOlder, ...needed([...background, ...fromOlder], newer)];
   };
-  return needed([], candidates);
+
+  const kept = needed([], candidates);
+  return { kept, isMinimal };
 }
 
 /** Drops the other reads, and makes the other writes unanswered. */
