@@ -151,6 +151,16 @@ test("a constant keeps its meaning as an operand, and a variable may lack a valu
   ]);
 });
 
+test("a constant keeps its parentheses if a parameter's value is not JavaScript", () => {
+  const effect = (state: State, _: State, pair: readonly number[]) => {
+    const total = Math.max(...pair) + 1;
+    if (total * 2 > state.log.length) return disabled;
+  };
+  expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [[1, 2]])).toEqual([
+    "(Math.max(...<<1, 2>>) + 1) * 2 <= state.log.length",
+  ]);
+});
+
 test("an inlined ternary keeps its meaning", () => {
   const effect = (state: State, next: State, _: string, count: number) => {
     const log = count > 1 ? state.log : [];

@@ -29,8 +29,7 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
   // The first two parameters are the states.
   const names = new Map<string, string>();
   for (const [index, name] of text.parameters.slice(2).entries()) {
-    const value = parameters[index];
-    if (value !== undefined) names.set(name, showValue(encodeValue(value)));
+    if (parameters[index] !== undefined) names.set(name, placeholderFor(index));
   }
   const conditions: string[] = [];
   for (const statement of text.statements) {
@@ -40,7 +39,21 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
         names.set(id["name"] as string, substituteNames(init, text, names));
     }
   }
-  return conditions;
+  return conditions.map((condition) => fillPlaceholders(condition, parameters));
+}
+
+/**
+ * We parse the conditions to see where they need parentheses, but a value such as `<<1, 2>>` is not
+ * JavaScript. So an identifier stands for each parameter until the end.
+ */
+function placeholderFor(index: number): string {
+  return `$parameter${index}$`;
+}
+
+function fillPlaceholders(condition: string, parameters: readonly Value[]): string {
+  return condition.replaceAll(/\$parameter(\d+)\$/g, (_, index: string) =>
+    showValue(encodeValue(parameters[Number(index)]!)),
+  );
 }
 
 /** `const id = init` */
@@ -116,7 +129,7 @@ function outermostOperator(expression: string): string | undefined {
   return tryParse(expression)?.["operator"] as string | undefined;
 }
 
-/** Undefined for a text that is not JavaScript, as the values of a model often are. */
+/** Undefined for a text that is not JavaScript. */
 function tryParse(expression: string): SyntaxNode | undefined {
   try {
     return parseExpression(expression);
