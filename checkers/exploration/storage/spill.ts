@@ -22,7 +22,9 @@ export function makeSpillFolder(directory: string): string {
     mkdirSync(directory, { recursive: true });
     for (const name of readdirSync(directory)) {
       const owner = new RegExp(`^${prefix}(\\d+)-`).exec(name)?.[1];
-      if (owner !== undefined && !isAlive(Number(owner))) rmSync(join(directory, name), { recursive: true });
+      if (owner === undefined || isAlive(Number(owner))) continue;
+      // Another search may have removed the same folder since we listed it.
+      rmSync(join(directory, name), { recursive: true, force: true });
     }
     const folder = join(directory, `${prefix}${process.pid}-${Date.now().toString(36)}`);
     mkdirSync(folder);
