@@ -57,6 +57,8 @@ function checkOwners(
   if (tenures.length === 0)
     return unknown(oneLeader, `the traffic shows no session becoming the owner of ${options.election}`);
   const guarantee = new GuaranteeCheck(oneLeader.name, oneLeader.meaning);
+  // If the election is a single znode, every candidacy was the owner. Without a grant it has no tenure, so
+  // the loop below would miss it. In a queue, a candidacy without a grant may only have waited.
   const withoutGrant = candidacies.filter(
     ({ znode, grants }) => znode === options.election && grants.length === 0,
   );
@@ -66,6 +68,9 @@ function checkOwners(
   for (const { previous: older, current: newer } of withPrevious(tenures)) {
     const overlap = findOverlap(older, newer, history, options);
     if (overlap !== undefined) overlaps.push(overlap);
+    // `doubtfulZxid` is the newest zxid at which a session was served while we cannot tell whether it still
+    // believed that it was the owner. If the next tenure had begun by then, an overlap is possible but
+    // unproven.
     const mayOverlap = older.doubtfulZxid >= newer.begin.zxid;
     if (overlap === undefined && mayOverlap)
       guarantee.notChecked("the traffic does not show whether their sessions stepped down");
@@ -94,6 +99,7 @@ function evictionsIn(
     if (ownerNames.includes(step.session)) return false;
     // Without its handshake, a session is named after its connection. So two names may mean one session.
     const haveDifferentIds = isSessionId(step.session) && ownerNames.some(isSessionId);
+    // If we know all candidates of the deleting session, this znode is not among them.
     return knowsCandidates(step) || haveDifferentIds;
   });
 }

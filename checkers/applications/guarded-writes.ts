@@ -83,8 +83,10 @@ function standingTest(
   return (write) => {
     const { step, lowest, isPlaced, writerCandidacy } = write;
     const hasCandidate = writerCandidacy !== undefined;
+    // `lowest` is only the lowest candidate that we saw. `isPlaced` says that no unseen one is before it.
     if (hasCandidate && writerCandidacy === lowest) return isPlaced ? "owner" : "unknown";
 
+    // From here on, `lowest` is not known to be the writer's. It blocks the writer only if it still existed.
     const isBehind = lowest !== undefined && existsAt(lowest, step);
     if (knowsCandidates(step)) {
       if (!hasCandidate || isBehind) return "not-owner";
@@ -111,7 +113,9 @@ function preparesLayout(
   candidacies: readonly SeenCandidacy[],
 ): boolean {
   if (op !== "create" || mode !== "persistent" || data) return false;
-  return zxid < (candidacies.find(({ sessions }) => sessions.has(session))?.czxid ?? 0);
+  const joinZxid = candidacies.find(({ sessions }) => sessions.has(session))?.czxid;
+  // A session that is never seen to join gets no such excuse.
+  return zxid < (joinZxid ?? 0);
 }
 
 function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {

@@ -66,7 +66,10 @@ export interface OwnerDeletion {
   readonly candidacy: SeenCandidacy | undefined;
 }
 
-/** The order at one zxid. A multi may take the lock and write, or write and release it. */
+/**
+ * The order of the effects at one zxid. A multi may take the lock and write, or write and release it. In both
+ * cases the writer must count as the owner. Reads come last, because they show the result of that zxid.
+ */
 const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
 /**
@@ -139,6 +142,7 @@ export class Ownership {
     const { zxid, session } = step;
     for (const { op, path } of writesOf(step)) {
       const isGuarded = this.#guards.some((root) => isWithin(path, root));
+      // The election may lie below a guarded znode. Everybody may still create and delete candidates.
       if (!isGuarded || this.#queuePosition(path) !== undefined) continue;
       this.#schedule(zxid, "write", () => {
         const lowest = lowestOf(this.#liveCandidacies.values());
@@ -169,6 +173,7 @@ export class Ownership {
   #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
     if (this.#queuePosition(znode) === undefined) return;
     this.#schedule(czxid, "create", () => {
+      // The same path with another czxid is another life of the znode, which replaces the earlier one.
       const knownCandidacy = this.#liveCandidacies.get(znode);
       const candidacy =
         knownCandidacy?.czxid === czxid ? knownCandidacy : this.#addCandidacy(znode, step, czxid);
@@ -202,6 +207,7 @@ export class Ownership {
     const number = this.#queuePosition(znode);
     if (number === undefined) return;
     const lowest = lowestOf(this.#liveCandidacies.values());
+    // The deleted znode may be one that we never saw, so its number can be below that of `lowest`.
     const isOwner = lowest === undefined || number <= lowest.number;
     if (isOwner) this.deletions.push({ step, znode, candidacy: this.#liveCandidacies.get(znode) });
     this.#delete(znode, step);

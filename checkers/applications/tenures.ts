@@ -88,6 +88,8 @@ function traceTenure(
   const belief = new OwnerBelief(candidacy, options);
   for (const moment of momentsFrom(moments, begin)) {
     const isSure = belief.advanceTo(moment);
+    // The first moment is the grant itself. It can be a create of the znode, which `endsTenure` would take
+    // for the beginning of the znode's next life.
     if (moment.index > begin.index && endsTenure(candidacy, moment, options.election)) {
       const step = answeredAt(moment);
       if (isSure && step?.op === "delete") tenure.release = step;
@@ -134,6 +136,7 @@ class OwnerBelief {
     const isSure = this.#hasAllRequests || this.#grantingServer === connectionOf(moment).server;
     const mayHaveMoved = "sessionEvent" in moment && !this.#hasAllRequests;
     const isNotified = "watch" in moment && this.#alarmingPaths.includes(moment.watch.path);
+    // The doubt begins with the next moment, so this does not change `isSure`.
     if (mayHaveMoved || isNotified) this.#grantingServer = undefined;
     return isSure;
   }
