@@ -73,6 +73,7 @@ class Causes {
     if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
     const sightings = this.#asSymptom(finding);
     if (sightings.length > 0) return sightings.map(({ defect }) => defect.id);
+    // A warning is legal behaviour, so it needs no indirect explanation.
     if (finding.severity === "warning") return [];
     return this.#asConsequence(finding).map(({ defect }) => defect.id);
   }
@@ -100,6 +101,8 @@ class Causes {
   #whyNotCause(defect: ServerDefect, releases: readonly string[], isTriggered: boolean): string | undefined {
     if (this.#facts.fixed.includes(defect.id))
       return isTriggered ? "--fixed says that this build has its fix" : undefined;
+    // If nothing names the release, a defect is possible, but the build may also have its fix. So even a
+    // defect that was triggered can fail to count as the cause.
     if (isPossibleIn(releases, defect.id))
       return isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`;
     if (isTriggered && releases.every((release) => isFixedIn(release, defect)))
@@ -112,7 +115,11 @@ class Causes {
     return findSightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
   }
 
-  /** The sightings that the finding echoes, and the wrong data that explain it or one of its origins. */
+  /**
+   * The sightings that the finding echoes, and the wrong data that explain it or one of its *origins*. An
+   * origin is a copy of the finding, moved to another server, time or kind at which the error may have
+   * arisen.
+   */
   #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
     const echoed = this.#sightings.filter((sighting) => isEcho(finding, sighting, this.#facts));
     if (this.#damage.length === 0) return echoed;

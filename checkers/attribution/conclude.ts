@@ -45,6 +45,7 @@ export function concludeVerdict(
   const knownViolation = explained.find(({ severity }) => severity === "violation");
   if (knownViolation !== undefined) return { ...annotated, causedBy: knownViolation.causes![0]! };
 
+  // In the last two cases the verdict is no longer `violated`, so it must not show a violation.
   delete annotated.violation;
   if (unexplainedFindings.length > 0) {
     const detail = summarizeFindings(unexplainedFindings) + describeExplained(explained);
@@ -100,6 +101,7 @@ function asViolation(finding: Finding, history: readonly Event[]): Violation {
   const { events: indexes, timeNs } = finding;
   const recordedEvents = new ListedEvents(history);
   const events = history.length === 0 ? [] : indexes.map((index) => recordedEvents.at(index));
+  // `earliest` is the event at which the violation first shows, not the first of the events involved.
   const earliest = events.findLast(({ time }) => time === timeNs) ?? events.at(-1);
   const violation = { summary: describeFinding(finding), isInDetail: true, events };
   if (earliest !== undefined) return { ...violation, earliest };

@@ -28,6 +28,7 @@ export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict
   );
   return verdicts.map((verdict) => {
     const violations = violationsOf(verdict);
+    // A root is never marked itself, so `sameCauseAs` forms neither chains nor cycles.
     if (violations.length === 0 || roots.includes(verdict)) return verdict;
     const root = roots.find((candidate) => {
       // A new finding must not be hidden behind one that a known defect explains.
@@ -45,6 +46,7 @@ function violationsOf({ findings = [] }: Verdict): readonly Finding[] {
 
 function followsFrom(finding: Finding, cause: Finding): boolean {
   const { kind, path, zxid, events } = finding;
+  // Wrong data can only lead to findings about data.
   if (findingKinds[kind] !== "data") return false;
   const sharesEvent = events.some((index) => cause.events.includes(index));
   if (sharesEvent) return true;

@@ -82,6 +82,7 @@ export class WrongData {
     this.#wipeNsByServer = new Map(
       [...servers, ...facts.relayed].map((name) => [name, facts.nextWipe(name, timeNs)]),
     );
+    // These two come last, because their methods read the fields above.
     this.#misledNs = this.#findMisled(facts.events);
     this.#spreadNs = this.#isLostOnQuorum(allFindings) ? timeNs : this.#firstLeadNs(servers, facts);
   }
@@ -129,12 +130,15 @@ export class WrongData {
    */
   #hasReached(finding: Finding): boolean {
     const { kind, blame, timeNs = endOfTime } = finding;
+    // Without the first test, a finding without a time would match data that never spread.
     const hasSpread = this.#spreadNs !== endOfTime && timeNs >= this.#spreadNs;
     if (hasSpread) return true;
     // Wrong data explain a loss on a quorum only after they have spread.
     if (quorumLosses.has(kind)) return false;
 
     const isReached = (server: ServerName): boolean => this.#hasWrongData(server, timeNs);
+    // `all` says that each of the servers is wrong, so each needs the excuse. `oneOf` says that at least one
+    // is wrong, so one server with the wrong data is enough.
     if ("all" in blame) return blame.all.every(isReached);
     return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#wasSeenIn(finding);
   }
@@ -196,6 +200,7 @@ export function findDamage(
   const harmful = sightings.filter(({ symptom }) => findingKinds[symptom.kind] === "data");
   const damage: WrongData[] = [];
   for (const [trigger, ofTrigger] of groupBy(harmful, (sighting) => sighting.trigger)) {
+    // Without a trigger, there is no server and no time from which to follow the data.
     if (trigger === undefined) continue;
     for (const [defect, ofDefect] of groupBy(ofTrigger, (sighting) => sighting.defect)) {
       const symptoms = ofDefect.map(({ symptom }) => symptom);

@@ -9,7 +9,8 @@ import { type MetTrigger, isWithin } from "./met-trigger.ts";
 /* The *triggers*, situations in which a known defect strikes, that only the transaction logs can show. */
 
 /**
- * A disk error has left a part of a record if the same server has lost intact records after its log's end.
+ * The disk errors that have left a torn record. The server's own log reports only the error. The proof is
+ * on its disk: intact records follow the point at which ZooKeeper stops reading, so they are lost.
  */
 export function tornRecords(
   loggedTriggers: readonly MetTrigger[],
@@ -41,6 +42,7 @@ export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
         if (isAboutOneFile) return file === path;
         return kind in diskKinds && zxid >= firstZxid;
       };
+      // The file covers the zxids from its own first one up to the start of the next file.
       const zxids = { after: firstZxid - 1, to: logs[index + 1]?.firstZxid ?? afterAllZxids };
       triggers.push({ kind: "padding-in-record", server, timeNs: startOfTime, zxids, concerns });
     }
@@ -51,9 +53,12 @@ export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
 /**
  * A trigger for each response that a server skipped because the session had moved.
  *
- * A leader logs an error for a write that comes from another server than the session's owner. That write gets
- * no response. The server must have applied that error before it skipped the response. A client moves its
- * session after any breach, so a later refusal is an effect, and not the cause.
+ * If a write arrives through a server that no longer owns the session, the leader logs a SessionMoved error
+ * (the *refusal*), and the write gets no response. The client notices that at the next response (the
+ * *breach*).
+ *
+ * The refusal must not be newer than the breach. A client moves its session after any breach, so a later
+ * refusal is an effect of the breach, and not its cause.
  */
 export function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
   const refusalZxids = new Map<string, Zxid>();

@@ -11,6 +11,7 @@ import type { Sighting } from "./symptoms.ts";
 export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts: Facts): boolean {
   const [server] = blamedServers(symptom.blame);
   const isSameServer = server !== undefined && blamedServers(finding.blame).includes(server);
+  // A defect's record can list the kinds of findings that accompany its symptom.
   const isDeclaredEcho = mechanism.echoes?.includes(finding.kind) === true;
 
   if (finding.kind === "not-serving") {
@@ -19,6 +20,7 @@ export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts
   }
 
   if (finding.kind === "server-down" || finding.kind === "cannot-start") {
+    // The symptom explains this only if the server never came back. Otherwise it is down for a new reason.
     if (!isSameServer || !staysDown(server, symptom, facts)) return false;
     return isDeclaredEcho || preventsStart(symptom.kind);
   }

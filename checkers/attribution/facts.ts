@@ -67,12 +67,14 @@ export class Facts {
     return this.#release === undefined ? [] : [this.#release];
   }
 
-  /** The first moment from `timeNs` on at which the server leads. */
+  /** The first moment from `timeNs` on at which the server leads; `endOfTime` if it never does. */
   leadsFrom(server: ServerName, timeNs: number): number {
     const roleChanges = this.#eventsOf(server).filter(
       ({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts",
     );
     for (const [index, change] of roleChanges.entries()) {
+      // A role lasts until the next change. If the time of that is unknown, we assume that the role never
+      // ends.
       const endNs = roleChanges[index + 1]?.timeNs ?? endOfTime;
       if (change.kind === "leads" && endNs > timeNs) {
         // A leader synchronizes its followers before it logs that it has a quorum. So its term counts from

@@ -33,6 +33,7 @@ export function loadPatterns(
 ): readonly ReplayPattern[] {
   const { zxid, isReceived, lacksAcl } = load;
   const file = fileOf(load, snapshots);
+  // The learner wrote its file after the load, so that file does not show the ACLs as they were received.
   const acls = isReceived ? undefined : file?.readAcls?.();
   // Without the file, any znode may have been in the snapshot.
   const wasInSnapshot = (path: string): boolean => acls?.idByPath.has(path) ?? true;
@@ -75,7 +76,8 @@ function fuzzyChanges(
 function fuzzyEnd({ zxid, isReceived, finishedAt }: LoadedSnapshot, file: SnapshotFile | undefined): Zxid {
   if (finishedAt !== undefined) return finishedAt;
   if (file === undefined) return zxid;
-  // For a received snapshot, the file may be a much later one.
+  // For a received snapshot, the file may be a much later one. So the range is limited to `unseenMax`
+  // transactions, or it would excuse damage that this load cannot have done.
   return isReceived ? Math.min(lastShown(file), zxid + unseenMax) : lastShown(file);
 }
 
@@ -95,6 +97,7 @@ function lostAclPatterns(
     ];
 
   const replayed = committed.changes.filter((change) => change.zxid > zxid);
+  // With the file's ACLs, a simulated replay gives the exact znodes. Without them, we can only estimate.
   const harmed =
     acls === undefined
       ? pathsWithAclAtRisk(fuzzyChanges(committed, zxid, finishedAt ?? zxid + unseenMax))
@@ -119,8 +122,9 @@ function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[]
 }
 
 /**
- * A test for findings about these subtrees, or about no znode. A response about an ancestor can count or
- * watch them.
+ * A test for findings about these subtrees, or about no znode. A difference between two trees must lie inside
+ * a subtree. Other findings may also name an ancestor, because a request there can count or watch
+ * descendants.
  */
 function concernsSubtrees(roots: readonly string[]): (finding: Finding) => boolean {
   return (finding) => {

@@ -55,7 +55,10 @@ function showsLostAcl(finding: Finding, { failure, pathsWithoutAcl }: AclReplay)
   return difference.field === "ACL" && pathsWithoutAcl.includes(difference.path);
 }
 
-/** The pzxid that a znode should have names the transaction whose replay had no effect. */
+/**
+ * The triggers about stale pzxids. A pzxid is the zxid of the last change to a znode's list of children. If
+ * it is 5 after the restore but should be 8, then transaction 8 was *missed*: its replay had no effect.
+ */
 export function stalePzxidPatterns(
   { snapshot }: PlannedRestore,
   { logs }: ServerDisk,
@@ -71,6 +74,7 @@ export function stalePzxidPatterns(
   };
   const deletesAbsent = ({ type, path }: LoggedChange): boolean =>
     type === "delete" && snapshot.readTree?.().node(path) === undefined;
+  // Such a record does not list the session's ephemeral znodes, so its replay skips those that are gone.
   const endsSessionWithoutPaths = ({ body }: Transaction): boolean =>
     body.type === "closeSession" && body.paths === null;
 

@@ -60,6 +60,7 @@ export function findTriggered(
     const met = triggers.filter(
       (trigger) => trigger.kind === mechanism.trigger && followsTrigger(symptom, trigger, facts),
     );
+    // Some findings identify their defect alone. Its mechanism then names the finding's kind as its trigger.
     const isOwnTrigger = met.length === 0 && mechanism.trigger === symptom.kind;
     if (isOwnTrigger) return [{ defect, mechanism, symptom, trigger: undefined }];
     return met.map((trigger) => ({ defect, mechanism, symptom, trigger }));
@@ -76,7 +77,8 @@ export function findSightings(
 ): readonly Sighting[] {
   const possible = findTriggered(symptom, triggers, facts).filter((sighting) => fitsRelease(sighting, facts));
   const best = Math.min(...possible.map(rank));
-  // A fix that does not work must not pass as a defect with a less specific trigger.
+  // The defects that the user declares as fixed are removed only after the ranking. If such a fix does not
+  // work, the finding then stays unexplained, and is not blamed on a defect with a less specific trigger.
   return possible.filter((sighting) => rank(sighting) === best && !facts.fixed.includes(sighting.defect.id));
 }
 
@@ -87,7 +89,8 @@ function fitsRelease({ defect, mechanism, trigger, symptom }: Sighting, facts: F
   if (releases.length > 0)
     return releases.some((release) => hasDefect(release, defect) && !includesChange(release, fixedIn));
 
-  // The release is unknown, so it may have any fix. Only a finding that is its own trigger rules that out.
+  // The release is unknown, so it may have the fix, and the finding may be a new bug. We blame the defect
+  // only if no release has a fix, or if the finding is its own trigger and so shows that the faulty code ran.
   const isUnfixed = fixedIn.length === 0;
   return isUnfixed || mechanism.trigger === symptom.kind;
 }
@@ -116,6 +119,7 @@ const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
 
 /** True if the trigger can have caused the finding, by its time, session, zxids and server. */
 function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
+  // A finding on a disk has no time. It counts as later than every trigger.
   const { timeNs = Infinity } = finding;
   const isInTime = trigger.timeNs <= timeNs && timeNs <= (trigger.untilNs ?? Infinity);
   const fitsSession = trigger.session === undefined || trigger.session === finding.session;
@@ -134,6 +138,8 @@ function canHarmBlamedServers(trigger: MetTrigger, finding: Finding, facts: Fact
   // The server's acknowledgements counted for a quorum, although nothing reached its disk.
   if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
     return blamedServers(blame).includes(server);
+  // The *witnesses* are the other servers whose disks prove the finding, such as those that have a lost
+  // write.
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
 
   const harmedServer = trigger.learner ?? server;

@@ -46,6 +46,7 @@ function resolveTrigger(
   facts: Facts,
 ): readonly MetTrigger[] {
   const { kind, timeMs, untilMs, zxids, session, learner: learnerId } = trigger;
+  // If the clock cannot place the line in the history, the trigger counts as earlier than every finding.
   const timeNs = facts.clock(server, timeMs) ?? startOfTime;
   const untilNs = facts.clock(server, untilMs);
   const met = { kind, server, timeNs };
@@ -81,7 +82,8 @@ function resolveTrigger(
   const learner = facts.logs.find((log) => log.facts?.id === learnerId)?.server;
   if (learner === undefined) return [];
   // A leader can distinguish its own clients from those of its observers, so it is not affected.
-  if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
+  const isLearnerLeading = (): boolean => facts.leadsFrom(learner, timeNs) === timeNs;
+  if (kind === "session-relayed" && isLearnerLeading()) return [];
   return [{ ...met, untilNs, zxids, session, learner }];
 }
 
@@ -100,6 +102,7 @@ function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRang
   for (const { time, zxid, server: answering } of facts.events) {
     if (zxid === undefined) continue;
     if (answering === server && time < timeNs - loggingLagNs) after = Math.max(after, zxid);
+    // A response from any server counts here. If the server never starts again, the range has no end.
     if (time > safeAgainNs && zxid > newest) return { after, to: zxid };
     newest = Math.max(newest, zxid);
   }
