@@ -25,7 +25,8 @@ export function checkBroadcast(
   for (const [at, event] of events.entries()) {
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
-    // It commits a reconfiguration, by the quorums of two configurations.
+    // This commits a reconfiguration, by the quorums of two configurations. We do not check it, and ignore
+    // the result. The call only records the commit, so that the next one does not seem to skip a transaction.
     if (event.type === "COMMITANDACTIVATE") link.order.checkCommit(parseZxid(event.zxid ?? "0"));
     const acks: NewestAcks = acksByEpoch.get(link.epoch) ?? new Map();
     acksByEpoch.set(link.epoch, acks);

@@ -42,7 +42,9 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
 
   const { end, byModel, byRules } = checkInStages(sorted, options);
-  const deviations = [byModel.deviation ?? [], byRules?.deviations ?? []].flat();
+  const deviations = [byModel.deviation, ...(byRules?.deviations ?? [])].filter(
+    (found) => found !== undefined,
+  );
 
   const steps = [...byModel.stepCounts.values()].reduce((sum, count) => sum + count, 0);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
@@ -101,6 +103,7 @@ function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOpti
   const forModel = eventsBefore(sorted, end);
   const byModel = walk(forModel, options.voters, options);
 
+  // `forModel` and `reliable` are both prefixes of `sorted`, so a position means the same message in each.
   const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
   const reliable = eventsBefore(sorted, reliableEnd);
   const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
@@ -125,7 +128,7 @@ function describeRest(byRules: number, skipped: number): string {
   return skipped === 0 ? rest : `${rest} Not checked: ${skipped} others, such as votes.`;
 }
 
-/** A server that deviates from the protocol has not broken a guarantee for its clients yet. */
+/** The severity is only `anomaly`: a server can deviate from the protocol without harming any client. */
 function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding {
   const { kind } = wrong;
   // What a synchronization must contain follows from the histories of both servers, and either may have

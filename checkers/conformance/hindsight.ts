@@ -57,10 +57,12 @@ export class Hindsight {
     this.#links = [...links.values()];
     for (const [position, event] of events.entries()) {
       const link = links.get(event.link);
+      // A message that a fault has held back still shows what the leader did. So it extends the term, too.
       if (link !== undefined) this.#updateTerm(event, position, link);
       if (event.action !== "pass") continue;
       if (link !== undefined) this.#addHandshake(event, position);
-      // An observer receives the vote of the previous election (`FastLeaderElection.WorkerReceiver`).
+      // Votes to observers, whose ids follow those of the voters, are stale: an observer receives the vote of
+      // the previous election (`FastLeaderElection.WorkerReceiver`).
       if (event.type === "NOTIFICATION" && event.to <= voters) this.#addVote(event, position);
     }
   }
@@ -79,6 +81,8 @@ export class Hindsight {
     for (const mark of this.#diskMarks.get(server) ?? []) {
       if (mark.position <= begin) continue;
       if (mark.kind === "changes") break;
+      // An ACKEPOCH is the final report before the next synchronization. If it has no epoch, the last vote's
+      // epoch still applies.
       const { zxid, currentEpoch = vote?.currentEpoch } = mark.report;
       if (mark.kind === "ACKEPOCH") return { zxid, currentEpoch };
       // The last vote counts. An earlier one can name transactions that were only in memory, and that a

@@ -39,12 +39,13 @@ interface CheckProgress {
   committedBeforeSync?: ZabZxid;
   /** From NEWLEADER on: the newest transaction that the leader has sent. */
   lastProposal?: ZabZxid;
-  /** The last transaction that it has acknowledged so far. */
+  /** The last transaction that the learner has acknowledged so far. `finalAck` is where this will end. */
   lastAck: ZabZxid;
-  /** When an end has closed: what the learner had logged then, and what the leader had committed. */
+  /** Once the learner has left the connection: the last transaction that it had logged then. */
   loggedAtEnd?: ZabZxid;
+  /** Once the leader's term has ended: the last transaction that it had committed then. */
   committedAtEnd?: ZabZxid;
-  /** The check has passed the learner's ACK of NEWLEADER. */
+  /** The check has passed the ACK of NEWLEADER. `sync.isAcknowledged` says whether it ever will. */
   acknowledged: boolean;
   /** The leader has sent UPTODATE. */
   upToDate: boolean;
@@ -83,6 +84,7 @@ export function collectLinks(
     const link = links.get(event.link);
     if (link === undefined) continue;
     if (event.from === link.learner) link.end = index;
+    // The ACKs of NEWLEADER and UPTODATE carry the start of an epoch, which is no transaction.
     if (type === "ACK" && !isEpochStart(parseZxid(zxid))) link.finalAck = parseZxid(zxid);
     if (!link.sync.isAcknowledged) recordHandshake(link, event, index);
   }
@@ -130,7 +132,7 @@ function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: Mes
     sync.zxid = zxid;
     sync.committedZxid = zxid;
   }
-  // 3.4 repeats the transaction that it is about to apply.
+  // A leader of release 3.4 sends the transaction that it is about to apply twice. The repetition is skipped.
   if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? zeroZxid)) sync.proposals.push(zxid);
   if (type === "COMMIT" && isLater(zxid, sync.committedZxid)) sync.committedZxid = zxid;
   if (type === "NEWLEADER") sync.isComplete = true;

@@ -81,6 +81,8 @@ export class ModelLeader {
     if (previous !== undefined) {
       // If the follower has accepted this term's epoch already, the leader chose it before this connection.
       if (link.epoch !== undefined && link.acceptedEpoch >= link.epoch) this.countEpochs(link.epoch);
+      // `LoseFollower` discards the ACKs that still wait on the old connection. The real leader may have
+      // committed with them, so they are counted first, including those that come later in the record.
       previous.lastAck = previous.finalAck;
       this.#countAcks(follower, this.recordedTerm?.lastCommitted ?? zeroZxid);
       this.#model.take("LoseFollower", this.#server, follower);
@@ -101,8 +103,10 @@ export class ModelLeader {
   }
 
   /**
-   * No message shows which followers were the leader's quorum. So it first counts those that lead to the
-   * epoch that it chose.
+   * Counts the waiting CEPOCH messages. A leader chooses the highest epoch in its quorum, plus one. No
+   * message shows who was in that quorum, so the followers that lead to `chosen` come first. For example,
+   * with greetings of 5, 3 and 2 and the chosen epoch 4, the order is 3, 2, 5. Counting a follower again does
+   * nothing.
    */
   countEpochs(chosen: number): void {
     for (const follower of [...this.followersBelow(chosen), ...this.#links.keys()])
@@ -147,6 +151,7 @@ export class ModelLeader {
 
     this.#model.take("AcceptHistory", this.#server);
     this.#model.take("CountSynced", this.#server, this.#server);
+    // With `zeroZxid`, this logs nothing new. It only lets the leader's own server handle its other messages.
     logUpTo(this.#model, this.#server, zeroZxid);
     return this.#isServing();
   }
@@ -171,13 +176,15 @@ export class ModelLeader {
     const isCommitted = (): boolean => epoch < this.epoch || this.#counters().committed >= counter;
     if (isCommitted()) return true;
     for (const follower of this.#links.keys()) this.#countAcks(follower, zxid);
-    // Its followers can be a quorum without it. It may then die before it has logged the transaction.
+    // The leader's own ACK counts towards the quorum, so normally it logs the transaction now. The exception:
+    // its followers were a quorum without it, and its disk shows that it died before it logged the
+    // transaction.
     const mayHaveLogged = this.disk === undefined || !isLater(zxid, this.disk.zxid);
     if (!isCommitted() || mayHaveLogged) this.#logAndCount(zxid);
     return isCommitted();
   }
 
-  /** Takes the steps that it had no time to report, and ends the term. */
+  /** Takes the steps that the real leader took without a message to show them, and ends the term. */
   endTerm(): void {
     const proposed = this.recordedTerm?.lastProposed ?? zeroZxid;
     const loggedZxid = this.disk?.zxid ?? proposed;

@@ -17,7 +17,9 @@ export interface RecordedDiskEvent {
   readonly what: string;
 }
 
-/** Messages and disk events come from different clocks. Converting between them is this exact. */
+/**
+ * Messages and disk events come from different clocks. The conversion between them can be off by this much.
+ */
 const toleranceMs = 2;
 
 /**
@@ -96,6 +98,7 @@ interface UnsyncedPeriod {
 
 function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): "early" | "after sync" | "unknown" {
   if (period === undefined) return "unknown";
+  // The transaction was unsynced for the whole period, however that ended. So an ACK within it is too early.
   if (ack.timeMs + toleranceMs < period.untilMs) return "early";
   // The sync may have come after the recording ended, and still before the ACK.
   return period.endsWith === "sync" ? "after sync" : "unknown";
@@ -109,6 +112,7 @@ function unsyncedPeriods(events: readonly RecordedDiskEvent[]): ReadonlyMap<stri
   const unsyncedByFile = new Map<string, string[]>();
   const endPeriods = (file: string, period: UnsyncedPeriod): void => {
     for (const zxid of unsyncedByFile.get(file) ?? []) {
+      // A server can log a zxid again. The later sync must not make the ACK of the first copy look early.
       if (!periods.has(zxid)) periods.set(zxid, period);
     }
     unsyncedByFile.delete(file);

@@ -44,12 +44,16 @@ export function checkSyncStart(
   if (firstCutOff === undefined) return undefined;
 
   const isInitialHistory = epochPart(firstCutOff) !== epoch;
+  // Only within one epoch does a later zxid imply the earlier ones: a log that ends at 1:5 has 1:3, but one
+  // that ends at 2:1 need not.
   const learnerHadIt = epochPart(firstCutOff) === epochPart(zxid) && !isLater(firstCutOff, peerLastZxid);
   if (!isInitialHistory || !learnerHadIt) return undefined;
   return { kind: "sync-omits-transactions", details: { zxid: firstCutOff, learner, mode } };
 }
 
-/** The start of an epoch names all that came before it. */
+/**
+ * The start of an epoch, such as 3:0, is no transaction. It stands for all before it, so any history has it.
+ */
 function containsZxid(history: Log, zxid: ZabZxid): boolean {
   return isEpochStart(zxid) || isSameZxid(zxid, lastZxid(history.slice(0, lengthUpTo(history, zxid))));
 }
@@ -76,7 +80,10 @@ export function checkTruncation(
   throw new DeviationError(leader, { kind, details: { zxid: modelEnd, learner, kept: realEnd } });
 }
 
-/** True if the server had all that it lacks before the TRUNC, and has got none of it back since. */
+/**
+ * True if the TRUNC alone explains the loss: the server had everything up to `modelEnd` before it, and has
+ * stored nothing beyond `realEnd` since. If it had stored more, something else must have removed that.
+ */
 function truncationExplains(
   { sync, finalAck }: LearnerConnection,
   realEnd: ZabZxid,
@@ -159,7 +166,8 @@ export function checkSyncMode(
   { learner, sync }: LearnerConnection,
 ): WrongMessage | undefined {
   const { mode = "DIFF", zxid, peerLastZxid } = sync;
-  // TRUNC names where the learner's log must end, and not how far the leader is.
+  // DIFF and SNAP name the leader's last applied zxid. TRUNC names where the learner's log must end, so the
+  // leader may be further: as far as the last commit of this synchronization. Both cases are tried.
   const lastApplied = mode === "TRUNC" ? [zxid, sync.committedZxid] : [zxid];
   const choices = lastApplied.flatMap((appliedZxid) => {
     const logs = committedLogs(history.slice(0, lengthUpTo(history, appliedZxid)), epoch, peerLastZxid);
@@ -195,6 +203,8 @@ function committedLogs(appliedLog: Log, epoch: number, peerLastZxid: ZabZxid): r
   const sharesThisEpoch = lastShared !== undefined && epochPart(lastShared.zxid) === epoch;
   const lacksFew = appliedLog.length - sharedLength < rememberedMin;
 
+  // The leader has applied the transactions of its own epoch itself, so the recent ones are in its memory.
+  // Older ones may have come from a snapshot, which leaves no entries in the committedLog.
   const surelyReachesLearner = endsInThisEpoch && sharesThisEpoch && lacksFew;
   return surelyReachesLearner ? [logReachingLearner] : [logReachingLearner, []];
 }

@@ -22,6 +22,7 @@ export function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnectio
   if (!isLater(zxid, lastProposal)) rejectStep("Propose", link.leader);
 
   const [lastEpoch, lastCounter] = lastProposal;
+  // The counter starts again in each epoch: a leader of epoch 3 sends 3:5 after 3:4, but 3:1 after 2:9.
   const expectedZxid: ZabZxid = [epoch, lastEpoch === epoch ? lastCounter + 1 : 1];
   if (!isSameZxid(zxid, expectedZxid)) {
     const details = { zxid: expectedZxid, learner, mode: sync.mode! };
@@ -47,9 +48,11 @@ export function onProposalAck(walk: WalkState, link: LearnerConnection, zxid: Za
   }
 }
 
+/** The model's leader must be able to commit the zxid, with the ACKs that the record has shown so far. */
 export function onCommit(walk: WalkState, leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
   if (!leader.commit(zxid)) reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
   if (isLater(zxid, walk.lastCommit)) walk.lastCommit = zxid;
+  // The rest concerns the follower's side, which applies only during the broadcast on its current link.
   if (!link.upToDate || !walk.isFollowing(link)) return;
 
   // The model's leader must have sent this commit too: it is either in flight, or delivered.
@@ -58,5 +61,6 @@ export function onCommit(walk: WalkState, leader: ModelLeader, link: LearnerConn
   const inFlight = toFollower[follower].findLast((message) => "zxid" in message)?.zxid;
   const announced = inFlight ?? lastZxid(log[follower].slice(0, delivered[follower] ?? 0));
   if (isLater(zxid, announced)) rejectStep("Deliver", link.learner);
+  // The follower handles its waiting messages, but logs no more than the real one has acknowledged.
   logUpTo(walk.model, follower, link.lastAck);
 }

@@ -23,6 +23,7 @@ const noPromise = -1;
 export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepted: number): void {
   if (hasNoEffect(walk, link)) return;
 
+  // A server that greets a leader has given up its previous role, although no message says so.
   walk.leave(link.learner);
   const leader = joinOrBeginTerm(walk, link);
   const recordedTerm = walk.hindsight.termOf(link);
@@ -40,10 +41,14 @@ export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepte
     reject(link.learner, { kind, details: { accepted, known: modelEpoch } });
   }
 
+  // No LEADERINFO of this term is known so far. The leader may have chosen an epoch all the same.
   if (leader.recordedTerm === undefined) chooseUnsentEpoch(walk, leader, link.leader);
 }
 
-/** True for a link whose handshake never completes, while its servers continue in their earlier roles. */
+/**
+ * True for a link whose handshake never completes, while its servers continue in their earlier roles. The
+ * model must skip such a greeting. Otherwise it would end those roles, and reject their later messages.
+ */
 function hasNoEffect(walk: WalkState, link: LearnerConnection): boolean {
   const servers = [link.leader, link.learner];
   const isAnswered = link.epoch !== undefined;
@@ -100,8 +105,8 @@ export function onLeaderInfo(
 ): void {
   const isFirstOfTerm = isChoosingEpoch(leader);
 
-  // A new epoch must exceed the leader's own, too. If it only exceeds the follower's, the leader has
-  // forgotten.
+  // A new epoch must exceed the accepted epochs of both servers. If it exceeds only the follower's, the real
+  // leader has forgotten its own. Until `countEpochs`, `leader.epoch` is still that earlier accepted epoch.
   const exceedsOnlyFollower = link.acceptedEpoch < epoch && epoch <= leader.epoch;
   if (isFirstOfTerm && exceedsOnlyFollower) {
     const details = { case: "accepted-epoch-proposed", epoch, known: leader.epoch } as const;
@@ -142,11 +147,14 @@ export function onAckEpoch(
   currentEpoch: number,
 ): void {
   const leader = walk.leaderOf(link);
+  // The coming synchronization must include all that the leader has now. Setting this field also tells
+  // `countPromises` that the record has shown this ACKEPOCH.
   link.requiredZxid = leader?.history?.at(-1)?.zxid ?? zeroZxid;
 
   if (walk.isFollowing(link)) {
     const { model } = walk;
     const follower = walk.followerOf(link);
+    // The step is also enabled if the follower refuses the epoch. It then leaves its leader.
     const hasAccepted = model.take("AcceptEpoch", follower) && model.state.leader[follower] !== null;
     if (!hasAccepted) rejectStep("AcceptEpoch", link.learner);
 

@@ -98,6 +98,7 @@ class Walker {
       for (const [position, event] of this.#events.entries()) {
         this.#state.position = position;
         if (event.port !== quorumPort) continue;
+        // Every event is handled, but only delivered messages count. A held LEADERINFO would count twice.
         if (this.#handle(event) === "compared" && event.action === "pass") comparedMessages++;
       }
       for (const server of model.servers) checkInvariants(model, server);
@@ -118,6 +119,7 @@ class Walker {
   #handle(event: MessageEvent): Handling {
     const state = this.#state;
     const { action, type, from } = event;
+    // This comes before the look-up of the link, because it also applies to the LEADERINFO for an observer.
     if (type === "LEADERINFO") this.#discoveries.checkLeaderInfo(event, state.position);
 
     const link = state.followerLinks.get(event.link);
@@ -154,6 +156,7 @@ class Walker {
     trackLeaderMessage(type, link, zxid);
 
     const leader = state.leaderOf(link);
+    // The model's leader has closed this link, so only the checks in `trackLeaderMessage` apply.
     if (leader === undefined) return "skipped";
 
     if (type === "LEADERINFO") onLeaderInfo(state, leader, link, epochPart(zxid));
@@ -175,6 +178,7 @@ class Walker {
 
     const leader = this.#state.termByLeader.get(link.leader);
     if (leader === undefined || leader.epoch !== link.epoch) return "skipped";
+    // The observer may get a transaction that no follower has received yet. So the model proposes it first.
     return leader.propose(lastSyncedZxid(link)) ? this.#compareSyncMode(leader, link) : "skipped";
   }
 
@@ -224,6 +228,8 @@ class Walker {
     link.acknowledged = true;
 
     if (this.#state.isFollowing(link)) {
+      // The model's follower could take this step before the real leader has sent NEWLEADER, so we check that
+      // here. We cannot if the leader has left, because its messages are skipped from then on.
       const isEarly = isLeaderConnected && !isAfterNewLeader(link);
       if (isEarly || !model.take("AcceptHistory", follower)) rejectStep("AcceptHistory", link.learner);
       // The real leader may have committed more than the model's when it began this synchronization.
