@@ -70,6 +70,7 @@ export function* replacedBranches(
 ): Generator<{ readonly before: Branch; readonly after: Branch }> {
   for (const { zxid } of receivedSnapshots(disk).toReversed()) {
     const before = branchBefore(disk, zxid);
+    // A history that cannot be rebuilt cannot be compared, and an empty one has nothing to lose.
     if (before.tree === undefined || before.zxid === initialZxid) continue;
     yield { before, after: branchUpTo(disk, zxid) };
   }
@@ -113,6 +114,8 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     ({ header }) => begin <= header.zxid && header.zxid < end,
   );
 
+  // Later writes overwrite the times in a znode's Stat. So the branch's first tree can show times that the
+  // last tree no longer has. If both have the same zxid, it is not read twice.
   const firstTree = begin < zxid ? firstSnapshot?.readTree?.() : undefined;
   const { times, hasConflict } = collectTimes(transactions, [firstTree, tree]);
   // Only a complete log proves that there was no transaction between two epochs.
@@ -159,6 +162,7 @@ function replay(
       const isNext: boolean =
         header.zxid === zxid + 1 || (isFirstInEpoch(header.zxid) && !mayHaveMissedRecords);
       mayHaveMissedRecords = !isNext;
+      // A hole does not end the loop, because a later log may still have the missing transaction.
       if (!isNext) continue;
 
       tree?.applyWithoutResponse(header, body);

@@ -9,15 +9,15 @@ import { type DiskReplica, Replicas } from "./replicas.ts";
  * and so is one that has dropped an uncommitted write. Each rule here therefore needs more than a difference.
  *
  * A *branch* is one history on a disk: the current one, or an older one that a leader's snapshot has
- * replaced. In all functions, `own` is the branch that has the writes, and `other` is suspected of lacking
- * them. `replicas.lineage(own, other)` compares the two:
+ * replaced. In all functions, `ownBranch` has the writes, and `other` is suspected of lacking them.
+ * `replicas.lineage(ownBranch, other)` compares the two:
  *
- *     own:    1:1 create /a    1:2 create /b
- *     other:  1:1 create /a                     2:1 create /c
+ *     ownBranch:  1:1 create /a    1:2 create /b
+ *     other:      1:1 create /a                     2:1 create /c
  *
- * Their `common` history ends at 1:1. /b is `unmatchedPaths`, because `other` is not known to have its last
- * change. It is `skipped` if there is proof that `other` continued without that change.
- * That is a loss if 1:2 was committed. `hasConflict` means that one zxid names two different transactions.
+ * Their `commonZxid` is 1:1. /b is in `unmatchedPaths`, because `other` is not known to have its last change.
+ * It is also in `skipped` if there is proof that `other` continued without that change. That is a loss if 1:2
+ * was committed. `hasConflict` means that one zxid names two different transactions.
  */
 
 /** The gravest comes first. The disks only suggest the last two, so their findings are undecided. */
@@ -45,6 +45,7 @@ export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
   for (const { branch, disk } of replicas.all) {
     divergences.push(...checkCurrentBranch(branch, replicas));
     for (const { before, after } of replacedBranches(disk, branch)) {
+      // Replacing a branch is harmless as long as some server's current history has all of it.
       const isKept = replicas.all.some((other) => replicas.contains(other.branch, before));
       if (!isKept) divergences.push(...checkReplacedBranch(before, after, replicas));
     }
@@ -60,6 +61,7 @@ function checkCurrentBranch(ownBranch: Branch, replicas: Replicas): readonly Dis
   const stale = otherReplicas.filter((other) => isStale(other, ownBranch, replicas));
   const divergence = gravestDivergence(ownBranch, replicas, {
     "began-again": otherReplicas.filter((other) => beganAgain(other, ownBranch, replicas)),
+    // A stale minority is only behind. A stale quorum can elect a leader that lacks the writes.
     "stale-quorum": replicas.isQuorum(stale) ? stale : [],
     "znodes-lost": otherReplicas.filter((other) => hasLost(other, ownBranch, replicas)),
     "unrelated-disks": otherReplicas.filter(({ branch }) => isUnrelated(branch, ownBranch, replicas)),
@@ -121,6 +123,7 @@ function beganAgain({ branch: other }: DiskReplica, ownBranch: Branch, replicas:
   const { commonZxid, hasConflict, skipped } = replicas.lineage(ownBranch, other);
   const sharesPast = commonZxid > initialZxid;
   if (sharesPast || isEmpty(other)) return false;
+  // Each pair is compared in both directions. Only the younger history is the one that began again.
   if (firstTimeMs(other) < firstTimeMs(ownBranch)) return false;
 
   // A purge can also remove all links between two branches, so they must contradict each other.
@@ -171,6 +174,7 @@ function hasLost(
   const hasForked = hasConflict || jumpsOverCommit(other, ownBranch, commonZxid);
   if (hasForked && unmatchedPaths.length > 0) return true;
 
+  // Without a fork, we need a single znode whose last write was committed, and that `other` should have had.
   const skippedPaths = new Set(skipped);
   return unmatchedPaths.some((path) => {
     // A deleted znode has no mzxid, so nothing shows here that its deletion was committed.

@@ -83,6 +83,7 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
   const evidence = { ...run, logs, disks, release: options.release };
   const checks = (hasLostDisks ? verdicts : attribute(verdicts, evidence)).map(storedVerdict);
 
+  // The repair uses the findings from before the attribution: a broken disk needs it, whatever its cause.
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
   const violations = findings.filter(({ severity }) => severity === "violation");
   const missing = [...replicas.missing];
@@ -116,6 +117,7 @@ function examineServer(
   const otherDisks = allServers.filter((other) => other !== server).flatMap((other) => other.disk ?? []);
   const conditions = {
     release,
+    // A missing file myid may only have been left out. It counts as lost if every other disk came with one.
     needsId: otherDisks.length > 0 && otherDisks.every(({ id }) => id !== undefined),
     isServing: isServing(server),
     maxBufferBytes: log?.facts?.maxBufferBytes,
@@ -155,6 +157,7 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
   const { servers, disks, logs, replicas, divergences, warnings } = examination;
   const { unread = [], run, restores } = options;
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
+  // Injected faults cause warnings and outages, so the checks must not report those as problems.
   const isOfRun = run !== undefined || options.hasFaults === true;
 
   const verdicts = [

@@ -56,6 +56,7 @@ interface Comparison {
 export function compareBranches(own: Branch, other: Branch): Lineage {
   const { commonZxid, hasConflict } = commonPast(own, other);
   const isPrefix = commonZxid >= own.newestZxid;
+  // Without both trees we cannot name any znode. Empty lists prove nothing here, so only the zxids decide.
   if (own.tree === undefined || other.tree === undefined)
     return { commonZxid, hasConflict, unmatchedPaths: [], skipped: [], isContained: isPrefix };
 
@@ -138,6 +139,7 @@ function isMatched(comparison: Comparison, path: string): boolean {
   const { ownTree, otherTree, appliedByBoth } = comparison;
   if (mayLackAclChange(comparison, path)) return false;
   const node = ownTree.node(path)!;
+  // Both trees have applied our last write, and theirs has changed or deleted the znode afterwards.
   const isOverwritten = node.mzxid <= appliedByBoth && lastChange(otherTree, path) > appliedByBoth;
   return isOverwritten || hasContentOf(node, otherTree.node(path));
 }
@@ -193,6 +195,7 @@ function aclText({ acl }: Znode): string {
 function lastChange(tree: ZnodeTree, path: string): Zxid {
   const node = tree.node(path);
   if (node !== undefined) return node.mzxid;
+  // The znode is absent. Its nearest ancestor in the tree limits when it can have been deleted.
   let ancestor = parentPath(path);
   while (ancestor !== "/" && tree.node(ancestor) === undefined) ancestor = parentPath(ancestor);
   const { czxid, pzxid } = tree.node(ancestor)!;
@@ -226,6 +229,7 @@ function tooManyToBeDeleted(
 
   return [...groupBy(absent, parentPath)].flatMap(([parent, absentChildren]) => {
     const counterpart = otherTree.node(parent);
+    // A parent that was created again counts from zero, so its count says nothing about our children.
     if (counterpart === undefined || !isSameZnode(ownTree.node(parent)!, counterpart)) return [];
     return absentChildren.length > deletionsUnder(otherTree, parent) ? absentChildren : [];
   });

@@ -57,6 +57,7 @@ function findStandaloneServers(servers: readonly ExaminedServer[]): readonly Fin
 
 /** A standalone server writes in epoch 0, and has no epoch file. */
 function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedServer): boolean {
+  // An empty disk has the epoch 0 too, and a broken one may only have lost its epoch file.
   if (start?.starts !== "yes" || newestZxid === initialZxid) return false;
   return epochOf(newestZxid) === standaloneEpoch && disk?.currentEpoch === undefined;
 }
@@ -80,6 +81,7 @@ function leadTogether(leaders: readonly ExaminedServer[]): boolean {
     startsMs.push(facts.last.sinceMs);
     endsMs.push(facts.lastTimeMs);
   }
+  // All have led together from the latest start to the earliest end. This is negative if they never have.
   const overlapMs = Math.min(...endsMs) - Math.max(...startsMs);
   return overlapMs > twoLeadersMs;
 }
@@ -98,6 +100,7 @@ function findDifferentVoters(servers: readonly ConfiguredServer[]): readonly Fin
   // A server with an older version has only missed a reconfiguration, so its voters may differ.
   const newestVersion = newestOf(servers.map(({ version }) => version));
   const current = servers.filter(({ version }) => version === newestVersion);
+  // `key` lists a configuration's voters as text, so servers with the same voters fall into one group.
   const byVoters = groupBy(current, ({ key }) => key);
   if (byVoters.size <= 1) return [];
   const groups = [...byVoters].map(([voters, group]) => ({ servers: names(group), voters }));

@@ -12,9 +12,11 @@ import type { ExaminedServer } from "./server.ts";
 /** The folder of a server that seems to have been left out; undefined if its whole disk was given. */
 export function missingFilesOf(server: ExaminedServer): MissingFiles | undefined {
   const { name, disk, start } = server;
+  // A prediction is also unknown if it depends on a setting of the server. More files would not help then.
   const lacksFilesToPredictStart = start?.starts === "unknown" && start.needsSetting !== true;
   if (disk === undefined || lacksFilesToPredictStart) return { part: "dataDir", server: name };
 
+  // The logs of a large disk are only *skimmed*. They were given, even if `logs` does not list them.
   const hasLogs = disk.logs.length > 0 || disk.skimmed !== undefined;
   return hasLogs || seemsToHaveNoLog(server, disk) ? undefined : { part: "dataLogDir", server: name };
 }
@@ -34,6 +36,8 @@ function seemsToHaveNoLog(
     if (status.zxid > newestZxid && counterOf(status.zxid) > 0) return false;
   }
 
+  // Without a `dataLogDir`, the logs would be beside the snapshots, so they cannot have been left out. And an
+  // empty folder among the given ones is taken to be the `dataLogDir`.
   const settings = (disk.configurations ?? []).join("\n");
   const configuresOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
   return hasEmptyFolder === true || configuresOneFolder;
@@ -44,6 +48,7 @@ function seemsToHaveNoLog(
  * there are logs that were only left out, the server refuses to start, and loses nothing.
  */
 export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
+  // A server that has reported a zxid has data, even if none were given.
   if (disk?.id === undefined || status?.zxid !== undefined) return false;
   const hasData = runsOf(disk).length > 0 || disk.snapshots.length > 0;
   return !hasData && disk.currentEpoch === undefined && disk.acceptedEpoch === undefined;

@@ -49,6 +49,7 @@ const blockingKinds: ReadonlySet<Finding["kind"]> = new Set([
 /** The steps that repair the disks without losing a znode (README.md); none if no disk is broken. */
 export function planRepair(replicas: Replicas, evidence: RepairEvidence): readonly RepairStep[] {
   const { divergences, violations, missing } = evidence;
+  // That nothing links two disks does not show a loss: a purge may have deleted the link.
   const losses = divergences.filter(({ kind }) => kind !== "unrelated-disks");
   const damagedReplicas = replicas.all.filter((replica) => isDamaged(replica, violations));
   if (damagedReplicas.length === 0 && losses.length === 0) return [];
@@ -89,6 +90,7 @@ function chooseRepair(
   losses: readonly DiskDivergence[],
   evidence: RepairEvidence,
 ): readonly RepairStep[] {
+  // `replicas.all` is sorted by vote, so this finds the suitable server that an election would prefer.
   const source = replicas.all.find(
     (replica) => !damagedReplicas.includes(replica) && isSource(replica, replicas, evidence),
   );
@@ -156,7 +158,8 @@ function resynchronize(
 
   const keptReplicas = replicas.all.filter((replica) => replica !== source && !targets.includes(replica));
   const withData = targets.filter((replica) => !hasOnlyMyid(replica));
-  // Exactly a quorum starts first, so that no leader is elected without the source.
+  // At first only a bare quorum starts, with the source in it. An election then needs the source's vote.
+  // Otherwise the emptied servers could elect one of themselves, and the source would lose its data.
   const candidates = [source, ...keptReplicas, ...targets].filter(({ isVoter }) => isVoter);
   const first = candidates.slice(0, replicas.quorum);
   const laterReplicas = replicas.all.filter((replica) => !first.includes(replica));
@@ -186,6 +189,7 @@ function salvage(replicas: Replicas, damagedReplicas: readonly DiskReplica[]): r
 
   // These servers may have something that the main history lacks.
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));
+  // If the main history contains all others but could not be the source, no disk may be given up.
   const steps: RepairStep[] = [{ kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) }];
   for (const { name, branch } of holders) {
     const znodes = replicas.lineage(branch, main.branch).unmatchedPaths;

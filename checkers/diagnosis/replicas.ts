@@ -32,6 +32,7 @@ export class Replicas {
   constructor(servers: readonly ExaminedServer[], voters: readonly string[] | undefined) {
     const membership = inferMembership(servers, voters);
     this.missing = listMissingFiles(servers, membership);
+    // If the size is unknown, this is a guess. `missing` then asks for the configuration before any repair.
     this.quorum = Math.floor((membership.size ?? servers.length) / 2) + 1;
     this.all = servers.flatMap((server) => asReplica(server, membership) ?? []).toSorted(byVote);
   }
@@ -96,6 +97,8 @@ function asReplica(server: ExaminedServer, { isVoter }: Membership): DiskReplica
   if (disk === undefined || !isWhole) return undefined;
 
   const branch = currentBranch(disk);
+  // The file currentEpoch can be ahead of the log, if the epoch has no transaction yet. It can also be
+  // missing.
   const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newestZxid));
   return { ...server, disk, branch, epoch, isVoter: isVoter(server) };
 }

@@ -19,7 +19,8 @@ const joining = { failuresMax: 3, msMax: 300_000 };
 export function isServing(server: GivenServer): boolean {
   const { log, status } = server;
   if (status?.role !== undefined) return status.role !== "none";
-  if (log?.facts?.last.state !== "joins") return log?.facts?.last.state === "serves";
+  const lastState = log?.facts?.last.state;
+  if (log === undefined || lastState !== "joins") return lastState === "serves";
   // An idle follower of 3.4 logs nothing after its synchronization, so it seems to be joining forever.
   const mayRun34 = log.releases.at(-1)?.startsWith("3.4.") ?? true;
   return mayRun34 && hasFoundLeader(server);
@@ -56,6 +57,7 @@ export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): 
 function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServer[]): Finding | undefined {
   const { name: server, log, status } = givenServer;
   const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
+  // The warning that best explains the absence. It may be in the log of another server, such as the leader.
   const explanation = explanationFor(givenServer, allServers);
   const loggedBy = explanation?.server === server ? undefined : explanation?.server;
   const details = { server, reason: explanation?.quote ?? last?.reason, loggedBy };
@@ -66,8 +68,10 @@ function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServe
     const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
     if (failedJoins > joining.failuresMax)
       return violationOn([givenServer], { kind, details: { ...details, case: "cannot-join", failedJoins } });
+    // A server that has found its leader may still be loading a large tree, so the time alone proves nothing.
     if (forMs > joining.msMax && !hasFoundLeader(givenServer))
       return violationOn([givenServer], { kind, details: { ...details, case: "without-leader", forMs } });
+    // An error that we have no rule for counts only if it keeps recurring while the whole ensemble is down.
     const repeatsQuorumError =
       explanation?.kind === "unusual" && explanation.isOfQuorum && explanation.count > joining.failuresMax;
     if (repeatsQuorumError && !allServers.some(isServing))

@@ -19,6 +19,8 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
 }
 
 function startProblemOf({ name, start, release }: ExaminedServer): Finding | undefined {
+  // If the prediction lacks a file instead of a setting, there is no finding. The server counts as not
+  // examined.
   if (start?.starts === "unknown" && start.needsSetting === true) {
     return undecidedOn([name], {
       kind: "cannot-start",
@@ -30,6 +32,7 @@ function startProblemOf({ name, start, release }: ExaminedServer): Finding | und
   const { kind: refusal, file, offset, reason, failsAt } = start;
   const details = { server: name, release, refusal, file, offset, reason };
   const violation = violationOn([{ name }], { kind: "cannot-start", details });
+  // Attribution recognizes a failed replay by the finding's zxid, so no other refusal gets one.
   const failsInReplay = file !== undefined && failsAt !== undefined;
   return failsInReplay ? { ...violation, file, zxid: failsAt } : violation;
 }
@@ -55,6 +58,7 @@ function adviceFor({ start, log, disk }: ExaminedServer): string | undefined {
     return "It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.";
 
   if (state !== "has failed") return undefined;
+  // The disk does not explain the exit, or was not given. So we recognize the refusal by its logged error.
   const refusal = Object.values(refusalKinds).find(({ logPattern }) => logPattern?.test(reason));
   return refusal && describeRemedy(refusal);
 }

@@ -56,6 +56,7 @@ export function checkReplay(
 ): StartProblem | undefined {
   const bytesMax = recordBytesMax(logs, maxBufferBytes);
   const refusesHole = hasStartBehavior(release, "refusesHole");
+  // This does not start at the snapshot's zxid: only a hole between two replayed transactions stops a server.
   let lastZxid: Zxid | undefined;
   for (const log of logsAfter(logs, snapshotZxid)) {
     const lengthProblem = checkRecordLengths(log, bytesMax);
@@ -64,6 +65,7 @@ export function checkReplay(
     for (const { from, to } of log.runs.filter((run) => run.to > snapshotZxid)) {
       const hole = lastZxid === undefined ? undefined : checkNoHole(log, lastZxid, from);
       if (hole !== undefined && refusesHole) return hole;
+      // Logs can overlap, so a later run may end before an earlier one.
       lastZxid = Math.max(lastZxid ?? to, to);
     }
 
@@ -116,6 +118,7 @@ function checkLogEnd(
   const isHeaderTorn = offset === 0;
   if (isHeaderTorn) {
     if (deletesIfEmpty && end.isEmpty === true) return undefined;
+    // `salvaged` are intact records after the torn header. With them, the log must not be reported as empty.
     const hasLaterRecords = end.salvaged !== undefined;
     return hasLaterRecords ? badLog : { ...badLog, kind: "empty-log" };
   }

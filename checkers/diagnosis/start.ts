@@ -43,6 +43,7 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
     checkReplay(logs, snapshotZxid, conditions) ??
     checkAcls(disk, snapshot, conditions.release) ??
     checkEpochs(disk, zxid) ??
+    // This one only expresses a doubt, so it comes after all checks that can be certain.
     checkUnknownLimit(logs, snapshotZxid, conditions);
   return problem ?? { starts: "yes", zxid, snapshot };
 }
@@ -81,6 +82,7 @@ function checkMembership({
   dynamicConfiguration,
 }: ServerDisk): StartProblem | undefined {
   const allSettings = configurations.join("\n");
+  // After a reconfig, only the current dynamic file counts. The other files may still list former members.
   const members = memberIdsIn(dynamicConfiguration ?? allSettings);
   if (id === undefined || members.has(id)) return undefined;
 
@@ -106,6 +108,7 @@ function chooseSnapshot({ snapshots }: ServerDisk, release: string): SnapshotFil
   const readsLastPart = hasStartBehavior(release, "readsLastPartOfSnapshot");
   return snapshots.findLast(({ isSkipped, invalid, invalidLastPart }) => {
     if (isSkipped === true || invalid !== undefined) return false;
+    // Damage in the last part of a snapshot stops only the releases that read so far.
     return invalidLastPart === undefined || !readsLastPart;
   });
 }
@@ -137,6 +140,8 @@ function checkAcls(
   snapshot: SnapshotFile | undefined,
   release: string,
 ): StartProblem | undefined {
+  // `AclReplay` imitates only some releases, and needs every replayed transaction. Otherwise we report
+  // nothing.
   if (!hasStartBehavior(release, "replaysLikeAclReplay")) return undefined;
   if (snapshot === undefined || !isDecodedAfter(disk, snapshot.zxid)) return undefined;
   const acls = snapshot.readAcls?.();
@@ -153,6 +158,7 @@ function checkAcls(
 function checkEpochs(disk: ServerDisk, zxid: Zxid): StartProblem | undefined {
   const badCurrent = checkNumberFile(disk, "currentEpoch");
   if (badCurrent !== undefined) return badCurrent;
+  // If an epoch file is missing, the server takes the epoch of its last zxid.
   const storedEpoch = disk.currentEpoch?.epoch ?? epochOf(zxid);
   // If that file is behind, the server falls back on currentEpoch.tmp, which it had begun to write.
   const current = storedEpoch < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : storedEpoch;

@@ -69,6 +69,7 @@ function hasReason({ details }: Finding): boolean {
 
 function describeProblem(check: Verdict, serverCount: number): string {
   const allFindings = check.findings ?? [];
+  // Only the findings that are as grave as the verdict have caused it.
   const findings = allFindings.filter(({ severity }) => outcomeOfSeverity[severity] === check.verdict);
   const isAboutAll = serverCount > 1 && findings.length === serverCount;
   const prefix = prefixOf(check, isAboutAll);
@@ -119,6 +120,7 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
 export function inTwoLines(whole: string): string {
   // A word of 80 characters or more, such as a path, loses its middle.
   const text = whole.replaceAll(/\s+/g, " ").replaceAll(/(\S{30})\S{10,}(\S{40})/g, "$1…$2");
+  // The first line ends at its last space. The rest of its width is lost, so less than two full lines fit.
   const secondLineStart = text.lastIndexOf(" ", columnsMax) + 1;
   const lengthMax = secondLineStart + columnsMax;
   if (text.length <= lengthMax) return text;

@@ -20,7 +20,7 @@ export interface EnsembleWarning {
   readonly lastMs: number | undefined;
   /** How often a server stopped serving just after it; 0 if it is so frequent that this may be chance. */
   readonly outages: number;
-  /** False if a rolling restart causes it, too, or another check checks it. */
+  /** False if a rolling restart causes it too, or if another check already reports it. */
   readonly isAlarming: boolean;
 }
 
@@ -28,7 +28,10 @@ export interface EnsembleWarning {
 const countPerOutageMax = 10;
 /** Each restart of a leader causes an outage. We allow for this many that no given log shows. */
 const unseenStartsMax = 2;
-/** One failure often logs several lines. That with the exception says most, so it counts this many times. */
+/**
+ * One failure often logs several lines. The line with the exception says most, so its count is multiplied
+ * by this.
+ */
 const exceptionWeight = 3;
 
 /**
@@ -72,6 +75,7 @@ export function explanationFor(
     const explainsFailureToJoin = state === "joins" && group.isOfQuorum;
     const gravity = warningKinds.indexOf(group.kind);
     const isOwn = group.server === server.name;
+    // The most important criterion comes first. Each later one only breaks ties.
     return [
       group.isSinceStart,
       explainsExit,
@@ -119,6 +123,7 @@ export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWa
 
 /** Merges the groups of one template. `starts` counts the starts of servers in all logs. */
 function mergeGroups(groups: readonly ServerWarnings[], starts: number): EnsembleWarning {
+  // The groups have the same template, so the first one stands for all in its kind and its quote.
   const first = groups[0]!;
   const times = groups.flatMap(({ firstMs, lastMs }) => [firstMs, lastMs]).filter((ms) => ms !== undefined);
   times.sort((a, b) => a - b);
