@@ -48,6 +48,7 @@ export async function defectsBehind(
     const hasTriedAllPaths = ending === "depth" || ending === "complete";
     if (!isBroken && hasTriedAllPaths) decisive.push(defect);
   }
+  // If no single repair is enough, or the searches were cut short, we cannot choose among the candidates.
   return decisive.length === 0 ? candidates : decisive;
 }
 
@@ -77,6 +78,7 @@ function isBrokenAgain(model: Model<unknown>, { initial, steps, property }: Coun
   for (const { action: name, parameters } of steps) {
     const action = model.actions.find((action) => action.name === name);
     const next = action && take(action, state, parameters.map(decodeValue));
+    // The repair has removed or disabled this step, so the counterexample is gone.
     if (next === undefined) return false;
     before = state;
     state = next;

@@ -89,6 +89,7 @@ async function exploreWithTableDepths(
     const unselected = propertiesOf(fullModel).filter((name) => options.properties?.includes(name) === false);
     return { ...result, notChecked: [...unselected.map(notSelected), ...result.notChecked] };
   } catch (error) {
+    // `depthsAvoiding` adds nothing unless the error is about such a table. So any other error is rethrown.
     const lowerDepths = { ...depths, ...depthsAvoiding(error) };
     // A checkpoint does not record the depths, so with checkpoints they cannot change.
     const usesCheckpoints = (options.checkpoint ?? options.resume) !== undefined;
@@ -222,7 +223,7 @@ async function searchBreadthFirst(
   }
 
   const seconds = secondsBefore + (performance.now() - started) / 1000;
-  mainSearch.visited.refresh();
+  mainSearch.visited.refresh(); // Workers may have grown the shared table.
   // Reads values that only workers have met. They are needed only to show what was found.
   if (findings.length > 0) program.catchUp();
   const { visited, frontier, parentBytes } = mainSearch;
@@ -269,6 +270,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
   const audited = await completeAudit(explored, control, options);
   const checkedResults = await checkWholeGraph(audited, options);
   program.auditor.finish();
+  // A repeated search has its own program, and so its own auditor with checks left to finish.
   if (audited.program !== program) audited.program.auditor.finish();
   return summarise({
     program,
@@ -418,6 +420,7 @@ async function searchInWorkers(
   setup: WorkerSetup,
   options: ExplorationOptions,
 ): Promise<readonly ViolatingStep[]> {
+  // The initial states alone can end the search, for example if one of them breaks an invariant.
   if (mainSearch.control.isDone) return mainSearch.findings;
 
   const { workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;

@@ -105,6 +105,7 @@ async function checkTemporalProperties(
       ? new StateGraph(program, visited, memoryMax(options), throwIfStopped)
       : exploredGraph();
     graph.requireMemory(graph.bytes + temporalBytesPerState * graph.states);
+    // Building the graph can find new instances, so the fairness conditions are collected after it.
     return { graph, conditions: conditionsOf(fairness, program.transitions.instances) };
   });
   const results = temporalProperties.map((property) =>
@@ -116,6 +117,7 @@ async function checkTemporalProperties(
       };
     }),
   );
+  // The second search has its own auditor. The caller finishes that of the first.
   if (isMerged) program.auditor.finish();
   return results;
 }
@@ -183,6 +185,7 @@ async function exploreUnmerged(
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
     betweenLevels: () => {
+      // Any reason would do. It is never shown, because `isTooLarge` is asked again below.
       if (isTooLarge()) search.stop("depth");
     },
   });

@@ -121,6 +121,8 @@ export class Audit {
     trials.push(this.#numberedTrial(this.#random.below(trialNumbers)));
 
     const check = yield* this.#compare(state, questions, trials);
+    // Few constants are known early in a search, so the first checks wait for `finish`. Later ones use the
+    // constants that are known by now, which bounds the memory.
     if (this.#checksToRepeat.length < keptMax) this.#checksToRepeat.push(check);
     else yield* this.#checkConstants(check);
   }
@@ -136,6 +138,7 @@ export class Audit {
 
     const affordable = Math.floor(wideWorkMax / run.work);
     const width = Math.min(affordable, widthMax, Math.max(permutations, ...orders));
+    // With only two orders, `check` covers the other one by its reversal.
     if (width <= 2) return;
     // Trial 0 would keep the original order.
     const trials = Array.from({ length: width - 1 }, (_, i) => this.#numberedTrial(i + 1));
@@ -182,6 +185,7 @@ export class Audit {
     this.work += run.work + questions.length;
     if (!run.isIntact) return this.#findMutation(state, questions);
 
+    // Two runs have separate copies of the state. An object in the results of both must belong to the model.
     const previousRun = runs.at(-1);
     if (previousRun !== undefined) this.#constants.learn(previousRun.describedObjects, run.describedObjects);
     runs.push(run);
@@ -217,6 +221,8 @@ export class Audit {
 
   /** The trial whose field orders and permutation have this number (see `nthPermutation`). */
   #numberedTrial(number: number): Trial {
+    // Each symmetric set takes one digit of the number, so the numbers cover all combinations of
+    // permutations.
     let rest = number;
     return this.#trial({ isShared: false, order: number }, (members) => {
       const images = nthPermutation(members, rest);
@@ -230,6 +236,7 @@ export class Audit {
     { isShared, order }: Required<Pick<Variation, "isShared" | "order">>,
     arrange: (members: readonly Identity[]) => Identity[],
   ): Trial {
+    // The set is read at each copy, so a repeated trial leaves out the kinds that were added meanwhile.
     const reorders = (kind: string): boolean => !this.#orderSensitiveKinds.has(kind);
     const pairs = this.#symmetric.flatMap((members) =>
       arrange(members).map((image, i) => [members[i]!, image] as const),
@@ -258,6 +265,7 @@ export class Audit {
       tryAnswer(question, run);
       if (error !== undefined) return { question, cause: { kind: "changes", error } };
     }
+    // The change did not happen again. We still report it, but cannot name its function or its line.
     return { question: questions[0]!, cause: { kind: "changes", error: new Error() } };
   }
 

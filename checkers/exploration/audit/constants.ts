@@ -51,6 +51,7 @@ export class Constants {
     const texts = new ValueTexts();
     // An object that occurs twice gets one replacement, so shared parts stay shared.
     const substituted = new Map<Value, Value>();
+    // These two functions call each other. The outermost match wins, because a constant is not taken apart.
     const substitute = (value: Value): Value => {
       if (typeof value !== "object" || value === null) return value;
       if (!substituted.has(value)) substituted.set(value, substituteInObject(value));
@@ -83,6 +84,7 @@ function haveSameFieldOrder(a: Value, b: Value): boolean {
 
 /** A text that shows the order of a value's fields. */
 function textWithFieldOrder(value: Value): string {
+  // By itself, JSON would throw on a bigint, write a Map as `{}`, and omit a field that is undefined.
   return JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === "bigint") return String(part);
     return part instanceof Map ? [...part] : (part ?? null);

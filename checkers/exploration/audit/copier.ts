@@ -86,6 +86,7 @@ export class Copier {
     return this.#register(copy);
   }
 
+  /** Makes a deep copy. `#copyObject` and `#copyRecord` call it again for each part. */
   copy(value: Value, rename: Rename): Value {
     if (typeof value === "string") return rename(value);
     if (typeof value !== "object" || value === null) return value;
@@ -111,7 +112,8 @@ export class Copier {
   #copyRecord(value: Fields, rename: Rename): Fields {
     const keys = Object.keys(value);
     const fields = new Map<string, Value>(keys.map((key) => [rename(key), this.copy(value[key]!, rename)]));
-    // A renamed table still lists its identities in their usual order.
+    // If the renaming only permutes the keys, the values move and the keys stay. Swapping s1 and s2 turns
+    // `{ s1: 0, s2: 1 }` into `{ s1: 1, s2: 0 }`. So a renaming alone does not change the order of fields.
     const usualOrder = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
     // A parameter may come from a copy. Reordering it again could restore its order.
     const isCopy = this.#originalParts.has(value);
@@ -165,6 +167,7 @@ export class Copier {
   }
 }
 
+/** A flat list of an object's keys and direct parts. Any change in place changes this list. */
 function partsOf(copy: object): readonly Value[] {
   if (Array.isArray(copy)) return copy.slice();
   if (copy instanceof Map || copy instanceof Set) return [...copy.keys(), ...copy.values()];

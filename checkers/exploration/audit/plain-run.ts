@@ -37,6 +37,7 @@ export class PlainRun {
     this.#tables = tables;
     this.isShared = variation?.isShared === true;
     this.#namesParameters = namesParameters;
+    // The texts undo the renaming, so they can be compared with those of the original state.
     this.#texts = new ValueTexts(variation?.renames?.inverse);
     this.#copier = variation === undefined ? undefined : new Copier(variation);
     this.now = this.#copier?.copyState(state) ?? state;
@@ -88,6 +89,8 @@ export class PlainRun {
     if (knownSteps !== undefined) return knownSteps;
     const steps: PlainStep[] = [];
     for (const list of parameterLists(action, this.now)) {
+      // Parameters get the state's sharing and field order. They need no renaming, because the loop tries
+      // every list that the action has in the renamed state.
       const parameters = list.map((each) => this.#copier?.copy(each, unchanged) ?? each);
       this.#makeDraft ??= draftFactory(this.now as Fields, this.#tables);
       const after = this.#makeDraft();
@@ -104,6 +107,7 @@ export class PlainRun {
    */
   describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
     const lines = steps.map(({ parameters, after }) => {
+      // The parameters are written as a list, and `slice` removes its brackets.
       const call = this.#namesParameters ? `${name}(${this.#texts.textOf(parameters).slice(1, -1)})` : name;
       const changes = changesOf(this.now as Fields, after as Fields, this.#tables, this.#texts);
       return `${call} sets ${changes.sort().join(", ") || "nothing"}\n`;

@@ -31,6 +31,7 @@ export function nthPermutation<T>(items: readonly T[], number: number): T[] {
   const rest = [...items];
   let digits = number;
   return items.map(() => {
+    // Each digit picks one of the remaining items. For a, b, c the number 4 picks b (4 % 3), then c, then a.
     const at = digits % rest.length;
     digits = Math.floor(digits / rest.length);
     return rest.splice(at, 1)[0]!;
@@ -72,6 +73,7 @@ export class ValueTexts {
     rejectUnstorableKeys(value);
     if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.textOf).join()}]`;
     if (value instanceof FiniteSet) return `{${[...value].map(this.textOf).sort().join()}}`;
+    // A Map or a Set is not sorted, because its order of insertion is part of its value.
     if (isCollection(value)) return `${value.constructor.name}(${[...value].map(this.textOf).join()})`;
     const fields = Object.keys(value).map(
       (name) => `${this.rename(name)}:${this.textOf((value as Fields)[name]!)}`,
@@ -139,6 +141,7 @@ export function changesOf(
     const value: Value = after[key]!;
     if (Object.is(old, value)) continue;
     const name = path === "" ? key : `${path}[${texts.rename(key)}]`;
+    // A draft has its own copy of each table, so a table is always a new object. Its entries decide.
     const inner = tables.get(key);
     if (inner !== undefined) changes.push(...changesOf(old as Fields, value as Fields, inner, texts, name));
     else if (texts.textOf(old) !== texts.textOf(value)) changes.push(`${name}=${texts.textOf(value)}`);

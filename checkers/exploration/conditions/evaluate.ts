@@ -166,6 +166,7 @@ class Evaluation {
     const callee = childOf(node, "callee");
     if (callee.type === "MemberExpression") return this.#callMethod(node, scope);
 
+    // `equal` is built in, unless the expression has a variable of that name.
     const isEqual = callee["name"] === "equal" && !scope.has("equal");
     const called = isEqual ? equal : this.evaluate(callee, scope);
     if (isSkipped(node, called)) return skipped;
@@ -181,6 +182,7 @@ class Evaluation {
   #callMethod(call: SyntaxNode, scope: Scope): unknown {
     const callee = childOf(call, "callee");
     const owner = childOf(callee, "object");
+    // The object `Math` itself is never in scope. So `Math.max` is looked up by its text, and not evaluated.
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
     const isGlobal = owner.type === "Identifier" && !scope.has(String(owner["name"]));
     if (isGlobal && Object.hasOwn(functions, name))
@@ -194,6 +196,9 @@ class Evaluation {
     return (object as { readonly [method: string]: Callable })[method]!(...this.#argumentsOf(call, scope));
   }
 
+  /**
+   * Returns a real function that methods such as `map` can call. It evaluates the body with this evaluator.
+   */
   #arrow(node: SyntaxNode, scope: Scope): unknown {
     const parameters = node["params"] as readonly SyntaxNode[];
     const body = childOf(node, "body");
@@ -226,7 +231,7 @@ class Evaluation {
 
   #record(node: SyntaxNode, scope: Scope): unknown {
     // Without a prototype, `__proto__` is an ordinary key.
-    const record: { [name: string]: unknown } = Object.create(null) as object as { [name: string]: unknown };
+    const record = Object.create(null) as { [name: string]: unknown };
     for (const property of node["properties"] as readonly SyntaxNode[]) {
       if (property.type !== "Property" || property["computed"] === true) throw unsupported(property);
       const key = childOf(property, "key");
@@ -239,6 +244,7 @@ class Evaluation {
     const values = (node["expressions"] as readonly SyntaxNode[]).map(
       (node) => this.evaluate(node, scope) as Value,
     );
+    // The *quasis* are the fixed texts around the placeholders, so there is one more of them than of values.
     return (node["quasis"] as readonly SyntaxNode[])
       .map((quasi, index) => {
         const { cooked } = quasi["value"] as { readonly cooked: string };

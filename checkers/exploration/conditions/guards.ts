@@ -97,13 +97,11 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "ParenthesizedExpression") return negate(childOf(node, "expression"), text, names);
   if (node.type === "LogicalExpression" && operator === "||")
     return [...negate(left, text, names), ...negate(right, text, names)];
-  if (node.type === "LogicalExpression" && operator === "&&")
-    return [
-      joinWith(
-        "||",
-        [left, right].map((side) => joinWith("&&", negate(side, text, names))),
-      ),
-    ];
+  if (node.type === "LogicalExpression" && operator === "&&") {
+    // `a && b` gives `!a || !b`. Only one side needs to hold, so this stays a single condition.
+    const negatedSides = [left, right].map((side) => joinWith("&&", negate(side, text, names)));
+    return [joinWith("||", negatedSides)];
+  }
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
@@ -119,6 +117,7 @@ function prefixNot(condition: string): string {
 /** Joins conditions, with parentheses where needed: `a && b`, but `(a || b) && c`. */
 function joinWith(operator: "&&" | "||", conditions: readonly string[]): string {
   if (conditions.length === 1) return conditions[0]!;
+  // The parser knows the precedence: `a || b && true` has `||` outermost, so `a || b` needs parentheses.
   const bindsWeaker = (condition: string): boolean =>
     outermostOperator(`${condition} ${operator} true`) !== operator;
   return conditions.map((part) => (bindsWeaker(part) ? `(${part})` : part)).join(` ${operator} `);

@@ -18,6 +18,8 @@ export interface FunctionText {
   readonly statements: readonly SyntaxNode[];
 }
 
+// A function is parsed without its class, so its private fields are not declared. Parentheses stay nodes, so
+// that the source of a node includes them.
 const options = { checkPrivateFields: false, ecmaVersion: "latest", preserveParens: true } as const;
 
 /** Reads one expression. Throws SyntaxError if there is anything else. */
@@ -32,7 +34,7 @@ export function parseExpression(source: string): SyntaxNode {
  * Reads a function's own text. Undefined if it has none that can be read, as for functions of the browser.
  */
 export function functionText(author: (...given: never[]) => unknown): FunctionText | undefined {
-  // In parentheses it is an expression.
+  // By itself, `function () {}` would be a declaration without a name. In parentheses it is an expression.
   const source = `(${author.toString()})`;
   let node: SyntaxNode;
   try {
@@ -80,6 +82,7 @@ export function returnsName(statement: SyntaxNode | undefined, name: string): bo
   return String(identifier?.["name"]).replace(/\$\d+$/, "") === name;
 }
 
+/** The direct children of any kind of node: those of its fields that hold a node or a list of nodes. */
 export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
   const isNode = (value: unknown): value is SyntaxNode =>
     typeof value === "object" && value !== null && "type" in value;

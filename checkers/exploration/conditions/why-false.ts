@@ -43,6 +43,8 @@ export function whyFalse(
   const values = new Map<string, string>();
   for (const [index, name] of text.parameters.slice(stateCount).entries()) {
     const value = args[stateCount + index];
+    // Identities are strings. They are listed even if the false part does not use them, to show whom it is
+    // about.
     if (typeof value === "string") values.set(name, formatValue(value));
   }
   for (const node of findOperands(part)) {
@@ -111,12 +113,15 @@ function declare(statement: SyntaxNode, scope: Map<string, unknown>): void {
     try {
       scope.set(id["name"] as string, evaluate(init, scope));
     } catch {
-      // What depends on it cannot be evaluated either.
+      // The variable stays out of the scope. So an expression that uses it throws too, and is not guessed.
     }
   }
 }
 
-/** The part of an expression that makes it false. */
+/**
+ * The part of a false expression that makes it false. In `a && b`, that is `b` if `a` is true, and else `a`.
+ * `a || b` stays whole, because both sides are false.
+ */
 function narrowToFalsePart(node: SyntaxNode, scope: ReadonlyMap<string, unknown>): SyntaxNode {
   if (node.type === "ParenthesizedExpression") return narrowToFalsePart(childOf(node, "expression"), scope);
   const isTrue = (field: string): boolean => Boolean(evaluate(childOf(node, field), scope));

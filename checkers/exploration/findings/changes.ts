@@ -36,7 +36,8 @@ type Encoded = EncodedValue | undefined;
  *     the set {1} to {1, 2}          x    add  2
  *     {a: 1, b: 2} to {a: 1, b: 3}   x.b  2  ->  3
  *
- * Anything else is shown whole, as "before -> after". A set is encoded as `{"#set": [...]}`.
+ * Anything else is shown whole, as "before -> after". A set is encoded as `{"#set": [...]}`. For the elements
+ * of a list, `sequenceDifferences` calls this function again.
  */
 function differences(entry: string, before: Encoded, after: Encoded): readonly Difference[] {
   if (isEqual(before, after)) return [];
@@ -66,6 +67,7 @@ function sequenceDifferences(
   if (after.length > before.length && isEqual(after.slice(0, before.length), before))
     return [[entry, `append  ${formatList(after.slice(before.length))}`]];
   const removed = before.length - after.length;
+  // Removing the only element still reads as "remove first". Removing several at once reads as emptying.
   const isCleared = after.length === 0 && removed > 1;
   if (removed > 0 && !isCleared && isEqual(before.slice(removed), after))
     return [[entry, `remove first  ${formatList(before.slice(0, removed))}`]];

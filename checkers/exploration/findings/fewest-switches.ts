@@ -123,6 +123,7 @@ class Levels {
       this.#seenKeys.add(key);
       this.#level.set(key, { row, paths: [] });
     }
+    // Several moves can reach one state of this level. They all get the same entry, so their paths compete.
     return this.#level.get(key);
   }
 
@@ -147,6 +148,7 @@ class Levels {
   }
 }
 
+/** Adds the path, unless one with the same last actor has no more switches. A worse one is replaced. */
 function keepBest(paths: PartialPath[], path: PartialPath): void {
   const index = paths.findIndex(({ actor }) => actor === path.actor);
   if (index < 0) paths.push(path);

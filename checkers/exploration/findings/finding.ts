@@ -83,22 +83,21 @@ function brokenAtEnd(
 ): readonly Violation[] {
   const last = steps.at(-1);
   const taken = last && { action: last.action, parameters: last.parameters.map(decodeValue) };
-  const findViolation = (
+  const violations: Violation[] = [];
+  const addIfFalse = (
     property: string,
     lists: readonly (readonly Value[])[],
     holds: (list: readonly Value[]) => unknown,
-  ) => {
+  ): void => {
     const parameters = lists.find((list) => unlessFailing(() => holds(list)) === false);
-    return parameters === undefined ? [] : [{ property, parameters }];
+    if (parameters !== undefined) violations.push({ property, parameters });
   };
-  return [
-    ...invariants.flatMap(({ name, parameters, holds }) =>
-      findViolation(name, parameters, (list) => holds(now, ...list)),
-    ),
-    ...stepProperties.flatMap(({ name, parameters, holds }) =>
-      taken === undefined
-        ? []
-        : findViolation(name, parameters, (list) => holds(before, now, ...list, taken)),
-    ),
-  ];
+
+  for (const { name, parameters, holds } of invariants)
+    addIfFalse(name, parameters, (list) => holds(now, ...list));
+  // A path without steps cannot break a step property.
+  if (taken === undefined) return violations;
+  for (const { name, parameters, holds } of stepProperties)
+    addIfFalse(name, parameters, (list) => holds(before, now, ...list, taken));
+  return violations;
 }

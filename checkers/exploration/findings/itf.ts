@@ -16,6 +16,7 @@ export function itfOf(trace: Trace): object {
     vars: Object.keys(states[0] as object),
     ...(trace.counterexample.loop === undefined ? {} : { loop: successorOfLast(trace.counterexample) }),
     states: states.map((state, index) => {
+      // Each state names the step that led to it. The initial state has none.
       const step = steps[index - 1];
       const meta =
         step === undefined
@@ -26,13 +27,17 @@ export function itfOf(trace: Trace): object {
   };
 }
 
-/** The number of the state that follows the last one. The last state of a loop is its first one, too. */
+/**
+ * The index of the state that follows the last one. Our path already ends with the loop's first state, so the
+ * second one comes next: A B C B continues with C. If the loop has no steps, the last state follows itself.
+ */
 function successorOfLast({ loop, steps }: Counterexample): number {
   return Math.min((loop?.at ?? 0) + 1, steps.length);
 }
 
 function itfValue(encoded: EncodedValue): unknown {
   if (typeof encoded === "number") return itfLiteral(String(encoded));
+  // The format has no null, so it becomes a string.
   if (encoded === null) return "null";
   if (typeof encoded !== "object") return encoded;
   if (Array.isArray(encoded)) return (encoded as readonly EncodedValue[]).map(itfValue);

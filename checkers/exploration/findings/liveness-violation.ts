@@ -72,7 +72,9 @@ export function isBrokenBy(
     // The loop repeats forever, so one bad state in it means that the condition never stays true.
     if (property.operator === "eventually always") return loop.some(isUnfulfilled);
 
-    // The other operators promise that `to` follows a trigger. The whole loop comes after every state.
+    // The other operators require that `to` follows a trigger. The future of a state is the rest of the path
+    // and then the whole loop again. So if the trigger is inside the loop, earlier states of the loop count
+    // too.
     const isTriggered = (state: unknown, index: number): boolean => {
       if (property.operator === "eventually") return index === 0;
       // "always eventually" has no `from`: every state triggers it.
@@ -91,7 +93,7 @@ export function isBrokenBy(
  */
 function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
   const keys = loop.map((state) => stateKey(state));
-  // The last state is the first one again.
+  // The last state repeats the first, and must not count twice. A loop without steps keeps its only state.
   const states = loop.slice(0, Math.max(1, loop.length - 1));
   const enabledSteps = states.flatMap((state, position) =>
     nonStutteringSteps(model, state).map((step) => {

@@ -57,7 +57,7 @@ export interface PathDetails {
 }
 
 type Condition = (...args: readonly unknown[]) => unknown;
-type Lists = readonly (readonly Value[])[];
+type ParameterLists = readonly (readonly Value[])[];
 
 /** Checks every state of a path, and says why each step was possible. */
 export function detailsOf(model: Model<unknown>, path: Counterexample): PathDetails {
@@ -99,6 +99,7 @@ function checkProperties(
     const values = states.map((_, step) => {
       const evaluation = unlessFailing(() => evaluate(step));
       if (typeof evaluation === "boolean") return evaluation;
+      // What is neither a boolean nor an object is `vacuous`.
       if (typeof evaluation !== "object") return null;
       // An object says why the property is false.
       broken[step] = evaluation;
@@ -145,7 +146,7 @@ function checkProperties(
  */
 function evaluateForAllLists(
   holds: Condition,
-  lists: Lists,
+  lists: ParameterLists,
   states: readonly unknown[],
   taken: readonly unknown[],
 ): PropertyResult | BrokenFor {
@@ -159,5 +160,6 @@ function evaluateForAllLists(
     }
     isTested ||= evaluation === true;
   }
+  // One list with a true result is enough. The property is vacuous only if it is so for every list.
   return isTested ? true : vacuous;
 }

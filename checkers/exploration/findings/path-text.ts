@@ -62,7 +62,9 @@ export function pathRows(
   departure?: Departure,
 ): readonly PathRow[] {
   const watched = (state: Counterexample["initial"]): readonly PathRow[] => watch(state).map(valueRow);
-  const showsValues = details.changes || (words[0] ?? null) === null;
+  // If the model describes its steps in words, raw values are shown only on request.
+  const hasWords = (words[0] ?? null) !== null;
+  const showsValues = details.changes || !hasWords;
   const showsStart = details.hasSeveralStarts === true && showsValues;
   const initialRows = [...(showsStart ? variableRows(initial, details.hidden) : []), ...watched(initial)];
 
@@ -128,6 +130,7 @@ function stepRows(
     number: index + 1,
     text: words ?? showCall(step.action, step.parameters),
   } as const;
+  // The changes are padded into columns. In a single line, that padding is removed again.
   if (isCompact === true && shown.length > 0)
     return [{ ...firstRow, text: `${firstRow.text}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}` }];
   return [firstRow, ...shown.map(valueRow)];

@@ -179,12 +179,14 @@ class Shortening {
     for (const step of plan) {
       this.#stepsTried++;
       const move = step === "random" ? stepper.draw(row, weights, this.#random) : stepper.move(row, step);
+      // If no step can be drawn, the state stays the same, and all further draws would fail too.
       if (move === undefined && step === "random") break;
       if (move === undefined) continue;
 
       const successor = stepper.after(row, move);
       const violation = stepper.findViolatedGoal(row, move, successor);
       if (violation !== undefined) return { ...violation, instances: [...takenSteps, move.instance] };
+      // As in the search, a state outside the bounds is checked, but no step is taken from it.
       if (!stepper.isWithinBounds(successor)) continue;
 
       takenSteps.push(move.instance);
@@ -205,6 +207,8 @@ class Shortening {
     const stepper = this.#stepper;
     const onPath = new Set(this.best.instances);
     const fewestDetours = new Map([[stepper.key(this.#start), 0]]);
+    // No path is shorter than an empty one. The loop below also visits the nodes that it appends to the
+    // queue.
     const queue: SearchNode[] = this.#bestLength() === 0 ? [] : [{ row: this.#start, length: 0, detours: 0 }];
 
     for (const from of queue) {

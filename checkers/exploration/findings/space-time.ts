@@ -79,6 +79,8 @@ function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample)
       if (ends === undefined) continue;
       if (!Array.isArray(before) || !Array.isArray(after)) continue;
 
+      // One step can both receive and send. From [a, b] to [b, c], it ends the arrow of a and begins that of
+      // c.
       const removed = removedCount(before, after);
       const lost = isLost(step, ends.to, removed);
       for (const { sent, text } of inFlight.get(entry)?.splice(0, removed) ?? []) {
@@ -185,7 +187,8 @@ function lanesOf(
     ...steps.flatMap(({ actor }) => (actor === null ? [] : [actor])),
     ...links.flatMap(({ from, to }) => [from, to]),
   ]);
-  // While a reader chooses the steps, the lanes stay where they are.
+  // In a walk, the reader chooses the steps one by one. So all members of the first set of identities get
+  // their lanes at once. Otherwise the diagram would shift whenever another one acts for the first time.
   if (kind === "walk") for (const member of model.identities[0]?.members ?? []) used.add(nameOf(member));
   const known = model.identities.flatMap(({ members }) => members.map(nameOf));
   const ordered = [

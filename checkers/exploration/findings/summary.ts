@@ -108,8 +108,8 @@ function witnessCoverage(endedExploration: EndedExploration): WitnessCoverage[] 
 }
 
 /**
- * Picks the violation to report: a deadlock first, because its path is one step shorter, then the first one
- * in the order of the model's properties.
+ * Picks the violation to report. A deadlock comes first: it is in a state that was being expanded, while the
+ * other violations are in successors, one step further. Then the order of the model's properties decides.
  */
 export function chosenViolation(
   program: Program,
@@ -235,6 +235,7 @@ function confirmBroken(
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
     if (invariant !== undefined) return evaluateInvariant(invariant, after) === false;
+    // Only a step property is left. A step has broken it, so the path has a last step.
     const { action, parameters } = path.at(-1)!;
     return evaluateStepProperty(step!, before, after, { action: action.name, parameters }) === false;
   });

@@ -71,6 +71,7 @@ export interface TraceReplay {
  */
 export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   const model = definition.build(trace.parameters, trace.variant ?? undefined);
+  // Changed code is only reported. The trace may still be possible, which the steps below decide.
   const differs = trace.signature !== "" && signatureOf(model) !== trace.signature;
   const layout = layoutOf(model);
   const { counterexample } = trace;
@@ -125,6 +126,7 @@ function checkOutcome(
   after: unknown,
 ): Pick<TraceReplay, "outcome" | "detail"> {
   const { kind, steps } = counterexample;
+  // A user has chosen the steps of a walk. It claims no violation, so there is none to confirm.
   if (kind === "walk")
     return {
       outcome: "holds",
@@ -176,6 +178,8 @@ function isBroken(
       return brokenInvariant !== undefined && evaluateInvariant(brokenInvariant, after as never) === false;
     }
     case "witness": {
+      // The trace of a witness leads to a state that shows it. Here "broken" only means that it does so
+      // again.
       const witness = model.witnesses?.find(({ name }) => name === property);
       return witness?.seen(after as never) === true;
     }

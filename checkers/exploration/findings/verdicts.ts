@@ -138,6 +138,7 @@ class VerdictRules {
     { isExercised, reads }: { isExercised: boolean; reads: readonly number[] },
   ): Outcome {
     const { counterexample, ending } = this.#counts;
+    // A counterexample is a real path, so it counts even if the search was incomplete or used a view.
     if (counterexample?.property === name) {
       const steps = counterexample.length - 1;
       const brief = `broken by a path of ${plural(steps, "step")}`;
@@ -170,6 +171,10 @@ class VerdictRules {
     );
   }
 
+  /**
+   * A `trap` is a state from which the goal cannot be reached. `cutOff` counts the states from which it could
+   * only be reached through states that the model's constraint excludes.
+   */
   forRecoverable({ name, requiredStates, cutOff, reads, trap }: Recovery): Outcome {
     const hidden = this.#unknownIfHidden(reads);
     if (hidden !== undefined) return hidden;
@@ -187,6 +192,11 @@ class VerdictRules {
     );
   }
 
+  /**
+   * `leaving` counts the states that await the property and have a step out of the model's constraint. That
+   * only limits the claim. `cutOff` counts those from which every fair behaviour leaves, so nothing was
+   * checked.
+   */
   forTemporal({
     name,
     triggeredStates,
@@ -198,6 +208,7 @@ class VerdictRules {
     const { counterexample } = this.#counts;
     const where = this.#temporalBounds(statesUnmerged);
     if (broken !== undefined) {
+      // Several properties can be broken, but only the one counterexample that is shown has a described loop.
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
       const instance = withParameters(name, broken.parameters.map(encodeValue));
       const how = `broken: ${describeLoop(broken.loopAt, broken.path.instances.length, loop)}`;
@@ -259,6 +270,7 @@ function whyEmpty(
   if (actions.every(({ parameters }) => typeof parameters !== "function" && parameters.length === 0))
     return "no action has a parameter list (an action without parameters needs [[]])";
   if (distinct === 0) return "the model's constraint leaves no state to explore";
+  // Steps were taken, and yet no further state was stored.
   const isCut = constraint !== undefined && generated > initial.length && distinct <= initial.length;
   return isCut ? "the model's constraint leaves no state beyond the initial ones to explore" : undefined;
 }

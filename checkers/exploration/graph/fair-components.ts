@@ -33,6 +33,8 @@ export function fairComponents(query: LoopQuery, region: BitSet): readonly Int32
 
   const regionsToDivide = [region.toArray()];
   while (regionsToDivide.length > 0) {
+    // The finder yields one component at a time, and `findUnmetConditions` asks it about the current one. So
+    // the components must not be collected first.
     for (const component of finder.componentsOf(regionsToDivide.pop()!)) {
       if (!component.some(isAccepting)) continue;
 
@@ -68,6 +70,7 @@ function findUnmetConditions(
     for (let step = graph.firstStep(state); step < graph.endStep(state); step++) {
       const staysInside = finder.isInLastComponent(graph.targetOf(step));
       for (const { index } of fairness.conditionsOfStep(step)) {
+        // A step out of the component makes its condition enabled, but a loop can never take it.
         if (staysInside) isTaken[index] = true;
         if (lastCountedState[index] !== state) enablingStates[index]! += 1;
         lastCountedState[index] = state;

@@ -55,6 +55,7 @@ export function shortestFairLoop(
     if (finalStates.length > 0) starts.unshift(nearestOf(finalStates));
 
     for (const start of starts) {
+      // The path to this start is too long even with an empty loop.
       if (distanceOf(start) >= bestLength) continue;
       const loop = builder.loopFrom(start);
       const length = distanceOf(start) + loop.steps.length;
@@ -101,6 +102,7 @@ class LoopBuilder {
     }
   }
 
+  /** What the loop still has to pass in order to be a fair counterexample; undefined if it is one. */
   #findMissingWaypoint({ start, steps }: GraphLoop): Waypoint | undefined {
     const { graph, fairness, acceptingStates } = this.#query;
     const states = [start, ...steps.map((step) => graph.targetOf(step))];
@@ -153,6 +155,7 @@ class LoopBuilder {
       for (let step = graph.firstStep(state); step < graph.endStep(state); step++) {
         const target = graph.targetOf(step);
         if (target === outside || !this.#component.has(target)) continue;
+        // The wanted step may lead to a state that was reached before, so this test comes before the next.
         if (waypoint.hasStep?.(step) === true) return [...this.#tree.pathTo(state).steps, step];
         if (reachedSet.has(target)) continue;
 

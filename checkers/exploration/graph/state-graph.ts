@@ -99,6 +99,7 @@ export class StateGraph {
     const stateBySlot = new Int32Array(this.#visited.slotsMax).fill(notNumbered);
     for (const [index, initialState] of this.program.model.initial.entries()) {
       const row = this.program.rowOf(initialState);
+      // `rowOf` may have widened the packing. And a state is new exactly if it gets the next free number.
       this.#adoptPacking();
       const nextNumber = this.states;
       if (this.#numberOf(row, stateBySlot) === nextNumber) this.parents.setInitial(nextNumber, index);
@@ -122,6 +123,7 @@ export class StateGraph {
       const nextNumber = this.states;
       const target = this.#numberOf(this.#successorRow, stateBySlot);
       if (target === nextNumber) this.parents.set(target, state, instance);
+      // A step that changes nothing is stuttering. It neither enables nor satisfies a fairness condition.
       if (target === state) continue;
 
       if (this.steps.isFull) this.requireMemory(this.bytes + this.steps.growthBytes);
@@ -152,6 +154,7 @@ export class StateGraph {
   /** The number of a state, which is added if it is new; `outside` if the exploration has not stored it. */
   #numberOf(row: Row, stateBySlot: Int32Array): number {
     const { wordCount } = this.#packing;
+    // Under symmetry, a row has one fingerprint for each permutation. The least one stands for all of them.
     const { lo, hi } = leastFingerprint(row, wordCount, this.program.fingerprints.width);
     const slot = this.#visited.slot(lo, hi);
     if (slot === undefined) return outside;
@@ -198,6 +201,7 @@ export class StateGraph {
     const outcomes = new Outcomes(this.#trie);
     const firsts = new Firsts(layout.components.length, author);
     const test = (now: Now<unknown>): boolean => truthOf(author(now, ...parameters));
+    // `test` has its parameters already, so the audit calls it once, with an empty list.
     const condition: Condition = { name, author, parameters: [[]], test };
     const readComponents = this.readBy.get(name) ?? new Set<number>();
     this.readBy.set(name, readComponents);
@@ -212,6 +216,7 @@ export class StateGraph {
       const result = attempt(name, author, () => outcomes.learn(recorder, ids, seesGhosts, test));
       for (const component of recorder.reads) readComponents.add(component);
 
+      // The first evaluation of its kind is more urgent for the audit than one that resembles earlier ones.
       const urgency = firsts.note(recorder, resultNumber(result));
       auditor.condition(condition, ids, urgency, recorder.reads);
       return result === outcome.true;

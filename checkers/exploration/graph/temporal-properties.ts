@@ -66,6 +66,7 @@ export function checkTemporalProperty(
   return {
     name: property.name,
     triggeredStates: results.reduce((sum, { triggeredStates }) => sum + triggeredStates, 0),
+    // One state can count for several parameter lists, so a sum could exceed the number of states.
     leaving: Math.max(0, ...results.map(({ leaving }) => leaving)),
     cutOff: Math.max(0, ...results.map(({ cutOff }) => cutOff)),
     counterexample: broken.toSorted((a, b) => lengthOf(a) - lengthOf(b))[0],
@@ -107,15 +108,16 @@ function findTriggers(
 }
 
 /**
- * Counts the states from which no fair loop can be reached within the bounds. It is enough to look at states
- * with a step out of the bounds: if the temporal property is pending in such a state and can be neither
- * fulfilled nor broken, the state leads to one of them.
+ * Counts the *exits*, the pending states with a step out of the bounds, from which no fair loop can be
+ * reached within the bounds. Other states need no test: if all fair behaviours from a pending state leave the
+ * bounds before they fulfil the property, they leave through such an exit.
  */
 function countCutOff(graph: StateGraph, fairness: GraphFairness, exits: Int32Array): number {
   if (exits.length === 0) return 0;
 
   const allStates = graph.statesWhere(() => true);
   const components = fairComponents({ graph: graph.steps, fairness }, allStates);
+  // All states of a component reach each other, so one of them stands for all.
   const canReachFairLoop = graph.steps.ancestorsOf(components.map((component) => component[0]!));
   return exits.filter((state) => !canReachFairLoop.has(state)).length;
 }

@@ -75,6 +75,8 @@ const fields = {
     source: "text?",
     parameters: "record?",
   } satisfies Fields<VariantDeclaration>,
+  // `initial`, `actions` and `identities` are required. They are optional here only because `checkModel` has
+  // better messages for them.
   model: {
     name: "text?",
     parameters: "record?",
@@ -208,6 +210,7 @@ function checkFields(what: string, declared: unknown, expected: object): void {
   const names = Object.keys(expected);
   if (!isRecord(declared)) refuse(`${what} must be a record with the fields ${names.join(", ")}`);
   const given = declared as { readonly [name: string]: unknown };
+  // A field whose value is undefined counts as absent, so even an unknown one does no harm.
   const unknown = Object.keys(given).find((name) => !names.includes(name) && given[name] !== undefined);
   if (unknown !== undefined)
     refuse(`${what} has a field '${unknown}', which it cannot have; it can have: ${names.join(", ")}`);
@@ -260,6 +263,7 @@ function checkFairness({ actions, fairness = [] }: Model<unknown>): void {
     if (!isSound || !["weak", "strong"].includes(condition.kind))
       refuse("fairness is declared by weakFairness([Action, ...]) or strongFairness([Action, ...])");
     checkFields("a fairness condition", condition, fields.fairness);
+    // `find` would not do, because the wrong name may itself be undefined.
     const unknown = condition.actions.findIndex((name) => !names.includes(name));
     if (unknown >= 0)
       refuse(`its fairness names ${condition.actions[unknown]}, which is not one of its actions`);
@@ -291,7 +295,9 @@ function checkProperties(model: Model<unknown>): void {
   for (const { name, operator, from } of temporalProperties) {
     if (!operators.includes(operator))
       refuse(`${name}: its operator must be one of: ${operators.join(", ")}`);
-    if ((operator === "leads to") !== (from !== undefined))
+    const needsFrom = operator === "leads to";
+    const hasFrom = from !== undefined;
+    if (hasFrom !== needsFrom)
       refuse(`${name}: a temporal property has a function 'from' exactly if its operator is "leads to"`);
   }
 }

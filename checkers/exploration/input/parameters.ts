@@ -39,6 +39,7 @@ export function completeParameters(
 
 /** A parameter on the command line: "maxTerm", "MaxTerm" and "max_term" are `--max-term`; "N" is `--n`. */
 export function optionName(parameter: string): string {
+  // A hyphen goes between a lower-case letter or digit and a capital, and replaces underscores and spaces.
   return parameter.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|[_\s]+/g, "-").toLowerCase();
 }
 
@@ -65,6 +66,7 @@ function mismatch(declaration: ParameterDeclaration, value: number | boolean | s
         ? undefined
         : `one of ${declaration.choices.join(", ")}`;
     case "list": {
+      // A list is given as one text. Splitting an empty text would give one empty name.
       const names = value === "" ? [] : String(value).split(",");
       return names.every((name) => declaration.choices.includes(name))
         ? undefined

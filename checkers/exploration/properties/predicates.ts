@@ -141,6 +141,7 @@ export class Predicates {
    */
   claims(ids: Ids): (readonly [Condition, PropertyResult])[] {
     const claims: [Condition, PropertyResult][] = [];
+    // `#firsts` has each condition once, however many parameter lists it has.
     for (const condition of this.#firsts.keys()) {
       const claim = this.#claimAbout(condition, ids);
       if (claim !== undefined) claims.push([condition, claim]);
@@ -157,8 +158,11 @@ export class Predicates {
     const first = predicates[0]!;
     if (first.kind === "witness") return this.#wasEverTrue(first) ? undefined : false;
 
-    // The search claims that the invariant is not false. If it was never true either, it must be vacuous.
+    // The search would have set the flag if the invariant were true here, and would have stopped if it were
+    // false. So without the flag, it claims that the invariant is vacuous.
     if (!this.#wasEverTrue(first)) return vacuous;
+    // Even a false outcome becomes `true`, because that is what the search has assumed. If a shortcut has
+    // skipped a violation, the audit then sees a difference.
     return forAll(predicates, (predicate) =>
       this.#outcome(predicate, ids) === outcome.vacuous ? vacuous : true,
     );
@@ -219,6 +223,7 @@ export class Predicates {
     let violatedPredicate: Predicate | undefined;
     for (const predicate of predicates) {
       if (this.#isSeenWitness(predicate)) continue;
+      // After a violation, only the witnesses are still evaluated (see `check`).
       if (violatedPredicate !== undefined && predicate.kind !== "witness") continue;
 
       const result = this.#outcome(predicate, ids);
@@ -252,6 +257,7 @@ export class Predicates {
   #evaluate(predicate: CachedPredicate, ids: Ids): number {
     const { name, kind, evaluate, author, condition, index, outcomes } = predicate;
     const { recorder, knowledge, audit } = this.#context;
+    // A *ghost* variable must not influence which states are reached, so the constraint may not read one.
     const seesGhosts = kind !== "constraint";
     const result = attempt(name, author, () => outcomes.learn(recorder, ids, seesGhosts, evaluate));
     for (const component of recorder.reads) knowledge.noteRead(index, component);
@@ -316,5 +322,6 @@ function plainPredicate(
   author: (now: Now<unknown>) => boolean,
 ): Predicate {
   const evaluate: Predicate["evaluate"] = (now) => truthOf(author(now));
+  // A function without parameters has one parameter list, which is empty.
   return { name, kind, evaluate, author, condition: { name, author, parameters: [[]], test: evaluate } };
 }

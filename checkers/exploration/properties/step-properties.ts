@@ -154,6 +154,8 @@ export class StepProperties {
     const lookups: PendingLookup[] = [];
     for (const predicate of affectedPredicates) {
       const reference = this.#followEffectIds(predicate, record, rows, rowStart);
+      // True and vacuous results need no more work in any step of this effect. A false one stays in the list,
+      // so that `check` reports it.
       if (reference === outcome.true) this.#noteExercised(predicate);
       else if (reference !== outcome.vacuous) lookups.push({ predicate, reference });
     }
@@ -172,7 +174,10 @@ export class StepProperties {
 
   #isAffected({ index, needsAllSteps, flags }: StepPredicate, { components }: WriteSet): boolean {
     const { knowledge } = this.#context;
+    // If the property can be false for two equal states, even a step that writes nothing it reads can break
+    // it.
     if (needsAllSteps || knowledge.flag(flags.stutteringViolates)) return true;
+    // Such a step may also be the only kind that exercises the property. That matters until one step has.
     if (knowledge.flag(flags.stutteringExercises) && !knowledge.flag(flags.exercised)) return true;
     return components.some((component) => knowledge.reads(index, component));
   }
@@ -198,6 +203,7 @@ export class StepProperties {
   /** Follows a predicate's trie until it ends or asks for an id that `#effectIds` lacks. */
   #followEffectIds(predicate: CachedPredicate, record: number, rows: Row, rowStart: number): number {
     const { outcomes } = predicate;
+    // The first evaluation creates the trie. Its result is not needed here.
     if (outcomes.root === missing) this.#evaluate(predicate, record, rows, rowStart);
 
     let reference = outcomes.root;
@@ -255,6 +261,7 @@ export class StepProperties {
   /** Reports what a predicate has just read: to the workers for `#isAffected`, and to the audit. */
   #publishReads({ name, index }: StepPredicate, record: number, result: number): void {
     const { recorder, knowledge, transitions } = this.#context;
+    // A component counts as read, whether the read was in the state before or in the state after.
     const components = recorder.reads
       .filter((position) => position !== this.#instancePosition)
       .map((position) => position % this.#componentCount);

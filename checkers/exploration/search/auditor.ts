@@ -153,6 +153,7 @@ export class Auditor {
   /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
   condition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
     if (urgency === "first") this.#revisits?.add(condition, reads, ids);
+    // A call that did nothing new has no account of its own. It is audited only if everything must be.
     if (urgency === "none" && this.#scope !== "all") return;
     const account = urgency === "none" ? "new" : urgency;
     this.#tryAudit(account, () => this.#checkCondition(condition, ids));
@@ -198,6 +199,8 @@ export class Auditor {
         knowledge.flag(this.#flagOf("varies", number)) && knowledge.flag(this.#flagOf("matters", number));
       if (!isHarmful) continue;
 
+      // If another worker has found that the order matters, we have only its flag, and cannot name the
+      // function.
       const { pair, question } = this.#orderSensitivePairs.get(number) ?? {};
       const culprit = question === undefined ? "a function" : `${question.name}:`;
       const varies = pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`;
@@ -222,6 +225,7 @@ export class Auditor {
     const payingAccount = this.#scope === "all" ? "first" : account;
     if (!this.#charge(payingAccount, audit, work)) return false;
 
+    // The list is emptied in any case, so that a later wide check does not repeat this audit's questions.
     const checks = this.#recentChecks.splice(0);
     if (!this.#deservesWideCheck(account)) return true;
     for (const { state, questions } of checks) {
@@ -260,6 +264,7 @@ export class Auditor {
     const actions = isWhole ? model.actions : [target];
     const steps = findSteps();
     this.row = row;
+    // `#claimedStep` may run step properties for the first time. Those suspects must name this row.
     this.#program.transitions.suspects.row = row;
 
     const rowStart = firstOffset + row * stride;

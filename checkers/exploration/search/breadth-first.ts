@@ -138,6 +138,8 @@ export class BreadthFirst {
 
     const chunk = this.control.isStopped ? undefined : this.frontier.takeChunk();
     if (chunk === undefined) {
+      // The level is used up. The partly filled chunk of successors must reach the frontier before it
+      // advances.
       this.#expansion.finish();
       return this.#synchronize();
     }
@@ -175,6 +177,7 @@ export class BreadthFirst {
     // Spilling removes duplicates from the frontier, so the frontier must have all of this worker's states.
     if (this.control.pauseReason === "spill table") this.#expansion.finish();
     awaitBarrier(this.control, this.#options.workers, () => this.#actAtBarrier());
+    // The table may have grown at the barrier, which makes this worker's view of it stale.
     this.visited.refresh();
   }
 
@@ -200,6 +203,8 @@ export class BreadthFirst {
     if (control.isStopped) return control.markDone();
 
     const nextLevelStates = this.frontier.advance();
+    // A violation ends the search only here, after its whole level. So the counts and the violated properties
+    // do not depend on which worker was faster.
     if (control.violations.value > 0) this.stop("violation");
     if (nextLevelStates === 0) return control.markDone();
 
@@ -232,6 +237,7 @@ export class BreadthFirst {
     // Every other worker may be adding a batch, too.
     const statesOfAllWorkers = states + (this.#options.workers - 1) * batchMax;
     while (!this.visited.hasRoom(statesOfAllWorkers)) {
+      // The attempt at the barrier has failed. Without this test, we would request it again forever.
       if (this.control.stopReason === "memory") return false;
       const remedy = this.#remedyForFullTable();
       if (remedy === "none") return false;

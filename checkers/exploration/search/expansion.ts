@@ -94,6 +94,7 @@ export class Expansion {
     if (isWithinBounds) {
       const { lo, hi } = leastFingerprint(row, packing.wordCount, fingerprints.width);
       const isNew = this.#search.visited.add(lo, hi);
+      // An equal initial state was added before, and any violation in it was reported then.
       if (!isNew) return true;
 
       const target = this.#nextLevel.reserveRows(1);
@@ -103,6 +104,7 @@ export class Expansion {
       this.#countNewStates(1);
     }
 
+    // A state outside the constraint is not stored, but it must satisfy the invariants all the same.
     if (violatedPredicate !== undefined)
       this.#report("invariant", violatedPredicate.name, { kind: "initial state", index });
     return true;
@@ -141,6 +143,7 @@ export class Expansion {
         this.#successors.computeFingerprints(source.rows, steps, this.#program.packing);
         return { source, steps };
       } catch (error) {
+        // `suspects.row` is the row on which the model's function was running when it threw.
         this.currentState = source.firstNumber + this.#program.transitions.suspects.row;
         if (!(error instanceof PackingOutgrown)) throw error;
         // A new value does not fit into its bit field. The chunk starts again with wider rows.
@@ -223,10 +226,14 @@ export class Expansion {
     visited.prefetch(batch);
     if (!this.#program.predicates.hasConstraint) return newSteps.subarray(0, visited.addAll(batch, newSteps));
 
+    // Only states within the constraint may enter the table. Checking that is costly, so known ones are
+    // skipped.
     let newCount = 0;
     for (let step = begin; step < end; step++) {
       const isKnown = visited.slot(lo[step]!, hi[step]!) !== undefined;
       if (isKnown || !this.#checkConstraint(chunk, step)) continue;
+      // Another worker may have added the state since the look-up. Only the one whose `add` succeeds stores
+      // it.
       if (visited.add(lo[step]!, hi[step]!)) newSteps[newCount++] = step;
     }
     return newSteps.subarray(0, newCount);

@@ -93,6 +93,8 @@ export class Program {
 
     this.#instanceKind = layout.variables.length;
     this.#packingKind = this.#instanceKind + 1;
+    // These callbacks use parts that are created below. They first run in `#adoptFirstPacking`, which must
+    // therefore come last.
     const onReordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
     const listener = { onAdded: this.#onValueAdded.bind(this), onReordered };
     const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
@@ -130,6 +132,7 @@ export class Program {
 
   /** Announces the first packing, unless another worker or a checkpoint has announced one. */
   #adoptFirstPacking(first: Packing, isUnpacked: boolean): void {
+    // The widest packing is used directly, and is never announced.
     if (isUnpacked) this.packings.push(first);
     this.store.catchUp();
     if (!isUnpacked && this.#pendingPackings.length === 0) this.#publishPacking([...first.bits]);
@@ -210,6 +213,7 @@ export class Program {
     const before = this.packing;
     this.#publishPacking(widenFields(before.bits, counts));
     this.catchUp();
+    // If no field could get wider, the store knew these widths already, and has announced nothing.
     if (this.packing === before) {
       throw new ModelError(`one variable has more than ${2 ** fieldBitsMax} values, which is the limit`);
     }

@@ -130,6 +130,7 @@ export abstract class Sequential {
     const lastStep = { from: node, instance: this.instanceOf(record) };
     const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, lastStep };
 
+    // Earlier steps may have made a property read something new. The checks below must not skip that.
     program.catchUp();
     const brokenStep = this.locateError(node, () => program.stepProperties.check(record, node.row));
     if (brokenStep !== undefined) this.#reportViolation("step", brokenStep, next);
@@ -138,6 +139,7 @@ export abstract class Sequential {
     const brokenInvariant = this.locateError(next, () => program.predicates.checkAfter(record, ids));
     if (brokenInvariant !== undefined) this.#reportViolation("invariant", brokenInvariant.name, next);
 
+    // The constraint comes last: a step out of the bounds ends the path, but it can still break a property.
     const isWithinBounds = this.locateError(next, () => program.predicates.constraint(ids));
     return isWithinBounds ? next : undefined;
   }

@@ -91,6 +91,7 @@ export function tableDepthsOf(model: Model<unknown>): TableDepths {
 export function depthsAvoiding(error: unknown): TableDepths | undefined {
   if (!(error instanceof ModelError)) return undefined;
   const cause = error.cause as { readonly tableDepths?: TableDepths } | undefined;
+  // The error of `otherKeysError` may have been wrapped several times, so this follows the chain of causes.
   return cause?.tableDepths ?? depthsAvoiding(cause);
 }
 
@@ -117,6 +118,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
     for (const [key, entry] of Object.entries(value)) {
       entries.set(key, shapeOf(variable, [...path, key as unknown as Identity], entries.size, entry));
     }
+    // A table may have entries for only some members of a set. Its domain is the whole set all the same.
     const sets = model.identities.filter(({ members }) => members.some((member) => member in value));
     return {
       kind: "table",

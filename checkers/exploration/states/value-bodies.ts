@@ -27,7 +27,10 @@ function head(form: number, number: number): number {
   return (number << formBits) | form;
 }
 
-/** True for an integer of 29 bits. `Object.is` excludes -0, which would be read back as 0. */
+/**
+ * True for an integer of 29 bits, because only such a number survives the shift into a head and back.
+ * `Object.is` excludes -0, which would be read back as 0.
+ */
 function fitsIntoHead(value: Value): value is number {
   return typeof value === "number" && Object.is((value << formBits) >> formBits, value);
 }
@@ -61,6 +64,7 @@ export function writeBody(
   const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
   body.push(head(form, parts.length));
   for (const part of parts) {
+    // A small integer takes one int either way, so it needs no id.
     const id = fitsIntoHead(part) ? undefined : idOf(part);
     if (id === undefined) writeBody(part, idOf, body);
     else body.push(head(forms.part, id));
@@ -94,9 +98,11 @@ export function readBody(
 function assemble(form: number, parts: readonly Value[]): Value {
   // A copy takes less memory than an array that has grown.
   if (form === forms.list) return parts.slice();
+  // The members were written in the set's own order, so they need not be sorted again.
   if (form === forms.set) return setInOrder(parts.slice());
   if (form === forms.nativeSet) return new Set(parts);
 
+  // All keys come before all values: { a: 1, b: 2 } has the parts "a", "b", 1, 2.
   const keys = parts.slice(0, parts.length / 2);
   const entries = keys.map((key, i) => [key, parts[keys.length + i]] as const);
   return form === forms.map ? new Map(entries) : (Object.fromEntries(entries) as Value);

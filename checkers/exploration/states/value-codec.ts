@@ -22,6 +22,7 @@ export type EncodedValue =
   | { readonly [name: string]: EncodedValue };
 
 export function encodeValue(value: Value): EncodedValue {
+  // An identity is a string, so this test must come before the one for plain atoms.
   if (isIdentity(value)) return { "#id": nameOf(value) };
   if (value === undefined || typeof value === "bigint") return { "#literal": literalOf(value) };
   if (typeof value === "number" && (!Number.isFinite(value) || Object.is(value, -0)))
@@ -51,6 +52,7 @@ export function decodeValue(encoded: EncodedValue): Value {
   const record = encoded as { readonly [name: string]: EncodedValue };
   if (typeof record["#id"] === "string") return identityNamed(record["#id"]);
   if (typeof record["#literal"] === "string") return parseLiteral(record["#literal"]);
+  // A Set and a Map use the same keys as a finite set and a table, so "#class" is tested first.
   if (record["#class"] === "Set") return new Set(decodeValue(record["#set"]!) as Value[]);
   if (record["#class"] === "Map") return new Map(decodeValue(record["#map"]!) as [Value, Value][]);
   if (Array.isArray(record["#set"])) return new FiniteSet(record["#set"].map(decodeValue));

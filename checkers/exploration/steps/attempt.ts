@@ -51,6 +51,7 @@ export function failureOf(
 export function blameModel(model: string, error: unknown): unknown {
   if (error instanceof InputError || error instanceof OperationError) return error;
   const isModelError = error instanceof ModelError;
+  // This is a bug in zabcheck. It keeps its stack trace, and the user is not told to correct the model.
   if (!isModelError && isFromZabcheck(error)) return error;
   const place = isModelError ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
   const details = isModelError && error.state.length > 0 ? ["the state there:", ...error.state] : [];
@@ -74,6 +75,7 @@ const frozenMessage = /read only property|not extensible|Cannot (?:delete|define
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error))
     return `threw ${typeof error === "string" ? error : inspect(error, { breakLength: Infinity })}`;
+  // The cache has found that two calls read the same values, and yet behaved differently.
   if (error instanceof TrieConflict) return dependsOnMore;
   if (error instanceof TypeError && frozenMessage.test(error.message)) {
     return `${changesInPlace} (${error.message})`;

@@ -80,6 +80,7 @@ export class Recorder implements Tracker {
       if (this.#refusal !== undefined) throw this.#refusal;
       return result;
     } catch (error) {
+      // The model may have caught a refusal and thrown something else. The refusal is the real cause.
       if (this.#refusal !== undefined) throw this.#refusal;
       const isCloneError = (error as Error | undefined)?.name === "DataCloneError";
       if (!isCloneError || this.isClonable) throw error;
@@ -102,7 +103,8 @@ export class Recorder implements Tracker {
       const next = new TrackedObject(this.#layout.shape, this, "draft");
       const result: unknown = action.effect(now, next.object, ...parameters);
       empty(this.#tables);
-      // An action that takes a step returns nothing.
+      // An action that takes a step returns nothing. Reporting its writes calls `write` and `noteTable`, so
+      // it must come between emptying `#tables` and checking the sharing.
       if (result === undefined) next.reportWrites();
       this.#checkSharing();
       return result;
@@ -141,6 +143,7 @@ export class Recorder implements Tracker {
   /** The id at a position, which counts as read. */
   readId(position: number): number {
     const id = this.#state[position]!;
+    // Each call has a new number, so `#readIn` never has to be cleared.
     if (this.#readIn[position] !== this.call) {
       this.#readIn[position] = this.call;
       this.reads.push(position);
@@ -190,7 +193,8 @@ export class Recorder implements Tracker {
   }
 
   refuse(message: string): never {
-    throw (this.#refusal ??= new ModelError(message));
+    this.#refusal ??= new ModelError(message);
+    throw this.#refusal;
   }
 
   #checkGhost(variable: number): void {

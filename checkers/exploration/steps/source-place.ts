@@ -75,6 +75,7 @@ function locationOf(author: unknown): {
   let found = { url: "", line: 1, column: 1 };
   session.connect();
   try {
+    // A location names its script by an id. Enabling the debugger reports all loaded scripts with their URLs.
     session.on("Debugger.scriptParsed", ({ params }) => void urls.set(params.scriptId, params.url));
     session.post("Debugger.enable");
     Object.assign(globalThis, { [inspectedFunction]: author });
@@ -100,12 +101,13 @@ function locationOf(author: unknown): {
   return found;
 }
 
-const maps: Map<string, SourceMap | undefined> = new Map();
+const sourceMapsByUrl: Map<string, SourceMap | undefined> = new Map();
 
 /** Maps a place in a module that may have been bundled to its source file. Lines and columns count from 1. */
 function originalPlace(url: string, line: number, column: number): SourceLocation {
-  if (!maps.has(url)) maps.set(url, inlineMapOf(url));
-  const entry = maps.get(url)?.findEntry(line - 1, column - 1);
+  if (!sourceMapsByUrl.has(url)) sourceMapsByUrl.set(url, inlineMapOf(url));
+  const entry = sourceMapsByUrl.get(url)?.findEntry(line - 1, column - 1);
+  // `findEntry` counts from 0, and returns an empty object if the map does not cover the place.
   return entry !== undefined && "originalSource" in entry
     ? { file: entry.originalSource, line: entry.originalLine + 1, column: entry.originalColumn + 1 }
     : { file: url, line, column };
@@ -113,12 +115,12 @@ function originalPlace(url: string, line: number, column: number): SourceLocatio
 
 function inlineMapOf(url: string): SourceMap | undefined {
   if (!url.startsWith("data:")) return undefined;
-  const text = decoded(url);
+  const text = decodeDataUrl(url);
   const map = text.slice(text.lastIndexOf("sourceMappingURL=") + "sourceMappingURL=".length);
-  return map.startsWith("data:") ? new SourceMap(JSON.parse(decoded(map.trim()))) : undefined;
+  return map.startsWith("data:") ? new SourceMap(JSON.parse(decodeDataUrl(map.trim()))) : undefined;
 }
 
-function decoded(url: string): string {
+function decodeDataUrl(url: string): string {
   return Buffer.from(url.slice(url.indexOf(",") + 1), "base64").toString();
 }
 

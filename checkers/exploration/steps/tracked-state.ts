@@ -89,6 +89,7 @@ export class TrackedObject {
     this.#offset = offset;
     this.#access = access;
 
+    // The proxy's target is this instance, so that one static handler can serve all tracked objects.
     const proxy = new Proxy(this, TrackedObject.#handler) as unknown as Record<string, Value>;
     this.object = tracker.isClonable ? withAccessors(proxy, shape) : proxy;
   }
@@ -120,13 +121,16 @@ export class TrackedObject {
     return this.#shape.name === "";
   }
 
-  /** Reports the entries that the action has assigned to this draft. */
+  /**
+   * Reports the entries that the action has assigned. `#reportTableWrites` calls it for each nested draft.
+   */
   reportWrites(): void {
     if (this.#tracker.isClonable) this.#checkKeys();
     const slots = this.#slots;
     if (slots === undefined) return;
     for (const shape of this.#shape.entries.values()) {
       const value = slots[shape.position];
+      // An action may assign undefined, so only a hole means that the position is untouched.
       if (!(shape.position in slots)) continue;
       if (shape.kind === "entry") this.#tracker.write(shape.component, untracked(value));
       else this.#reportTableWrites(shape, value);
@@ -143,6 +147,7 @@ export class TrackedObject {
 
   #reportTableWrites(shape: TableShape, table: Value): void {
     const tracked = trackedOf(table);
+    // If the slot has a tracked table for this very place, only what was assigned in it has changed.
     const isOwnTable = tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call;
     if (isOwnTable) {
       this.#tracker.noteTable(table, shape.name);
@@ -164,6 +169,7 @@ export class TrackedObject {
     const shape = this.#shape.entries.get(key as string);
     if (shape === undefined) return this.#getOtherKey(key);
 
+    // A kept value does not come from the stored state, so returning it does not count as a read.
     if (this.#slots !== undefined && shape.position in this.#slots) {
       const keptValue = this.#slots[shape.position];
       const isAssignedGhost = shape.isGhost && trackedOf(keptValue) === undefined;

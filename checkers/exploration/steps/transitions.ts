@@ -226,6 +226,7 @@ export class Transitions {
   /** The same for the direct actions. */
   forEachDirectEffect(rows: Row, rowStart: number, visit: (effect: number) => void): void {
     const { direct } = this.#moveTo(rows, rowStart);
+    // No trie refers to these effects, so they need not be kept.
     this.effects.beginTemporary();
     for (const instance of direct.fixed) visitIfEnabled(this.#run(instance, "direct"), visit);
 
@@ -272,7 +273,10 @@ export class Transitions {
     return leaf === missing ? this.#run(instance, "remembered") : leaf;
   }
 
-  /** Adds the current state's path to one of the cursor's tries, and returns its root. */
+  /**
+   * The cursor calls this if one of its tries has no leaf for the current state. `trie` is a position in
+   * `remembered.fixed`. `#leafOf` runs the instance and adds the leaf. Returns the root, which may be new.
+   */
   readonly #learnFixed = (trie: number): number => {
     const instance = this.#plan!.remembered.fixed[trie]!;
     this.#leafOf(instance);
@@ -300,7 +304,7 @@ export class Transitions {
     return { fixed, sources };
   }
 
-  /** The number of an action with these parameters. */
+  /** The number of an action with these parameters. If it is new, the store calls `addInstance`. */
   instance(actionIndex: number, parameters: readonly Value[]): number {
     return this.#store.id(this.#instanceKind, [actionIndex, ...parameters]);
   }
@@ -394,6 +398,7 @@ export class Transitions {
     const recorder = this.#recorder;
     const seesGhosts = false;
     const lists = recorder.evaluate(this.#ids, seesGhosts, (now) => untracked(listsOf(compute(now))));
+    // The recorder reuses its lists in the next call, so they are copied.
     const result = {
       reads: recorder.reads.slice(),
       writes: none,

@@ -111,6 +111,8 @@ export class Frontier {
     const chunk = this.pool.allocate({ mayGrow: isWithinShare || hasMemory() });
     if (chunk === undefined) return undefined;
 
+    // `add` returns the new total. A state's number is `firstNumber` plus its row, so a chunk that is not
+    // filled leaves a gap in the numbers.
     const endNumber = this.#control.reservedStateNumbers.add(rowsMax);
     this.pool.headers.set(chunk, { rowCount: 0, firstNumber: endNumber - rowsMax, packing });
     return chunk;
@@ -168,6 +170,7 @@ export class Frontier {
     const scan = this.#scan;
     while (scan.nextOwn < list.length && !list.isOwnedBy(scan.nextOwn, this.#options.worker)) scan.nextOwn++;
     while (scan.nextToSteal >= 0 && list.isTaken(scan.nextToSteal)) scan.nextToSteal--;
+    // The scan from the back stops at any chunk that is not taken, including our own. So none is left at all.
     if (scan.nextToSteal < 0) return undefined;
 
     const position = scan.nextOwn < list.length ? scan.nextOwn : scan.nextToSteal;

@@ -97,6 +97,8 @@ export class VisitedSet {
         table[slotInts * slot + 1] = hi;
         return true;
       }
+      // The slot is read again, because a worker that has just beaten us to it may be adding this
+      // fingerprint.
       if (loAt(table, slot) === lo && awaitHi(table, slot) === hi) return false;
     }
     throw new RangeError("the table of fingerprints is full");
@@ -134,6 +136,8 @@ export class VisitedSet {
     const table = this.#table;
     for (let slot = homeOf(lo, this.#scale); slotInts * slot < table.length; slot++) {
       if (loAt(table, slot) === empty) break;
+      // This does not wait for `hi`, so it can miss a fingerprint that is being added. Only `add` decides
+      // whether a state is new.
       if (loAt(table, slot) === lo && hiAt(table, slot) === hi) return slot;
     }
     return undefined;
