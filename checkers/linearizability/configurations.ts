@@ -103,6 +103,7 @@ export class Configurations {
     records.set(id, moveField, move);
     for (let word = 0; word < this.#rowWords; word++) records.set(id, firstRowField + word, row[word]!);
 
+    // The head of the list is read only now, because `#survivesRivals` may have removed the old one.
     records.set(id, nextRivalField, this.#latestRivalOf(row));
     this.#setLatestRival(row, id);
 
@@ -144,6 +145,8 @@ export class Configurations {
 
       const nextRival = this.#records.get(rival, nextRivalField);
       if (dominator === "new") {
+        // The rival leaves the list, but keeps its record: it may be the parent of other configurations. The
+        // mark tells the search to skip it if it is still on the agenda.
         if (previousRival === noConfiguration) this.#setLatestRival(row, nextRival);
         else this.#records.set(previousRival, nextRivalField, nextRival);
         this.#records.set(rival, nextRivalField, unlinked);
@@ -169,6 +172,7 @@ export class Configurations {
       rivalAdvantages |= (rivalDischarged & ~discharged) | (consumed & ~rivalConsumed);
     }
 
+    // One side dominates if the other has no advantage, and has used at least the same unanswered operations.
     if (newAdvantages === 0 && this.#usedSets.isSubset(this.used(rival), used)) return "rival";
     if (rivalAdvantages === 0 && this.#usedSets.isSubset(used, this.used(rival))) return "new";
     return "neither";

@@ -29,7 +29,7 @@ export interface Explanation {
    * begins.
    */
   readonly from: readonly string[];
-  /** False if minimising timed out. */
+  /** False if minimising ran out of time or memory. */
   readonly isMinimal: boolean;
   /** The independent verifier's result for `minimal`: no order exists, or there were too many to try. */
   readonly confirmed: "impossible" | "undecided";
@@ -63,6 +63,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   const { operations, specification } = check;
   const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
   const unexplainedOperation = operations[earliest]!;
+  // `upTo` keeps the indexes, so those that are found in the prefix also apply to `operations`.
   const prefix = upTo(operations, unexplainedOperation.return);
   const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
     indexes.map((index) => operations[index]!);
@@ -105,6 +106,7 @@ function confirmFrom<State>(
     confirmImpossible(minimal, startingAt(specification, state as State), stepsMax),
   );
 
+  // The search and the verifier disagree. That is a bug in zabcheck, and must not be shown as a violation.
   if (results.includes("possible")) {
     throw new Error("a violation was reduced to operations that have a linearization");
   }
@@ -126,6 +128,7 @@ function findEarliestFailure(
   byReturn.sort((a, b) => returnOf(a) - returnOf(b));
 
   let isEarliest = true;
+  // A *position* is a place in `byReturn`, and an *index* is one in `operations`.
   const fails = (position: number): boolean => {
     const result = oracle.fails(upTo(operations, returnOf(byReturn[position]!)));
     // After a timeout the prefix counts as explained, so the result may be a later completion.
@@ -156,6 +159,7 @@ function findFirstFailing(count: number, hint: number, fails: (position: number)
       high -= step;
       step *= gallopFactor;
     }
+    // The loop has ended because `high - step` does not fail, or lies before the start.
     low = Math.max(0, high - step + 1);
   } else {
     low = Math.min(hint + 1, high);

@@ -127,6 +127,7 @@ function partitionByKey<State>(
   const byKey = new Map<string | undefined, TimedOperation[]>();
   for (const operation of operations) {
     const key = specification.partition(operation);
+    // One operation that spans keys, such as a read of a whole set, ties all objects together.
     if (key === undefined) return whole;
     const keyOperations = byKey.get(key);
     if (keyOperations === undefined) byKey.set(key, [operation]);
@@ -173,6 +174,7 @@ export function decideAll<State>(
 
   for (let round = 0; pending.length > 0 && round < roundsMax; round++) {
     const turnMs = firstTurnMs * 2 ** round;
+    // An undecided search keeps its memory between its turns, so all pending objects share the limit.
     const bytesMax = memoryBytes / pending.length;
     for (const { check, index } of pending) {
       const finding = check.run({ deadline: Math.min(deadline, performance.now() + turnMs), bytesMax });

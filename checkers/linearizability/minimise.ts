@@ -63,7 +63,7 @@ function minimiseWhole<State>(
   oracle: Oracle<State>,
 ): MinimalFailure {
   const candidates = [...operations.keys()].filter(
-    (index) => index !== earliest && hasResponse(operations[index]!),
+    (index) => index !== earliest && hasKnownResult(operations[index]!),
   );
   const suspects = involved.filter((index) => index !== earliest);
   const fails: Trial = (kept) => oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle));
@@ -79,8 +79,11 @@ function minimiseWhole<State>(
   return { kept: withEarliest(kept, earliest), isMinimal, from, cut: noCut };
 }
 
-/** Also true of an operation that was answered after the completion in question. */
-function hasResponse({ result }: TimedOperation): boolean {
+/**
+ * Differs from `isAnswered`, which asks whether the operation has returned. The history was cut off at the
+ * completion of `earliest`. An operation that was open then has not returned, but we know its later result.
+ */
+function hasKnownResult({ result }: TimedOperation): boolean {
   return result !== undefined;
 }
 
@@ -105,10 +108,14 @@ function minimiseRecent<State>(
   const returns = operations.filter(isAnswered).map((operation) => operation.return);
   returns.sort((a, b) => a - b);
 
-  // A level is a number of completions. Each round moves the cut twice as far back.
+  // A *level* is a number of completions, but a cut is a *rank*, a position among all events. Level n begins
+  // at the rank `returns[n - 1]`. Each round moves the cut twice as far back.
   const lastLevel = returns.length - 1;
   for (let distance = 1; distance < lastLevel; distance *= 2) {
     const level = lastLevel - distance;
+    // The search has recorded a state for every level that it reached. So if a level has no entry, no
+    // linearization gets that far, and the empty list leaves out no possible state. The initial state is
+    // added so that the kept operations also fail as a history of their own.
     const from = withInitialState(statesByLevel.get(level) ?? [], oracle);
     const result = minimiseAfterCut(operations, earliest, { cut: returns[level - 1]!, from }, oracle);
     if (result !== undefined || oracle.isOutOfTime) return result;
@@ -123,17 +130,19 @@ function minimiseAfterCut<State>(
   { cut, from }: { readonly cut: number; readonly from: readonly State[] },
   oracle: Oracle<State>,
 ): MinimalFailure | undefined {
+  // `earliest` must be kept, and only an operation that begins after the cut can be (see `mayBeKept`).
   if (from.length > statesMax || operations[earliest]!.call <= cut) return undefined;
 
   const recentIndexes = [...operations.keys()].filter((index) => operations[index]!.return > cut);
   const recentOperations = recentIndexes.map((index) => operations[index]!);
   const fails: Trial = (kept) => {
+    // `kept` has indexes into `operations`. The trial needs positions in `recentOperations`.
     const keptAmongRecent = [earliest, ...kept].map((index) => recentIndexes.indexOf(index));
     return oracle.failsFromAll(relaxAllExcept(recentOperations, keptAmongRecent, oracle), from);
   };
 
   // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
-  const mayBeKept = (operation: TimedOperation): boolean => operation.call > cut && hasResponse(operation);
+  const mayBeKept = (operation: TimedOperation): boolean => operation.call > cut && hasKnownResult(operation);
   const candidates = recentIndexes.filter((index) => index !== earliest && mayBeKept(operations[index]!));
   if (fails(candidates) !== true) return undefined;
 
@@ -152,16 +161,16 @@ function withInitialState<State>(states: Iterable<State>, { specification }: Ora
  * The cause of a violation is usually close to it.
  */
 function failingWindow(
-  answered: readonly number[],
+  candidates: readonly number[],
   involved: readonly number[],
   fails: Trial,
   oracle: Oracle<unknown>,
 ): readonly number[] | undefined {
   if (involved.length > 0 && fails(involved) === true) return involved;
   for (let size = 8; !oracle.isOutOfTime; size *= 4) {
-    const window = answered.slice(-size);
+    const window = candidates.slice(-size);
     if (fails(window) === true) return window;
-    if (size >= answered.length) return undefined;
+    if (size >= candidates.length) return undefined;
   }
   return undefined;
 }
@@ -185,12 +194,16 @@ function quickXplain(
     return failsAlone === true ? [] : bisect(background, part);
   };
 
-  /** Like `needed`, for a background that is known not to fail by itself. */
+  /**
+   * Like `needed`, if the background was not shown to fail by itself. The two functions call each other, each
+   * time with half of `part`.
+   */
   const bisect = (background: readonly number[], part: readonly number[]): readonly number[] => {
     if (part.length <= 1) return part;
     const middle = part.length >>> 1;
     const newer = part.slice(middle);
     const fromOlder = needed([...background, ...newer], part.slice(0, middle));
+    // The background has not grown, so it need not be tried again.
     if (fromOlder.length === 0) return bisect(background, newer);
     return [...fromOlder, ...needed([...background, ...fromOlder], newer)];
   };

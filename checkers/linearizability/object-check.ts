@@ -83,17 +83,18 @@ export class ObjectCheck<State> {
   /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
   #runEach(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
     const undecidedChecks: ObjectCheck<unknown>[] = [];
-    let last: ObjectFinding | undefined;
+    let findingSoFar: ObjectFinding | undefined;
     for (const [index, check] of checks.entries()) {
       const share = (deadline - performance.now()) / (index === checks.length - 1 ? 1 : 2);
       const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
       if (finding.verdict === "holds") return finding;
       if (finding.verdict === "unknown") undecidedChecks.push(check);
       // The history is violated only if every beginning is, so `unknown` takes precedence.
-      if (finding.verdict === "unknown" || last?.verdict !== "unknown") last = finding;
+      if (finding.verdict === "unknown" || findingSoFar?.verdict !== "unknown") findingSoFar = finding;
     }
+    // Refuted beginnings need no further turn. If none is left, the finding is final, and `run` repeats it.
     this.#beginnings = undecidedChecks;
-    return last as ObjectFinding;
+    return findingSoFar as ObjectFinding;
   }
 
   /**
@@ -104,7 +105,7 @@ export class ObjectCheck<State> {
     const decided = decideSpecialised(this.specification, this.operations);
     if (decided === undefined) return undefined;
     const { decision } = decided;
-    // Without its function, which a worker could not send.
+    // Only the name and the source are copied, because a worker thread cannot send the function `decide`.
     const algorithm = { name: decided.algorithm.name, source: decided.algorithm.source };
     if (decision.verdict === "violated") return { ...decision, algorithm, configurations: 0 };
     if (refuteOrder(this.operations, decision.order, this.specification) !== undefined) return undefined;
@@ -121,6 +122,7 @@ export class ObjectCheck<State> {
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {
       const order = result.order.map((at) => indexes[at]!);
+      // An independent verifier checks every order. If it rejects this one, the search has a bug.
       const refuted = refuteOrder(this.operations, order, this.specification);
       if (refuted !== undefined)
         throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);

@@ -74,7 +74,7 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
       complete(openOperation, event, rank);
       openByProcess.set(event.process, undefined);
     } else {
-      // A named process may report something that nobody invoked.
+      // Clients have numbers. A process with a name may record an `info` event without an invocation.
       const isReport = event.type === "info" && typeof event.process === "string";
       if (!isReport) throw missingInvocationError(event, locate);
     }
@@ -88,6 +88,8 @@ type OpenOperation = { -readonly [field in keyof TimedOperation]: TimedOperation
 
 function complete(operation: OpenOperation, completion: Event, rank: number): void {
   operation.completion = completion;
+  // After `info`, the operation may still take effect at any time, so it keeps the return Infinity. One that
+  // ends with `fail` is removed by the caller.
   if (completion.type !== "ok") return;
   operation.result = completion.value;
   operation.return = rank;
@@ -135,6 +137,7 @@ function rankEvents(events: readonly Event[]): Int32Array | undefined {
   const tieBreak = (position: number): number => (events[position]!.type === "invoke" ? 0 : 1);
   const positions = events.map((_, position) => position);
   positions.sort((a, b) => events[a]!.time - events[b]!.time || tieBreak(a) - tieBreak(b) || a - b);
+  // The sorted list gives the position of each rank. We need the inverse.
   const ranks = new Int32Array(events.length);
   positions.forEach((position, rank) => (ranks[position] = rank));
   return ranks;

@@ -89,6 +89,7 @@ export function buildProblem<State>(
   const lastReturn = lastReturnOf(allOperations);
   const builder = new LevelBuilder({ isRegister });
 
+  // Leaving out reads renumbers the operations. This has the index in `allOperations` of each one that stays.
   const originalIndexes: number[] = [];
   for (let originalIndex = 0; originalIndex < allOperations.length; originalIndex++) {
     const operation = allOperations[originalIndex]!;
@@ -101,6 +102,7 @@ export function buildProblem<State>(
   }
 
   const operations = originalIndexes.map((index) => allOperations[index]!);
+  // A specification may offer a variant that is valid only for these operations, and has states of its own.
   const restricted =
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const transitions = new StateTable(restricted, classes.calls);
@@ -131,6 +133,7 @@ class LevelBuilder {
   }
 
   add(index: number, operation: TimedOperation, call: CallClass): void {
+    // `#open` is sorted by return. Each operation that has returned before this call ends one level.
     while (this.#open.length > 0 && this.#open[0]!.return <= operation.call) this.#endLevel();
 
     if (isAnswered(operation)) {
@@ -179,6 +182,7 @@ class LevelBuilder {
   }
 
   #endLevel(): void {
+    // The copy comes first, because a level's open operations include the one that completes it.
     const open = this.#open.slice();
     const completing = this.#open.shift()!;
     this.#levels.push({ completing, open, newReads: this.#newReads.splice(0) });

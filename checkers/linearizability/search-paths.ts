@@ -22,7 +22,11 @@ export class SearchPaths<State> {
     this.#store = store;
   }
 
-  /** Reads and overwritten operations have no moves. They get their places when the moves are made again. */
+  /**
+   * The operations on the path to a configuration, in order. The search stores no move for a read, or for a
+   * write that is overwritten unseen. So the path is replayed, and the builder puts these into
+   * `replay.order`.
+   */
   linearizationOf(last: number): number[] {
     const path = this.#pathTo(last);
     const moveIds = new Set(path.map((configuration) => this.#store.move(configuration)));
@@ -52,6 +56,7 @@ export class SearchPaths<State> {
       if (move?.kind !== "unanswered") continue;
 
       const member = takeMember(move);
+      // A move is made at its parent's level. The configuration itself may have passed further completions.
       const levelOfUse = this.#store.level(this.#store.parent(configuration));
       if (member === undefined || levelOfUse < member.level) overused.add(move);
     }
@@ -83,7 +88,8 @@ export class SearchPaths<State> {
       const state = this.#problem.transitions.states[store.state(configuration)];
       const parent = store.parent(configuration);
 
-      // One move can pass several completions. Its state then belongs to all the levels in between.
+      // One move can pass several completions. If it leads from level 2 to level 5, its state belongs to the
+      // levels 3, 4 and 5. If it passes none, the state belongs to level 2.
       const lastLevel = store.level(configuration);
       const firstLevel = parent === noConfiguration ? 0 : Math.min(lastLevel, store.level(parent) + 1);
       for (let level = firstLevel; level <= lastLevel; level++) {

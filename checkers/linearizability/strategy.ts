@@ -110,6 +110,7 @@ export class SearchStrategy<State> {
 
       const configuration = this.#agenda.pop();
       if (configuration === noConfiguration) return this.#refute();
+      // A better configuration was found while this one waited on the agenda.
       if (this.#store.isDominated(configuration)) continue;
       this.#expand(configuration);
 
@@ -145,7 +146,11 @@ export class SearchStrategy<State> {
     this.#successors = [];
 
     const { completing, open } = this.#problem.levels[row.level]!;
+    // A row is *committed* if it has made a move since it could have passed this operation. Passing now would
+    // only repeat the branch that passed first and then made that move.
     if (row.isOptional(completing) && !row.isCommitted) this.#pass(parent);
+    // The order matters: `open` is sorted by completion, and of several equivalent moves only the first is
+    // tried.
     for (const operation of open) this.#tryAnswered(parent, operation);
     for (const move of this.#usefulness.overwriting(row.level, row.state)) this.#tryUnanswered(parent, move);
     for (const move of this.#usefulness.changing(row.state)) this.#tryUnanswered(parent, move);
@@ -208,7 +213,7 @@ export class SearchStrategy<State> {
   }
 
   #addSuccessor(parent: number, move: SearchMove, state: number): void {
-    // A move that achieves nothing is kept for later.
+    // This move would change nothing and would use up an operation. Not making it leaves more choices.
     if (state === this.#row.state && !this.#dischargesAnything(move)) return;
 
     this.#builder.row.words.set(this.#row.words);

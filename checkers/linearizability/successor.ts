@@ -52,6 +52,7 @@ export class SuccessorBuilder<State> {
 
   /** Builds the first configuration. */
   start(): void {
+    // Zeros mean level 0, the initial state, and that nothing is discharged or consumed.
     this.row.words.fill(0);
     if (this.#isAtEnd()) return;
     this.#linearizeFittingReads(this.#level().newReads);
@@ -62,7 +63,9 @@ export class SuccessorBuilder<State> {
   apply(move: SearchMove, state: number): void {
     const { row } = this;
     const { completing, open } = this.#level();
-    // The search also tries to pass an optional operation at once. So this branch commits to using it.
+    // Another branch of the search passes this completion first, and can then make the same move. So making
+    // the move now is worthwhile only if the optional operation is used afterwards. The commitment enforces
+    // that.
     if (row.isOptional(completing)) row.commit();
 
     if (move.kind === "answered") {
@@ -93,6 +96,7 @@ export class SuccessorBuilder<State> {
     for (const operation of operations) {
       if (!operation.call.isAlwaysPossible || this.row.isDischarged(operation)) continue;
       this.row.discharge(operation);
+      // If a later move of the path uses the operation, it belongs there, and must not be listed twice.
       if (replay !== undefined && !replay.moveIds.has(operation.moveId)) replay.order.push(operation.index);
     }
   }

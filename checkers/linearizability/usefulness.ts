@@ -74,6 +74,8 @@ export class Usefulness<State> {
    * `state` is any state that was reached at that level.
    */
   overwriting(level: number, state: number): readonly UnansweredClass[] {
+    // The cache ignores `state`. That only serves to learn targets, and an overwrite whose target stays
+    // unknown is included anyway. So the list is complete for every state of the level.
     this.#overwritingByLevel[level] ??= this.#findOverwriting(level, state);
     return this.#overwritingByLevel[level];
   }
@@ -116,7 +118,7 @@ export class Usefulness<State> {
   #addResolved(overwrite: UnansweredClass, target: number): void {
     this.#resolved.push({ overwrite, target });
 
-    // Classes are in the order of their first levels.
+    // Classes are in the order of their first levels, so the first one that can follow is called earliest.
     const [earliestFollower] = this.changing(target);
     if (earliestFollower === undefined) return;
     this.#enablersOfUnanswered.push({ overwrite, fromLevel: earliestFollower.firstLevel });

@@ -186,6 +186,7 @@ function combineVerdicts<State>(
       "The history is linearizable: some order of the operations explains all responses, and respects real time.",
     verdict: outcome,
     detail: `${specification.name}${describeObjects(objects, operations)}`,
+    // This comes after `verdict` and `detail`, because it replaces them if nothing was tested.
     ...(outcome === "holds" ? untested : {}),
     findings: [],
     coverage: {
@@ -244,6 +245,7 @@ function operationsIn(objects: readonly ObjectVerdict[]): number {
 
 function findingOf(brokenVerdict: ObjectVerdict): Finding {
   const { events, earliest } = violationOf(brokenVerdict);
+  // The responses contradict each other, but any one of them may be the wrong one.
   const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
   return toFinding({
     kind: "not-linearizable",

@@ -25,6 +25,7 @@ export function refuteOrder<State>(
     if (operation === undefined || placed[at] === 1)
       return `operation ${at} does not exist or is listed twice`;
     placed[at] = 1;
+    // Real time: an operation must not have returned before any earlier one of the order was called.
     if (operation.return < latestCall)
       return `operation ${at} comes after one that began when it had returned`;
     latestCall = Math.max(latestCall, operation.call);
@@ -62,6 +63,7 @@ export function confirmImpossible<State>(
     const situation = `${[...remaining].join(" ")}|${states.map((state) => specification.key(state)).join("|")}`;
     if (refuted.has(situation)) return "impossible";
 
+    // The loop needs a copy. It removes and adds each operation, and a Set would then visit that one again.
     for (const at of [...remaining]) {
       const operation = operations[at]!;
       if (operation.call > firstReturn) continue;
@@ -85,6 +87,7 @@ function successorStates<State>(
   operation: Call,
   specification: SequentialSpecification<State>,
 ): readonly State[] {
+  // The specification gets only the call, so its result cannot depend on the times.
   const call: Call = { f: operation.f, argument: operation.argument, result: operation.result };
   // A single successor cannot be a duplicate, so it needs no key.
   if (states.length === 1) {

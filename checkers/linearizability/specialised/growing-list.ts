@@ -10,6 +10,9 @@ const stepsMax = 200_000;
  * Append-only lists that are read whole. Each list read is a prefix of every longer one, which orders the
  * reads and the elements between them. So the list is checked as a queue that each read drains of its new
  * elements. It only remains to find the order of equal elements.
+ *
+ * For example, reads of [a] and [a, b, c] become these dequeues: a, empty; then b, c, empty. Each dequeue has
+ * the interval of its read. The empty one says that nothing more had been appended when the read took effect.
  */
 export const growingList: SpecialisedAlgorithm = {
   name: "growing list",
@@ -27,15 +30,17 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
 
   const dequeues: Dequeue[] = [];
   let list = (initial as readonly Json[]).map((element) => JSON.stringify(element));
-  let before: number | undefined;
+  let previousRead: number | undefined;
   for (const read of reads) {
     const shown = shownBy(read).map((element) => JSON.stringify(element));
-    if (list.some((element, index) => element !== shown[index]))
-      return { verdict: "violated", involved: before === undefined ? [read] : [before, read] };
+    const extendsList = list.every((element, index) => element === shown[index]);
+    if (!extendsList)
+      return { verdict: "violated", involved: previousRead === undefined ? [read] : [previousRead, read] };
+    // Elements are JSON texts, so even the element null differs from the null of the empty dequeue.
     for (const element of [...shown.slice(list.length), null])
       dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result: element, read });
     list = shown;
-    before = read;
+    previousRead = read;
   }
 
   const appends = operations.flatMap((operation, append): Append[] =>

@@ -112,6 +112,7 @@ class GrowingSet {
     for (const { read, keys } of readsBySize(this.#operations)) {
       const newKeys = keys.filter((key) => !this.#present.has(key));
       const hasDuplicates = new Set(keys).size < keys.length;
+      // The keys that are not new must be all that are present, because nothing is ever removed.
       const lacksElement = keys.length - newKeys.length < this.#present.size;
       if (hasDuplicates || lacksElement) return this.#violated(previousRead, read);
 
@@ -134,11 +135,14 @@ class GrowingSet {
 
   /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
   #placeAdditions(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
+    // Each of these additions only has to follow what came before them all. So this rank is fixed, although
+    // the loop advances `#currentRank`.
     const startRank = this.#currentRank;
     const predecessor = this.#latestOperation;
 
     for (const key of keys) {
       const element = this.#elements.get(key);
+      // The read shows an element that no other operation names.
       if (element === undefined) return this.#violated(read);
 
       const { adder, operations, from, until } = element;

@@ -103,6 +103,7 @@ export function decideContainer(
   operations: readonly TimedOperation[],
   initial: Json,
 ): SpecialisedDecision | undefined {
+  // An initial value has no put, and so no lifetime. Such a history is left to another algorithm.
   if ((initial as readonly Json[]).length > 0) return undefined;
   const container = groupByValue(operations, kind.put, kind.take);
   if (container === undefined) return undefined;
@@ -144,6 +145,7 @@ function decideWithOpenTakes(
   if ("missed" in necessary)
     return { verdict: "violated", involved: calledBefore(necessary.missed, operations) };
   const withNecessaryTakes = decide(necessary.values);
+  // Only success counts here. If this assignment has no order, another one may.
   if (withNecessaryTakes?.verdict === "holds") return withNecessaryTakes;
 
   // The likely deadlines are a guess. An order that they give is valid, but a failure proves nothing.
@@ -184,6 +186,8 @@ export function emptinessDeadlines(
   const returns = new SuffixMinimum(rankAfterAll(operations));
   for (const empty of empties) {
     const { call, return: returned } = operations[empty]!;
+    // The first argument decides whether the take counts as after a put. The second is the deadline that it
+    // sets.
     returns.add(kind === "likely" ? returned : call, returned);
   }
   // The deadline is the earliest return among the empty takes that come after the put.

@@ -21,6 +21,8 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
   decide: (operations, initial) => {
+    // A *drain* empties the queue, and was split into dequeues. The place -1 means that their order is
+    // unknown.
     const hasUnorderedDrain = operations.some((operation) => partOfDrain(operation)?.place === -1);
     if ((initial as readonly Json[]).length > 0 || hasUnorderedDrain) return undefined;
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
@@ -86,6 +88,8 @@ export class DequeueOrder implements Ordering<Choice> {
       sequenceOf,
     });
     this.#unanswered = new Remaining(operations, {
+      // In a prefix of a history, an open dequeue may have a known result. If it found nothing, it cannot
+      // help.
       wants: (operation) => isOpen(operation) && operation.result !== null,
       valueOf,
     });
@@ -99,6 +103,7 @@ export class DequeueOrder implements Ordering<Choice> {
     return this.#path.at(-1)?.dequeueRank ?? rankBeforeAll;
   }
 
+  /** True once all answered dequeues are in order. The remaining enqueues can simply follow. */
   get isComplete(): boolean {
     return this.#dequeues.deadline === Infinity;
   }
@@ -137,7 +142,9 @@ export class DequeueOrder implements Ordering<Choice> {
   /** Adds the steps in which an unanswered dequeue removes the value whose enqueue returns first. */
   #addUnansweredDequeues(steps: Choice[]): readonly Choice[] {
     const blocking = this.#enqueues.next;
+    // An unanswered enqueue need not have happened, so its value blocks nothing.
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
+    // The dequeue's result must be unknown, or be this very value.
     for (const value of [noValue, this.#enqueues.valueOf(blocking)]) {
       const [dequeue] = this.#unanswered.possible(this.#dequeueRank(), value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
@@ -153,6 +160,7 @@ export class DequeueOrder implements Ordering<Choice> {
     this.#path.push(step);
     this.#poolOf(step.dequeue).markDone(step.dequeue);
     if (step.enqueue !== undefined) this.#enqueues.markDone(step.enqueue);
+    // This test follows `markDone`, so that the deadline is that of the enqueues which must come later.
     if (step.enqueueRank <= this.#enqueues.deadline) return true;
 
     this.undo();

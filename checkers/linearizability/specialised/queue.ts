@@ -84,7 +84,10 @@ function deadlines(
   return (value) => Math.min(takeEndsByPutStart.minimumFrom(value.putUntil + 1), emptinessDeadlineOf(value));
 }
 
-/** An unanswered take can't have removed a value that is behind one that stays. */
+/**
+ * Drops the unanswered takes that cannot have happened. If a value stays in the queue forever, every value
+ * that was certainly put after it stays too. Keeping its take would look like a violation of the FIFO order.
+ */
 function withoutBlockedTakes(
   values: readonly ValueLifetime[],
   operations: readonly TimedOperation[],
@@ -113,6 +116,7 @@ function findFifoViolation(values: readonly ValueLifetime[]): readonly number[] 
       if (lastToLeave === undefined || predecessor.takeFrom > lastToLeave.takeFrom) lastToLeave = predecessor;
     }
 
+    // A value that is never taken has the `takeFrom` Infinity, so this also finds that it was overtaken.
     if (lastToLeave !== undefined && value.takeUntil < lastToLeave.takeFrom)
       return operationsOn([lastToLeave, value]);
   }
@@ -140,6 +144,7 @@ function emptyCuts(
     const { call, return: returned } = operations[dequeue]!;
     const rank = possibleCuts.firstFree(call, returned);
     if (rank === undefined) {
+      // At each moment of this dequeue, one of these values was in the queue. Together they are the proof.
       const overlapping = certainPresences.filter(
         ({ from, until }) => Math.max(from, call) < Math.min(until, returned),
       );
@@ -178,6 +183,7 @@ function splitAtCuts(values: readonly ValueLifetime[], cuts: readonly Cut[]): re
     const rank = Math.min(value.putUntil, value.takeFrom);
     const segment = segments[firstThat(cuts.length, (i) => cuts[i]!.rank >= rank)]!;
 
+    // If the put has not ended by the cut, the take has begun. Both are open, and can happen right there.
     const isPutOpenAtCut = segment.cut !== undefined && segment.cut.rank < value.putUntil;
     if (isPutOpenAtCut) segment.valuesAtCut.push(value);
     else segment.values.push(value);

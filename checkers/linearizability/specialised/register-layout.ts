@@ -72,6 +72,7 @@ function meaningOf(
   if (f === "read" && isAnswered(operation)) {
     return { kind: "read", expectedValue: ids.idOf(result as Json), newValue: noValue };
   }
+  // Both are unanswered here: answered reads were handled above, and `layOutRegister` refuses such a cas.
   if (f === "read" || isFailedCas(operation))
     return { kind: "ignored", expectedValue: noValue, newValue: noValue };
 
@@ -105,6 +106,7 @@ function splitIntoLevels(
 
   for (const operation of operations) {
     const { call } = history[operation.index]!;
+    // Operations are in call order, so this one's index is the number of those that were called before it.
     while (openOperations.length > 0 && openOperations[0]!.return < call) endLevel(operation.index);
     if (!isAnswered(operation)) continue;
 

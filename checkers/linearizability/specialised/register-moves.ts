@@ -84,6 +84,7 @@ function answeredMoves(
     if (kind === "cas") {
       if (isPending(from, operation) && expectedValue === from.value) moves.push(operation);
     } else if (isUsableWrite(from, operation)) {
+      // A write adds nothing if the register has its value already, or if an earlier move writes that value.
       const isSupplied = newValue === from.value || includesWriteOf(moves, newValue);
       const isNeeded = awaitedValues.includes(newValue) && !isSupplied;
       if (isNeeded || operation === completing) moves.push(operation);

@@ -99,6 +99,7 @@ export class RegisterSearch {
       }
       this.#expand(id, configuration);
     }
+    // The agenda ran empty without the search giving up. So no configuration can pass the deepest level.
     return { outcome: "violated", unexplained: levels[deepestLevel]!.completing.index };
   }
 
@@ -114,6 +115,7 @@ export class RegisterSearch {
       this.#visit({ ...from, consumed: from.consumed | level.completing.bit }, id, none);
     }
     for (const move of usefulMoves(level, this.#uses, from)) {
+      // A move before the completion of an optional write commits the search to using that write.
       this.#visit(this.#linearize(from, move, isOptional), id, move.index);
     }
 
@@ -138,6 +140,7 @@ export class RegisterSearch {
     const isWrite = move.kind === "write";
     let explainedBits = move.bit;
     for (const other of this.#layout.levels[from.level]!.open) {
+      // A cas covers no write, because a write just before it would change the value that it finds.
       const isCoveredWrite = isWrite && other.kind === "write";
       if (isCoveredWrite || isReadOf(other, move.newValue)) explainedBits |= other.bit;
     }
@@ -225,6 +228,7 @@ export class RegisterSearch {
     const moves: Move[] = [];
     for (let id = goal; id !== none; id = visited.parentOf(id)) {
       const operation = visited.moveTo(id);
+      // The first configuration has no move, and neither has one that only passed an optional write.
       if (operation === none) continue;
 
       const { level } = visited.get(visited.parentOf(id));

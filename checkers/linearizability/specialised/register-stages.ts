@@ -88,11 +88,13 @@ export function buildStages(
 
     const stage = stages.get(observer.observedValue);
     if (stage === undefined) return { phantomObserver: observer };
+    // `delete` returns true only for the first observer of an unanswered writer, so each is followed once.
     if (stage.writer !== undefined && unprovenWriters.delete(stage.writer)) {
       stage.witness = observer;
       observersToFollow.push(stage.writer);
     }
   }
+  // Nobody observed these values, so we may assume that their writers never took effect.
   for (const { newValue } of unprovenWriters) stages.delete(newValue!);
 
   for (const access of accesses) {

@@ -57,8 +57,8 @@ function decideRegister(
   const rivals = findRivalCas(stages);
   if (rivals !== undefined) return violation(withWitnesses(rivals, stages));
 
-  // A chain begins with the initial value or with a plain write. Any other stage is on a cycle of cas
-  // operations.
+  // A chain begins with the initial value or with a plain write. A stage that no chain reaches is on a cycle,
+  // such as cas(1, 2) and cas(2, 1) without a write of 1 or 2. Neither of these can have been the first.
   const allStages = [...stages.values()];
   const chains = allStages.filter(({ writer }) => writer?.observedValue === undefined).map(chainFrom);
   const chainedStages = new Set(chains.flat());
@@ -70,6 +70,7 @@ function decideRegister(
     const order = operationsOfChain(chain);
     const inversion = findInversion(order);
     if (inversion !== undefined) return violation(inversion);
+    // Only the chain of the initial value can be empty, if nobody has observed that value.
     if (order.length > 0) clusters.push(clusterOf(order, { isInitial: chain[0]!.writer === undefined }));
   }
   return orderClusters(clusters, stages);

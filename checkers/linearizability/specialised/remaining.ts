@@ -63,6 +63,7 @@ export class Remaining {
       lastBySequence.set(sequence, item);
     }
 
+    // For two unanswered operations, Infinity - Infinity is NaN, so their indexes decide as well.
     this.#byReturn = items.sort((a, b) => a.return - b.return || a.index - b.index);
     for (const [position, item] of this.#byReturn.entries()) item.positionByReturn = position;
   }
@@ -129,6 +130,8 @@ export class Remaining {
       const rival = lastCandidateByValue.get(item.value);
       if (rival !== undefined && rival.return <= item.return) continue;
 
+      // This item was called later than its rival, and returns earlier. If it has been called by now, the
+      // rival's earlier call is no advantage any more, so the item replaces it.
       if (rival !== undefined && item.call <= time) candidates[candidates.lastIndexOf(rival)] = item;
       else candidates.push(item);
       lastCandidateByValue.set(item.value, item);
@@ -150,6 +153,7 @@ export class Remaining {
     const item = this.#itemsByIndex[operation]!;
     item.isTaken = false;
     this.#takenPositions.delete(item.positionByReturn);
+    // `#candidatesIn` may have moved the start of a list past this item while it was taken.
     for (const { list, position } of item.listings) list.start = Math.min(list.start, position);
 
     const isInSequence = item.listings.length === 0;

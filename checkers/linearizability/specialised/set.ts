@@ -51,6 +51,8 @@ function decideSet(operations: readonly TimedOperation[], initial: Json): Specia
     byElement.set(element, accesses);
   }
 
+  // A history without whole reads is normally split by element beforehand. Only such a part can be proved
+  // here.
   if (reads.length === 0 && byElement.size === 1) return decideElement([...byElement.values()].flat());
   if (reads.length * byElement.size > lookupsMax) return undefined;
   return refuteElements(byElement, reads.map(withElements));
@@ -129,6 +131,7 @@ function classify(accesses: readonly Access[]): ElementHistory | undefined {
   const [remove, secondRemove] = accesses.filter(({ f }) => f === "remove");
   const hasAnsweredRemove = remove !== undefined && isAnswered(remove);
   if (secondAdd !== undefined || secondRemove !== undefined) return undefined;
+  // The algorithm needs an add that adds and a remove that removes. Other responses are left to the search.
   if (add?.result === false) return undefined;
   if (hasAnsweredRemove && remove.result !== true) return undefined;
 
@@ -166,6 +169,7 @@ function linearize(
   if (remove !== undefined) place(remove, presence.until, phases.remove);
   for (const hit of hits) place(hit, Math.max(hit.call, presence.from), phases.hit);
   for (const miss of misses) {
+    // The caller has ruled out a miss inside the presence. So one that began later lasts beyond its end.
     if (miss.call <= presence.from) place(miss, miss.call, phases.missBefore);
     else place(miss, Math.max(miss.call, presence.until), phases.missAfter);
   }

@@ -44,8 +44,10 @@ export type Contents = Container | Contradiction | undefined;
 
 /**
  * Groups the operations on a container of distinct values by value. An unanswered put happened if and only if
- * its value was taken. In a part of a longer history, an unanswered take may know its response. If that value
- * was put in, the take removed it at an arbitrary later time, which is the same as never.
+ * its value was taken.
+ *
+ * If the operations are a prefix of a longer history, a take can be unanswered although we know its later
+ * result. It is paired with that value, and may remove it at any time after its call, or never.
  */
 export function groupByValue(
   operations: readonly TimedOperation[],
@@ -68,9 +70,11 @@ export function groupByValue(
     } else if (result === undefined) {
       openTakes.push(index);
     } else if (result === null) {
+      // An unanswered take that finds nothing has no effect, and need not have happened.
       if (isAnswered(operation)) empties.push(index);
     } else {
       const key = JSON.stringify(result);
+      // The result is not null, but JSON writes NaN and Infinity as null, too.
       if (key === "null") return undefined;
       const earlierTake = takes.get(key);
       if (earlierTake !== undefined) {
@@ -115,6 +119,7 @@ function pairPutsWithTakes(
     const putting = operations[put]!;
     const taking = take === undefined ? undefined : operations[take]!;
     const isTaken = taking !== undefined && isAnswered(taking);
+    // Nothing shows that this put happened. Leaving its value out cannot hinder any other operation.
     if (!isAnswered(putting) && !isTaken) continue;
     const takeUntil = taking?.return ?? Infinity;
     if (takeUntil < putting.call) return { involved: [put, take!] };
