@@ -126,6 +126,8 @@ async function findExample(
     properties: _properties,
     ...searchOptions
   } = options;
+  // The tally has only counted histories. To get a path, we search again with an invariant that such a
+  // history breaks.
   const seeking = modelSeeking(model, tally, kind === "violation" ? "violated" : "anomaly");
   const { counterexample } = await explore(seeking, { ...searchOptions, deadlock: false });
   // None if time ran out before it was found again.
@@ -165,6 +167,7 @@ function tallyVerdict(
     );
     const why = example?.violation === undefined ? "" : `; one of them: ${example.violation.summary}`;
     const summary = `${formatCount(violated)} of ${histories} break ${name}${why}`;
+    // The example is missing if its search ran out of time. The violation then has no events.
     const violation = { events: [], ...example?.violation, summary, isInDetail: false };
     return { name, verdict: "violated", detail: `broken within ${bounds}`, violation, counts };
   }

@@ -77,6 +77,7 @@ export class Tally {
  * have happened, so it cannot cause a new violation.
  */
 function isWorthChecking(history: RecordedHistory): boolean {
+  // A recorded history is a list of sets of events, and `last` is the newest set.
   const last = history.at(-1);
   return last !== undefined && !last.some(({ type }) => type === "invoke");
 }
@@ -120,6 +121,7 @@ export function modelSeeking(model: Model<unknown>, tally: Tally, outcome: Histo
     (recordedSets) => tally.classify(eventsOf(recordedSets)) !== outcome,
   );
   const { history: _, ...rest } = model;
+  // Any other property could end the search first, or supply the counterexample instead.
   return { ...rest, invariants: [invariant], stepProperties: [], recoverable: [], temporalProperties: [] };
 }
 
@@ -136,6 +138,7 @@ function historyInvariant(
 ): Invariant<unknown> {
   return {
     name,
+    // One empty list of parameters: the invariant is evaluated once in each state.
     parameters: [[]],
     holds: (now) => {
       const recordedSets = recordedIn(model, now);
