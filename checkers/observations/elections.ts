@@ -35,8 +35,10 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
 
   const elections = found.slice(0, rowsMax).map(([path, candidacies]): LikelyElection => {
     const sessions = new Set(candidacies.map(({ session }) => session));
+    // The groups are sorted by size, so the first sibling is the one with the most updates.
     const [sibling = "", updates = []] =
       updatesByPath.find(([other]) => other !== path && parentPath(other) === parentPath(path)) ?? [];
+    // A connection whose session id is unknown may belong to a candidate, so its writes do not count.
     const foreign = updates.filter(({ session }) => isSessionId(session) && !sessions.has(session));
     return { path, sibling, candidates: sessions.size, foreignWrites: foreign.length };
   });
@@ -89,6 +91,7 @@ function candidacyOf(znode: string, step: Step, ownerRead: string): Candidacy {
   const path = isQueued ? parentPath(znode) : znode;
   const waits = isQueued ? step.setsWatches && ownerRead !== step.session : step.error === "NodeExists";
   const hasElectionName = electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
+  // A read shows whose znode it is. For a create, `ownerRead` is `noOwner`, and the caller is the candidate.
   const session = ownerRead === noOwner ? step.session : ownerRead;
   return { path, session, suggestsElection: waits || hasElectionName };
 }
