@@ -63,6 +63,7 @@ function significantDigits(decimal: string): string {
 function inRadix(digits: string, radix: number): bigint | undefined {
   let value = 0n;
   for (const digit of digits) {
+    // Base 36 gives every digit and letter its value. The next line rejects those that the radix lacks.
     const digitValue = Number.parseInt(digit, 36);
     if (radix > 36 || digitValue >= radix) return undefined;
     value = value * BigInt(radix) + BigInt(digitValue);

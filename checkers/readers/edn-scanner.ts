@@ -3,7 +3,7 @@ import { ascii } from "./characters.ts";
 import { readNumber } from "./edn-numbers.ts";
 import type { StringPool } from "./texts.ts";
 
-/** Text that is not valid EDN: the message says what was expected, and `at` is the offset in the text. */
+/** Text that is not valid EDN. The message says what was expected, and `offset` says where in the text. */
 export class EdnError extends Error {
   readonly offset: number;
   constructor(message: string, at: number) {
@@ -128,6 +128,7 @@ export class EdnScanner {
     if (token === "nil" || token === "null") return null;
     if (token === "true") return true;
     if (token === "false") return false;
+    // Only a token that begins like a number must be one. Anything else, such as `-` or `-x`, is a symbol.
     if (!/^[+-]?\d/.test(token)) return this.#strings.intern(token);
 
     const value = readNumber(token);
@@ -161,6 +162,7 @@ export class EdnScanner {
       return String.fromCharCode(Number.parseInt(hex, 16));
     }
 
+    // An octal escape has up to three digits, and is at most \377.
     const octal = this.#readMatch(/[0-3]?[0-7]{1,2}/y);
     if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
 

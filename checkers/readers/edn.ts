@@ -44,6 +44,7 @@ export function extentOf(text: string): "nothing" | "part" | "whole" {
     parser.readForm();
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;
+    // An error at the very end means that the text ran out, so more text may complete the form.
     return error.offset >= text.length ? "part" : "whole";
   }
   return "whole";
@@ -109,6 +110,9 @@ class Parser {
     }
   }
 
+  /**
+   * Every recursion into `readForm` goes through here, including that of `skipBlanks` for a discarded form.
+   */
   #readInnerForm(): Json {
     if (this.#depth === depthMax) throw this.#error(`expected at most ${depthMax} forms inside each other`);
     this.#depth++;
@@ -184,6 +188,7 @@ class Parser {
 
   #readSet(): Json[] {
     const items = this.#readSequence(ascii.closeBrace);
+    // Equal sets may be written in different orders. Sorting makes them equal arrays.
     const byText = items.map((item) => ({ item, text: JSON.stringify(item) }));
     const sorted = byText.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item);
     sets.add(sorted);
@@ -230,6 +235,7 @@ function qualifyKey(name: string, namespace: string | undefined): string {
   return name.includes("/") ? name : `${namespace}/${name}`;
 }
 
+/** JSON has no sets, so the arrays that came from sets are remembered here, by their identity. */
 const sets = new WeakSet<object>();
 
 /** True for an array that the text wrote as a set. */

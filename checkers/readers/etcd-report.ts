@@ -70,6 +70,7 @@ export class EtcdReportReader implements HistoryReader {
       return source === undefined ? this.#file : `${source.file}:${source.line}`;
     };
 
+    // We cannot know how many clients there were. Several files mean that a whole directory was given.
     const hasAllClients = this.#files.size > 1;
     const advice = "a report has one for each client, give its directory to check all";
     const warnings = hasAllClients ? [] : [`${this.#file}: one file of operations; ${advice}`];
@@ -139,8 +140,8 @@ function sortAndNumber(located: LocatedEvent[]): void {
   const times = inNanoseconds(located.map(({ time }) => time));
   for (const [index, { event }] of located.entries()) event.time = times[index]!;
   located.sort(inOrder);
-  // Clocks that count from 1970 now start at the first client's first call. Another client may have begun
-  // earlier, so all times are shifted until none is negative.
+  // If the times counted from 1970, `inNanoseconds` has made them relative to the first call in the first
+  // file. Another client may have begun earlier, so all times are shifted until none is negative.
   const earliest = Math.min(0, located[0]!.event.time);
   for (const [index, { event }] of located.entries()) {
     event.index = index;
@@ -165,6 +166,7 @@ function lacksRequests(events: readonly Event[], { hasAllClients }: { hasAllClie
   let revisionMax = firstRevision;
   for (const { type, value } of events) {
     if (type === "invoke") {
+      // Each request raises the revision by at most one.
       revisionMax++;
       continue;
     }

@@ -64,6 +64,7 @@ export class EventList {
 
     // With a small integer as its first time, V8 would rebuild each event when it gets the real one.
     const event = { index: 0, time: Number.NaN, process, type, f, value };
+    // The remaining fields are the evidence, such as the zxid and the server.
     for (const field in foreign) {
       if (!(field in event)) Object.assign(event, { [field]: foreign[field as keyof Evidence] });
     }
@@ -86,6 +87,7 @@ export class EventList {
     const firstInsertedIndex = firstIndex - begunBefore;
     const keepsIndexes = isNumbered && firstInsertedIndex >= 0;
     entries.forEach(({ event, index }, position) => {
+      // If the file is numbered, only the inserted invocations lack an index, and they come first.
       event.index = keepsIndexes ? (index ?? firstInsertedIndex + position) : position;
     });
 
@@ -98,6 +100,8 @@ export class EventList {
     }
 
     const warnings = [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)];
+    // The file of one key has the numbers of the whole test. So it is complete even if they do not start at
+    // 0.
     const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(file);
     let history: ParsedHistory = { format, events, warnings, isExcerpt: lacksFirstEvents, locate };
     if (begunBefore > 0) history = { ...history, isExcerpt: true, begunBefore };
@@ -200,6 +204,7 @@ function findUninvoked(entries: readonly Entry[], { mayBeginLate }: { mayBeginLa
     const { process, type } = entry.event;
     const previousType = lastTypeByProcess.get(process);
     lastTypeByProcess.set(process, type);
+    // This is an invocation, or the completion of one.
     if (type === "invoke" || previousType === "invoke") continue;
     // Named processes may report something that nobody invoked.
     if (type === "info" && typeof process === "string") continue;

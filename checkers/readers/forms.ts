@@ -67,6 +67,7 @@ export class TopForms {
   /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
     let offset = 0;
+    // Each round either continues the open form, or looks for what comes after the last one.
     for (;;) {
       if (this.#form !== undefined) {
         const end = extendForm(this.#form, text, offset);
@@ -83,6 +84,8 @@ export class TopForms {
       const problem = this.#updateArrangement(character);
       if (problem !== undefined) return problem;
 
+      // A form's first character is left for `extendForm`. Any other one is a bracket of the surrounding
+      // list.
       if (beginsForm(character)) this.#form = { line: number, text: "", openBrackets: 0, isInString: false };
       else offset++;
     }
@@ -139,6 +142,7 @@ function extendForm(form: OpenForm, line: string, start: number): number | "end 
     if (opensCollection(code)) form.openBrackets++;
     if (!closesCollection(code)) continue;
 
+    // A stray closing bracket, as in `#tag]`, ends the form too. The parser then reports it.
     form.openBrackets = Math.max(0, form.openBrackets - 1);
     if (form.openBrackets === 0) {
       form.text += line.slice(start, offset);

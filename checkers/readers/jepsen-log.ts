@@ -31,9 +31,10 @@ export class JepsenLogReader implements HistoryReader {
   }
 
   end(): ParsedHistory {
-    let unended: number | undefined;
+    let unterminatedLine: number | undefined;
+    // The callback runs only if the file has text after its last line feed.
     this.#lines.end((line) => {
-      unended = this.#lines.line;
+      unterminatedLine = this.#lines.line;
       this.#readLine(line);
     });
     if (this.#list.length === 0) {
@@ -43,19 +44,20 @@ export class JepsenLogReader implements HistoryReader {
       );
     }
     const warnings: string[] = [];
-    if (unended !== undefined) {
+    if (unterminatedLine !== undefined) {
       const what = "the last line has no line feed: if it is cut off, its value and the verdict may be wrong";
-      warnings.push(`${this.#file}:${unended}: ${what}`);
+      warnings.push(`${this.#file}:${unterminatedLine}: ${what}`);
     }
     return this.#list.end("jepsen-log", warnings);
   }
 
   #readLine(coloured: string): void {
     const text = coloured.includes("\u001B") ? stripVTControlCharacters(coloured) : coloured;
+    // A JSON log has the operation in a field, and Knossos's older files put it in brackets.
     const message = jsonLine.test(text) ? messageOf(text) : (bracketedLine.exec(text)?.[1] ?? text);
     const match = operation.exec(message);
     if (match === null) return;
-    const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];
+    const [, name = "", type = "", f = "", rest = ""] = match;
     const process = /^\d+$/.test(name) ? Number(name) : this.#texts.intern(name.replace(/^:/, ""));
     // Only the arguments and results of clients are checked.
     const mustBeEdn = (type === "invoke" || type === "ok") && typeof process === "number";

@@ -119,6 +119,7 @@ export class JepsenMapsReader implements HistoryReader {
 
   #readType(map: Fields, line: number): EventType {
     const name = this.#nameOf(map["type"]);
+    // "OK" is accepted too. The usual spelling is tested first, so that it keeps its interned string.
     const type = eventTypes.has(name) ? name : name?.toLowerCase();
     if (!eventTypes.has(type)) throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
     return type as EventType;
@@ -193,6 +194,7 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
 
 /** The extra fields of this project's own events, if a history without its header has them. */
 function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence | undefined {
+  // Most foreign events have none of these fields, so this shortcut saves building an object for each.
   const anyEvidence = error ?? zxid ?? xid ?? server ?? session ?? stat;
   if (anyEvidence === undefined) return undefined;
 

@@ -104,6 +104,7 @@ async function readFirst(
       errors.push(error);
     }
   }
+  // No file could be read. The first is the preferred one, so its error is reported.
   if (errors.length > 0) throw errors[0];
   const isCutShort = existsSync(join(directory, "test.jepsen"));
   throw new InputError(
@@ -118,6 +119,7 @@ async function readFile(path: string, format: Format | "auto"): Promise<FileHist
   const { detectFormat } = await import("./detect.ts");
   let reader: HistoryReader | undefined;
   for await (const chunk of unpackedChunksOf(path)) {
+    // The format is detected from unpacked text, so the reader can be chosen only with the first chunk.
     if (reader === undefined) {
       const beginning = chunk.subarray(0, detectionBytes);
       const make = await readerOf(format === "auto" ? detectFormat(beginning, path) : format);
