@@ -84,6 +84,7 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
   audits.checked();
   const balances = field(completion, "balances") as readonly number[];
   const sum = balances.reduce((all, balance) => all + balance, 0);
+  // An audit reads all accounts, and each of them began with the same balance.
   const due = balances.length * initial;
   if (sum !== due)
     audits.broken({
@@ -104,6 +105,7 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
 }
 
 function checkForgery({ invocation, completion }: Operation, failedMultis: GuaranteeCheck): void {
+  // Without a response, we cannot tell whether the multi was refused.
   if (completion === undefined || completion.type === "info") return;
   failedMultis.checked();
   if (completion.type !== "ok") return;

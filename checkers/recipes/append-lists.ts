@@ -47,6 +47,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
   for (const [list, readsOfList] of groupBy(reads, (read) => read.list)) {
     const byLength = readsOfList.toSorted((a, b) => a.elements.length - b.elements.length);
     checkPrefixes(byLength, order);
+    // The other reads were just checked to be prefixes of the longest, so its order stands for all.
     const longest = byLength.at(-1);
     if (longest !== undefined) checkRealTime(list, longest, appends, order);
   }
@@ -108,7 +109,8 @@ function checkKept(
   const present = new Set(elements);
   for (const append of acknowledgedOperations) {
     const element = field(append, "element");
-    if (present.has(element) || (append.completion?.index ?? 0) > invocation.index) continue;
+    const isAcknowledgedLater = (append.completion?.index ?? 0) > invocation.index;
+    if (present.has(element) || isAcknowledgedLater) continue;
     const others = [append.invocation, append.completion, invocation];
     keptCheck.broken({
       kind: "lost-list-element",
@@ -162,6 +164,7 @@ function checkRealTime(
     const append = appends.get(keyOf(list, element));
     if (append === undefined) continue;
     const { completion, invocation } = append;
+    // Only an acknowledged append has a known end. One without a response may take effect at any later time.
     if (
       latestOperation !== undefined &&
       completion?.type === "ok" &&

@@ -50,6 +50,8 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
     const size = inferSize(entries.length > 0 ? entries : exits);
     const dropouts = entries.filter(mayHaveNoZnode).length;
 
+    // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
+    // exits get excuses.
     checkRounds(
       { key: `enter ${name}`, operations: entries, ...size, dropouts: 0, mayHaveExpired: () => false },
       guarantee,
@@ -74,6 +76,9 @@ function barrierOperations(events: readonly Event[]): Operation[] {
   return operations;
 }
 
+/**
+ * A *sign of life* is an event that proves that a session still existed. After the last, it may have expired.
+ */
 function expiryTest(events: readonly Event[], operations: readonly Operation[]): Phase["mayHaveExpired"] {
   const hasSessions = operations.some(
     ({ f, invocation }) => f === "leave" && invocation.session !== undefined,
@@ -156,6 +161,8 @@ class Arrivals {
    */
   takeRound(passIndex: number, sizeMax: number): number | "in an earlier round" {
     this.#admitUpTo(passIndex);
+    // The operations that returned earlier have their rounds. So this one is first in the heap, unless an
+    // earlier round has taken it.
     if (this.#waiting.popUntil(passIndex) === undefined) return "in an earlier round";
 
     let count = 1;
@@ -180,6 +187,7 @@ function reportEarlyPass(
   lateEvents: readonly Event[],
 ): BrokenGuarantee {
   const completion = operation.completion!;
+  // A retry may pass at once, because its unanswered first attempt has already met the others.
   const mayBeRetry = operations.some((other) => mayBeRetriedBy(other, operation));
   return {
     kind: "barrier-passed-early",

@@ -117,6 +117,7 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
   return {
     ...verdict,
     findings: (verdict.findings ?? []).map((finding) => {
+      // Several derived events can have one origin, such as the lookups that stand for one list.
       const indexes = new Set(finding.events.map((index) => history[index]?.index ?? index));
       return { ...finding, events: [...indexes].sort((a, b) => a - b) };
     }),
@@ -140,6 +141,7 @@ export function checkCasBySearch(history: readonly Event[], initial: string): Ve
 
 /** A `fail` means that the operation found another value. It becomes `ok` with false. */
 function asCasRegisters(history: readonly Event[]): readonly Event[] {
+  // The processes with an open final read. We recognize such a read by its invocation.
   const reading = new Set<number | string>();
   return history.flatMap((event): readonly Event[] => {
     const { type, process, value } = event;
@@ -247,7 +249,10 @@ function changeOfSet(event: Event): Event {
   return isRefused ? { ...call, type: "ok", value: false } : call;
 }
 
-/** A list as one `contains` for each element, each by its own process. */
+/**
+ * A list as one `contains` for each element, so that each element can be checked alone. These calls overlap,
+ * and a process may have only one open call, so each gets its own process.
+ */
 function asContainsCalls(event: Event, elements: ReadonlySet<string>): readonly Event[] {
   const listed = fieldsOf(event.value)["children"];
   const children = new Set(Array.isArray(listed) ? (listed as readonly string[]) : []);

@@ -67,6 +67,7 @@ function checkElement({ name, enqueues, dequeues }: Element, guarantee: Guarante
     const enqueue = enqueues[position];
     if (enqueue !== undefined && enqueue.call < dequeue.return) continue;
 
+    // Too few enqueues had begun. If the value has come out before, this dequeue is a duplicate.
     const previousDequeue = dequeues[position - 1];
     guarantee.broken({
       kind: previousDequeue === undefined ? "dequeued-before-enqueue" : "repeated-dequeue",
@@ -94,7 +95,9 @@ function checkLost(
   guarantee.checked();
   for (const element of elements.values()) {
     const { name, enqueues } = element;
-    // Equal elements cannot be told apart, so they are counted. With n dequeues, enqueue n + 1 was lost.
+    // Equal elements cannot be told apart, so they are counted. With n dequeues, enqueue n + 1 was lost. Even
+    // dequeues after `empty` count: such an element is late but not lost, which the check of the order
+    // reports.
     const enqueuedBefore = enqueues.filter((operation) => operation.return < empty.call);
     const lostOperation = enqueuedBefore[element.dequeues.length];
     if (lostOperation === undefined) continue;

@@ -85,6 +85,7 @@ function checkCaughtUp(
   );
   for (const { number, event } of caughtUp) {
     last.checked();
+    // A catch-up begins after all writes, so any write that was acknowledged before its response must show.
     const missedEvent = acknowledgedEvents.find(
       ({ value, index }) => index < event.index && Number(value) > number,
     );

@@ -24,6 +24,7 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
     const replacement = replaced.get(valueOf(read));
     if (replacement === undefined) continue;
     const staleNs = read.invocation.time - completionOf(replacement).time;
+    // The replacement was still open when the read began, so the old value was a valid response.
     if (completionOf(replacement).index > read.invocation.index) continue;
     longestNs = Math.max(longestNs, staleNs);
     guarantee.broken({
@@ -47,7 +48,10 @@ export function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
   };
 }
 
-/** For each value that was read: the first operation known to have replaced it. */
+/**
+ * For each value: the first write to complete among those that certainly came after it. A write certainly
+ * came after a value if it began when a write or a read of that value had already completed.
+ */
 function replacements(
   operations: readonly Operation[],
   reads: readonly Operation[],
@@ -55,25 +59,27 @@ function replacements(
   const writes = operations.filter(
     ({ f, completion }) => f === "write" || (f === "cas" && completion?.value !== false),
   );
-  /** The latest time by which each value was in the register. The register starts empty. */
-  const writtenBy = new Map<string, number>([["null", -1]]);
+  // By value: the index of the first completion that shows it. The initial null precedes all events.
+  const firstShownAt = new Map<string, number>([["null", -1]]);
   for (const operation of [...writes, ...reads]) {
     const { index } = completionOf(operation);
-    writtenBy.set(valueOf(operation), Math.min(index, writtenBy.get(valueOf(operation)) ?? Infinity));
+    firstShownAt.set(valueOf(operation), Math.min(index, firstShownAt.get(valueOf(operation)) ?? Infinity));
   }
 
-  // Sweep backwards in time. Of the writes that began after a value was written, `first` ended first.
-  const laterOperations = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
-  const values = [...writtenBy].toSorted(([, a], [, b]) => b - a);
+  // Sweep backwards in time. Each earlier value has all the later writes of the previous one, and perhaps
+  // more.
+  const writesLatestFirst = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
+  const valuesLatestFirst = [...firstShownAt].toSorted(([, a], [, b]) => b - a);
   const found = new Map<string, Operation>();
   let next = 0;
-  let first: Operation | undefined;
-  for (const [value, since] of values) {
-    for (; laterOperations[next] !== undefined && laterOperations[next]!.invocation.index > since; next++) {
-      const write = laterOperations[next]!;
-      if (first === undefined || completionOf(write).index < completionOf(first).index) first = write;
+  let firstToEnd: Operation | undefined;
+  for (const [value, shownAt] of valuesLatestFirst) {
+    while (next < writesLatestFirst.length && writesLatestFirst[next]!.invocation.index > shownAt) {
+      const write = writesLatestFirst[next++]!;
+      if (firstToEnd === undefined || completionOf(write).index < completionOf(firstToEnd).index)
+        firstToEnd = write;
     }
-    if (first !== undefined) found.set(value, first);
+    if (firstToEnd !== undefined) found.set(value, firstToEnd);
   }
   return found;
 }

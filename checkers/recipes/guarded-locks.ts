@@ -29,13 +29,15 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
   const writes = readEvents(events).steps.filter(
     (step) => step.op === "setData" && step.outcome === "ok" && isGuard(step.path),
   );
-  const last = new Map<string, { readonly token: number; readonly step: Step }>();
+  // By path: the write with the greatest token so far. A violation does not replace it, so each further write
+  // of the outdated holder is reported, too.
+  const greatestByPath = new Map<string, { readonly token: number; readonly step: Step }>();
   for (const step of writes.toSorted((a, b) => a.zxid - b.zxid)) {
     guarantee.checked();
     const token = Number(step.data);
-    const before = last.get(step.path);
+    const before = greatestByPath.get(step.path);
     if (before === undefined || token >= before.token) {
-      last.set(step.path, { token, step });
+      greatestByPath.set(step.path, { token, step });
       continue;
     }
     guarantee.broken({
@@ -67,10 +69,12 @@ export function checkGuardReaders(
     ({ session, path }) => `${session} ${path}`,
   );
   for (const { lock, shared, from, endIndex } of certainHolds(events)) {
+    // A lock's name is stored as JSON. An exclusive hold gets no guard, so it finds no reads and is skipped.
     const guard = shared ? guardOf(String(JSON.parse(lock))) : undefined;
     const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];
     const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < endIndex);
     const [first] = within;
+    // It takes two reads to notice a write between them.
     if (first?.stat === undefined || within.length < 2) continue;
     guarantee.checked();
     const { version } = first.stat;

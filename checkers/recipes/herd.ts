@@ -24,8 +24,11 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
     const watch = parseWatchEvent(event);
     if (watch?.type !== "NodeDeleted" && watch?.type !== "NodeChildrenChanged") continue;
     const { type, session, zxid } = watch;
+    // NodeChildrenChanged names only the parent. Its zxid shows which child was deleted, if any was.
     const path = type === "NodeDeleted" ? watch.path : deleted.get(zxid);
     const isNumbered = path !== undefined && sequenceNumber(nodeName(path)) !== undefined;
+    // A fixed name can be deleted many times. Without a zxid (it is then negative), we cannot tell whether
+    // two clients were woken by the same deletion.
     if (!isNumbered && zxid < 0) {
       guarantee.notChecked("their watch events have no zxid");
       continue;

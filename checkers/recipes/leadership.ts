@@ -45,6 +45,7 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
   );
   const createdCandidacies = withAcknowledgedCreates(candidacies, history, parent);
   lowest.checked(createdCandidacies.length);
+  // Sequence numbers start again if the parent is deleted and created again. Such a decrease is legal.
   const parentDeletedAt = (changes.get(parent) ?? [])
     .filter(({ type }) => type === "deleted")
     .map(({ zxid }) => zxid);
@@ -71,7 +72,10 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
   return lowest.verdict("at each zxid one candidate is the lowest", "candidates");
 }
 
-/** The candidacies, including those that were answered although the replay finds them impossible. */
+/**
+ * Adds the acknowledged creates that the replay has left out as impossible. A create with a wrong sequence
+ * number can be among them, and that is just what this check looks for.
+ */
 function withAcknowledgedCreates(
   candidacies: readonly Candidacy[],
   history: ZookeeperHistory,

@@ -64,7 +64,8 @@ export function lockOperations(events: readonly Event[]): {
     })),
   );
 
-  // This project's own recipes name the lock, and prove the session.
+  // Only zabcheck's own recipes record the session of an acquire, and their argument is always the lock. For
+  // a foreign history, we have to guess whether it names the lock or the owner.
   const hasSessions = events.some(({ f, session }) => session !== undefined && f.startsWith("acquire"));
   const valuesName = hasSessions ? "lock" : valuesNameIn(calls);
 
@@ -90,6 +91,7 @@ function ownerResolver(): (call: LockCall, process: number | string, session: st
   const bySession = new Map<string, string>();
   return (call, process, session) => {
     const inherited = byProcess.get(process) ?? bySession.get(session ?? "");
+    // `typeof` keeps the process 1 and the process "1" apart.
     const owner = call.owner ?? inherited ?? `process ${typeof process} ${process}`;
     byProcess.set(process, owner);
     if (session !== undefined) bySession.set(session, owner);
@@ -144,6 +146,7 @@ class OpenHolds {
 
     const innermost = stack.pop();
     if (innermost === undefined) return;
+    // The release may take effect as soon as it is sent, so the hold is certain only up to its invocation.
     innermost.endIndex = invocation.index;
     innermost.end = invocation;
     for (const outer of stack) outer.innerRelease ??= invocation;
@@ -179,6 +182,8 @@ export function limitToLiveSessions(holds: readonly Hold[], events: readonly Eve
     if (session === undefined) return [hold];
 
     const lastSign = lastSignBySession.get(session);
+    // A *sign of life* is an event that proves that the session still existed. Without one since the grant,
+    // the session may have expired before its client got the response. No part of the hold is then certain.
     if (lastSign === undefined || lastSign < grantIndex) return [];
     return [lastSign < hold.endIndex ? { ...hold, endIndex: lastSign, end: undefined } : hold];
   });

@@ -124,6 +124,7 @@ class Holders {
 
   /** A hold of another owner that had the lock when this hold began. */
   findConflict({ shared, owner, from }: Hold): Hold | undefined {
+    // Readers do not exclude each other. A writer conflicts with both kinds.
     const holds = shared ? this.#writers : [...this.#writers, ...this.#readers];
     return holds.find((other) => other.owner !== owner && other.endIndex > from.index);
   }
@@ -139,6 +140,8 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
     "A client that asks later for leadership or for the lock gets a greater fencing token.",
   );
   for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
+    // For each grant: the greatest token among those that had completed before it was requested. Overlapping
+    // requests may get their tokens in either order.
     const greatestEarlier = greatestBefore(grants, (one, other) => compareFences(one, other) > 0);
     for (const [position, operation] of grants.entries()) {
       guarantee.checked();

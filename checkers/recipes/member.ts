@@ -108,6 +108,7 @@ export class Member {
   mayRejoin(since: number, until: number, ownJoin: Operation | undefined): boolean {
     for (let position = this.countJoinsBefore(until) - 1; position >= 0; position--) {
       const { operation, doneBy, allDoneBy } = this.#joins[position]!;
+      // This join and all earlier ones were done before that list, so there is no need to look further back.
       if (allDoneBy < since) return false;
       if (doneBy >= since && operation !== ownJoin) return true;
     }
@@ -128,6 +129,8 @@ export class Member {
     ownLeave: Operation | undefined,
   ): Absence | undefined {
     const lastJoin = this.#joins[this.countJoinsBefore(untilIndex) - 1];
+    // Of the leaves that the list must reflect, the one that was called last is the most likely to follow all
+    // joins.
     const answeredLeave = lastWhere(this.#leaveResponses, ({ time }) => time < sinceIndex)?.lastCalled;
     for (const leave of [ownLeave, answeredLeave]) {
       if (leave === undefined) continue;
@@ -135,6 +138,8 @@ export class Member {
       if (followsAllJoins) return { operation: leave, why: "left" };
     }
 
+    // A join without a zxid could lie anywhere, and might explain the member. A leave without one does no
+    // harm: ignoring it can only make us accept the list.
     const knowsAllZxids = zxid > 0 && this.#firstJoinWithoutZxid > untilIndex;
     return knowsAllZxids ? this.#findAbsenceAt(zxid) : undefined;
   }

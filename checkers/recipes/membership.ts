@@ -106,6 +106,7 @@ class MembershipCheck {
         this.#checkList(operation, session, names);
         this.#countMissing(operation, names);
       }
+      // This comes last, because `#checkList` needs the time of the session's previous response.
       session.lastResponseTime = completionOf(operation).index;
     }
     return this.#guarantee;
@@ -144,6 +145,8 @@ class MembershipCheck {
       }
     }
 
+    // The session has now seen this state, so its later lists cannot be older, even if this one overlapped
+    // others.
     session.freshness = Math.max(session.freshness, sinceIndex);
     if (isSequential)
       session.previousList = { names: possibleNames, freshness: sinceIndex, responseTime: until };
@@ -175,6 +178,7 @@ class MembershipCheck {
   }
 
   #sessionOf({ process, completion }: Operation): Session {
+    // `typeof` keeps the process 1 and the process "1" apart.
     const name = completion?.session ?? `process ${typeof process} ${process}`;
     const session = this.#sessions.get(name) ?? new Session();
     this.#sessions.set(name, session);

@@ -69,6 +69,7 @@ export class OverlapChecker {
     this.#events = events;
     this.#role = role;
     this.#program = programOf(events);
+    // Models and our own clients always have sessions. A program has them only if the history records some.
     const hasSessions =
       this.#program === undefined || events.some(({ process }) => process === sessionsProcess);
     this.#sessionEnds = hasSessions ? new SessionEnds(events) : undefined;
@@ -103,6 +104,7 @@ export class OverlapChecker {
     if (sessionEnds === undefined)
       return this.#checkEarlyTakeover(overlap) ?? this.#checkLateStepDown(overlap, older);
 
+    // The newer tenure can be the zombie, too: its session may have ended before its client made the claim.
     const zombies = [older, newer].filter(
       ({ session }) => sessionEnds.stateAt(session, newer.begin) === "ended",
     );
@@ -138,6 +140,7 @@ export class OverlapChecker {
   /** The client keeps its claim, although it was told that its session has ended. */
   #checkIgnoredExpiry(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
     const notice = this.#sessionEnds?.noticeOf(zombie.session);
+    // The client cannot be blamed for ignoring a notice that came only after the overlap.
     if (notice === undefined || notice.index > endIndex(overlap)) return undefined;
     if (this.#reactsInTime(overlap, zombie, notice)) return undefined;
 
@@ -185,6 +188,8 @@ export class OverlapChecker {
     const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
     if (afterMs >= sessionMs / 4) return undefined;
 
+    // A holder that was frozen or cut off may have received its grant late, when little of the lease was
+    // left.
     const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
     const pauses = [this.#freezes, this.#partitions].flatMap(
       (byProgram) => byProgram.get(older.process) ?? [],
