@@ -68,7 +68,7 @@ export class GuaranteeCheck {
     this.#counts[name] = (this.#counts[name] ?? 0) + by;
   }
 
-  /** Adds an observation that breaks the guarantee. */
+  /** Adds an observation that breaks the guarantee. This counts no case, so call `checked` as well. */
   broken(observation: BrokenGuarantee): void {
     this.#observations.push(observation);
   }
@@ -80,7 +80,7 @@ export class GuaranteeCheck {
   verdict(what: string, unit: string, evidence?: Json): Verdict {
     const observations = this.#observations.toSorted((a, b) => positionOf(a) - positionOf(b));
     const violations = observations.filter(({ doubt }) => doubt === undefined);
-    const undecidedGuarantees = observations.filter(({ doubt }) => doubt !== undefined);
+    const doubtfulObservations = observations.filter(({ doubt }) => doubt !== undefined);
     const skipped = sumBy(this.#notChecked.values(), (count) => count);
 
     const counts: { [name: string]: number } = {
@@ -88,12 +88,12 @@ export class GuaranteeCheck {
       violations: violations.length,
       ...this.#counts,
     };
-    if (undecidedGuarantees.length > 0) counts["undecided"] = undecidedGuarantees.length;
+    if (doubtfulObservations.length > 0) counts["undecided"] = doubtfulObservations.length;
     if (skipped > 0) counts["not checked"] = skipped;
 
     const conclusion =
       conclusionFrom(violations) ??
-      conclusionFrom(undecidedGuarantees) ??
+      conclusionFrom(doubtfulObservations) ??
       this.#withoutFindings(what, unit, skipped);
     const verdict = {
       name: this.name,
@@ -127,11 +127,11 @@ function positionOf({ at }: BrokenGuarantee): number {
 type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
 
 /** What the first of some observations means for the guarantee; undefined if there are none. */
-function conclusionFrom([first, ...otherGuarantees]: readonly BrokenGuarantee[]): Conclusion | undefined {
+function conclusionFrom([first, ...otherObservations]: readonly BrokenGuarantee[]): Conclusion | undefined {
   if (first === undefined) return undefined;
   const summary = describeBriefly(first);
   const detail =
-    otherGuarantees.length === 0 ? summary : `${summary} (and ${otherGuarantees.length} more like it)`;
+    otherObservations.length === 0 ? summary : `${summary} (and ${otherObservations.length} more like it)`;
   return first.doubt === undefined
     ? { verdict: "violated", detail, violation: toViolation(first) }
     : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };
@@ -171,6 +171,7 @@ function eventOf(witness: EventOrReference): Event {
   return witness instanceof EventReference ? witness.read() : witness;
 }
 
+/** The events of an observation, each once, in the order of the history. */
 function involvedEvents({ at, with: others = [] }: BrokenGuarantee): EventOrReference[] {
   const all = new Map<number, EventOrReference>();
   for (const event of [at, ...others]) if (event !== undefined) all.set(event.index, event);
