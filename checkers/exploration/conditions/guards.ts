@@ -29,8 +29,7 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
   // The first two parameters are the states.
   const names = new Map<string, string>();
   for (const [index, name] of text.parameters.slice(2).entries()) {
-    const value = parameters[index];
-    if (value !== undefined) names.set(name, showValue(encodeValue(value)));
+    if (parameters[index] !== undefined) names.set(name, placeholderFor(index));
   }
   const conditions: string[] = [];
   for (const statement of text.statements) {
@@ -40,7 +39,21 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
         names.set(id["name"] as string, substituteNames(init, text, names));
     }
   }
-  return conditions;
+  return conditions.map((condition) => fillPlaceholders(condition, parameters));
+}
+
+/**
+ * We parse the conditions to see where they need parentheses, but a value such as `<<1, 2>>` is not
+ * JavaScript. So an identifier stands for each parameter until the end.
+ */
+function placeholderFor(index: number): string {
+  return `$parameter${index}$`;
+}
+
+function fillPlaceholders(condition: string, parameters: readonly Value[]): string {
+  return condition.replaceAll(/\$parameter(\d+)\$/g, (_, index: string) =>
+    showValue(encodeValue(parameters[Number(index)]!)),
+  );
 }
 
 /** `const id = init` */
@@ -84,13 +97,11 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "ParenthesizedExpression") return negate(childOf(node, "expression"), text, names);
   if (node.type === "LogicalExpression" && operator === "||")
     return [...negate(left, text, names), ...negate(right, text, names)];
-  if (node.type === "LogicalExpression" && operator === "&&")
-    return [
-      joinWith(
-        "||",
-        [left, right].map((side) => joinWith("&&", negate(side, text, names))),
-      ),
-    ];
+  if (node.type === "LogicalExpression" && operator === "&&") {
+    // `a && b` gives `!a || !b`. Only one side needs to hold, so this stays a single condition.
+    const negatedSides = [left, right].map((side) => joinWith("&&", negate(side, text, names)));
+    return [joinWith("||", negatedSides)];
+  }
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
@@ -106,6 +117,7 @@ function prefixNot(condition: string): string {
 /** Joins conditions, with parentheses where needed: `a && b`, but `(a || b) && c`. */
 function joinWith(operator: "&&" | "||", conditions: readonly string[]): string {
   if (conditions.length === 1) return conditions[0]!;
+  // The parser knows the precedence: `a || b && true` has `||` outermost, so `a || b` needs parentheses.
   const bindsWeaker = (condition: string): boolean =>
     outermostOperator(`${condition} ${operator} true`) !== operator;
   return conditions.map((part) => (bindsWeaker(part) ? `(${part})` : part)).join(` ${operator} `);
@@ -116,7 +128,7 @@ function outermostOperator(expression: string): string | undefined {
   return tryParse(expression)?.["operator"] as string | undefined;
 }
 
-/** Undefined for a text that is not JavaScript, as the values of a model often are. */
+/** Undefined for a text that is not JavaScript. */
 function tryParse(expression: string): SyntaxNode | undefined {
   try {
     return parseExpression(expression);
