@@ -1,7 +1,7 @@
 import type { DiskFailure, ServerName } from "../../../model/index.ts";
 import type { Endpoint } from "../../cluster.ts";
 import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput } from "../../failpoints.ts";
-import { formatRule } from "./byteman.ts";
+import { formatRule } from "../faults/byteman.ts";
 
 /*
  * Writes the Byteman rules that stop a server's threads at failpoints. Byteman is a Java agent. It injects a
