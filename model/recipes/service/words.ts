@@ -100,7 +100,7 @@ function describeAction(
     case "Answer":
       return request === null
         ? undefined
-        : `${requestWords(request)} = ${describeResponse(before, client, request, Number(parameter))}`;
+        : `${requestWords(request)} = ${describeResponse(before, client, request, Number(parameter ?? 0))}`;
     case "Notify":
       return `receives ${eventWords(deliveredEvent(before, after, client))}`;
     case "Apply":

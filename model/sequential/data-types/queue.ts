@@ -41,7 +41,7 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     name: "queue",
     dataType: "queue",
     begins: initial,
-    interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue")),
+    interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue"), initial.length),
     refuse: (call) => refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
@@ -86,14 +86,17 @@ export function partOfDrain({ f, argument }: Call): PartOfDrain | undefined {
 }
 
 /** Replaces each drain by the dequeues that it consists of. */
-function expandDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]): readonly Recorded[] {
+function expandDrains<Recorded extends RecordedCall>(
+  calls: readonly Recorded[],
+  initialLength: number,
+): readonly Recorded[] {
   if (!calls.some(({ f }) => f === "drain")) return calls;
-  const enqueues = calls.filter(({ f }) => f === "enqueue").length;
+  const elements = initialLength + calls.filter(({ f }) => f === "enqueue").length;
   return calls.flatMap((call, drain): readonly Recorded[] => {
     if (call.f !== "drain") return [call];
     if (call.result !== undefined) return dequeuesOfDrain(call, drain);
-    // An unanswered drain may have taken everything, so it becomes one unanswered dequeue for each enqueue.
-    return Array.from({ length: enqueues }, () => ({ ...call, f: "dequeue", argument: null }));
+    // An unanswered drain may have taken everything, so it becomes one unanswered dequeue for each element.
+    return Array.from({ length: elements }, () => ({ ...call, f: "dequeue", argument: null }));
   });
 }
 
