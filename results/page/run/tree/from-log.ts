@@ -1,5 +1,6 @@
 import {
   parentPath,
+  refusalIn,
   statOf,
   ZnodeTree,
   type SubTransactionBody,
@@ -47,6 +48,8 @@ export function replayLog(text: string): ReplayedLog {
 
 /** Applies a transaction. Returns the changes of its own znodes, and then those of their parents. */
 function apply(tree: ZnodeTree, header: TransactionHeader, body: TransactionBody): readonly Change[] {
+  // A refused multi still lists the parts before the one that failed.
+  if (refusalIn(body) !== undefined) return [];
   const parts = body.type === "multi" ? body.transactions : [body];
   // These two need the tree before the transaction: afterwards, a closed session has no ephemerals to list.
   const touched = [...new Set(parts.flatMap((part) => pathsOf(part, tree, header.session)))];

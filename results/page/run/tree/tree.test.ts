@@ -38,6 +38,14 @@ const { changes, zxids, ends } = replayLog(
   ),
 );
 
+test("a refused multi changes no znode", () => {
+  const transactions = [
+    { ...created, path: "/a", ephemeral: false },
+    { type: "error", error: "NoNode" },
+  ];
+  expect(replayLog(log(["0xa", { type: "multi", transactions }])).changes).toEqual([]);
+});
+
 test("a server's log gives the tree at each zxid, with Stat, writer and ephemerals", () => {
   expect([...treeAt(changes, 1).keys()]).toEqual([]);
   const then = treeAt(changes, 4);
