@@ -12,6 +12,8 @@ const statesMax = 30_000;
 const walkStepsMax = 400_000;
 /** A walk branches off within this share of the path. Later it would mostly end in the same way. */
 const branchingShare = 0.7;
+/** A mutation makes a few edits. Each removes a short run of steps, and inserts random ones elsewhere. */
+const mutation = { editsMax: 3, removedMax: 4, insertedMax: 3, appended: 8 };
 /** The limit for the steps of all attempts together, about half a minute. Very long paths stay longer. */
 const stepsMax = 1_500_000;
 
@@ -39,7 +41,7 @@ const deadlock: Goal = { kind: "deadlock", property: deadlockName };
 /**
  * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
  * Then it searches breadth-first near the path. If there are too many states for that, it tries walks that
- * branch off the path. Each shorter path starts this again, until nothing helps or `signal` is aborted.
+ * vary the path. Each shorter path starts this again, until nothing helps or `signal` is aborted.
  *
  * The result need not be the shortest. It may break another property, because one defect often breaks
  * several, and some of them sooner.
@@ -119,7 +121,7 @@ class Shortening {
     for (let detours = 0; detours < this.#bestLength(); detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
-      if (found === "over budget") return this.#tryBranchingWalks();
+      if (found === "over budget") return this.#tryWalks();
       if (found !== undefined) return found;
     }
     return undefined;
@@ -146,16 +148,14 @@ class Shortening {
    * Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch
    * off.
    */
-  async #tryBranchingWalks(): Promise<FailingPath | undefined> {
+  async #tryWalks(): Promise<FailingPath | undefined> {
     const random = this.#random;
     const { actions } = this.#stepper.program.model;
     const end = this.#stepsTried + walkStepsMax;
     let current = this.best.instances;
     while (this.#stepsTried < end && this.#mayContinue()) {
-      const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
-      // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
-      const drawnSteps = Array<PlannedStep>(Math.max(1, 2 * this.#bestLength() - kept.length)).fill("random");
-      const walk = this.#replay([...kept, ...drawnSteps], drawWeights(actions, random));
+      const plan = random.chance(0.5) ? this.#mutate(current) : this.#branchOff(current);
+      const walk = this.#replay(plan, drawWeights(actions, random));
       if (walk !== undefined) {
         const path = this.#withoutNeedlessSteps(walk);
         if (path.instances.length < this.#bestLength()) return path;
@@ -164,6 +164,24 @@ class Shortening {
       await this.#yieldIfDue();
     }
     return undefined;
+  }
+
+  /** Keeps the beginning of a path, and continues at random. That can find another scenario. */
+  #branchOff(instances: readonly number[]): readonly PlannedStep[] {
+    const kept = instances.slice(0, Math.floor(this.#random.fraction() * branchingShare * instances.length));
+    // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
+    return [...kept, ...randomSteps(Math.max(1, 2 * this.#bestLength() - kept.length))];
+  }
+
+  /** Keeps most of a path. That can find a shorter form of a scenario that walks seldom reach. */
+  #mutate(instances: readonly number[]): readonly PlannedStep[] {
+    const random = this.#random;
+    const plan: PlannedStep[] = [...instances];
+    for (let edits = random.between(1, mutation.editsMax); edits > 0; edits--) {
+      plan.splice(random.between(0, plan.length), random.between(1, mutation.removedMax));
+      plan.splice(random.between(0, plan.length), 0, ...randomSteps(random.between(0, mutation.insertedMax)));
+    }
+    return [...plan, ...randomSteps(mutation.appended)];
   }
 
   /**
@@ -179,8 +197,6 @@ class Shortening {
     for (const step of plan) {
       this.#stepsTried++;
       const move = step === "random" ? stepper.draw(row, weights, this.#random) : stepper.move(row, step);
-      // If no step can be drawn, the state stays the same, and all further draws would fail too.
-      if (move === undefined && step === "random") break;
       if (move === undefined) continue;
 
       const successor = stepper.after(row, move);
@@ -238,6 +254,10 @@ class Shortening {
     }
     return undefined;
   }
+}
+
+function randomSteps(count: number): readonly PlannedStep[] {
+  return Array<PlannedStep>(count).fill("random");
 }
 
 function instancesTo({ lastStep }: SearchNode): readonly number[] {
