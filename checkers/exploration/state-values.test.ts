@@ -73,6 +73,7 @@ it.each([
   ["new Set()", "Set.prototype.add.call(next.v, s)", "in place"],
   ["Object.freeze(new Set())", "next.v.add(s)", "Object.freeze does not protect"],
   ["new Set()", "next.v = new Set([{ from: s }])", "use setOf"],
+  ["new Set()", "next.v = new Set([now])", "use setOf"],
   ["new Map()", "next.v = new Map(); next.v.key = 1", "the property 'key'"],
   ["new Map()", "next.v = new (class Cache extends Map {})()", "an instance of Cache"],
   ["[undefined]", "next.v = Array(1)", "a list with holes"],

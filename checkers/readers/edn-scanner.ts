@@ -205,8 +205,7 @@ export class EdnScanner {
       pattern += `\\${escapedCharacter}${this.#readPlainCharacters()}`;
     }
 
-    if (!this.accept('"'))
-      throw new EdnError("expected the end of the pattern that begins here", this.#text.length);
+    if (!this.accept('"')) throw new EdnError("expected the closing quote of a pattern", this.#text.length);
     return this.#strings.intern(pattern);
   }
 

@@ -209,6 +209,13 @@ test("a false property names the part that is false, and its values", () => {
     return state.log.length > 5;
   };
   expect(whyFalse(early, [now], 1)).toBeUndefined();
+  const nested = (state: State): unknown => {
+    if (state.log.length > 0) {
+      if (isOdd(state)) return false;
+    }
+    return state.log.length > 5;
+  };
+  expect(whyFalse(nested, [now], 1)).toBeUndefined();
 });
 
 function isOdd({ log }: State): boolean {

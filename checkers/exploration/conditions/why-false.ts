@@ -69,20 +69,21 @@ function findReturnedExpression(
   statements: readonly SyntaxNode[],
   scope: Map<string, unknown>,
 ): SyntaxNode | undefined {
-  for (const statement of statements) {
+  const remaining = [...statements];
+  for (let statement = remaining.shift(); statement !== undefined; statement = remaining.shift()) {
     switch (statement.type) {
       case "ReturnStatement":
         return childOf(statement, "argument");
       case "BlockStatement":
-        return findReturnedExpression(statement["body"] as readonly SyntaxNode[], scope);
+        remaining.unshift(...(statement["body"] as readonly SyntaxNode[]));
+        break;
       case "VariableDeclaration":
         declare(statement, scope);
         break;
       case "IfStatement": {
         const branch = takenBranch(statement, scope);
         if (branch === "unknown") return undefined;
-        const returned = findReturnedExpression(branch, scope);
-        if (returned !== undefined) return returned;
+        remaining.unshift(...branch);
         break;
       }
       default:

@@ -290,7 +290,7 @@ function trackedOf(value: Value): TrackedObject | undefined {
 export function untracked(value: Value): Value {
   if (!hasTracked(value)) return value;
   if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).map(untracked);
-  if (value instanceof Map) return mapCollection(value, untracked);
+  if (isCollection(value)) return mapCollection(value, untracked);
   return Object.fromEntries(
     Object.entries(value as object).map(([name, entry]) => [name, untracked(entry as Value)]),
   );
