@@ -17,7 +17,9 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   );
   const operations = pairOperations(events);
   const created = new Map<string, Event>();
-  const deleted = new Set(
+  // A delete may explain why a znode is missing. So no lookup of its path is checked, whenever the delete was
+  // sent and however it ended.
+  const deleteTargets = new Set(
     operations.filter(({ f }) => f === "delete").map(({ invocation }) => textField(invocation, "path")),
   );
 
@@ -31,7 +33,8 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     if (completion === undefined) continue;
     if (f === "create" && completion.type === "ok") created.set(path, completion);
     const isLookup = f === "exists" || f === "sync+exists";
-    if (isLookup && !deleted.has(path)) checkLookup(invocation, completion, created.get(path), survival);
+    if (isLookup && !deleteTargets.has(path))
+      checkLookup(invocation, completion, created.get(path), survival);
 
     const listsParent = f === "sync+getChildren" && path === parent;
     if (listsParent && completion.type === "ok" && isFinalRead(invocation)) {

@@ -51,11 +51,12 @@ const nobodyWaits = "once all faults are undone, nobody waits forever";
  */
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
-  // A tenure without a key counts for every key.
+  // A tenure is the span in which one client is the leader or holds the lock. Its key says which election or
+  // lock that is. A tenure without a key counts for every key.
   const isHeld = (wanted: Event["value"], index: number): boolean =>
     tenures.some(
-      ({ key = wanted, begin, end }) =>
-        key === wanted && begin.index < index && index < (end?.index ?? Infinity),
+      ({ key, begin, end }) =>
+        (key === undefined || key === wanted) && begin.index < index && index < (end?.index ?? Infinity),
     );
   const isDeadlock: IsBreach = ({ f, value }, settled) => isWaiting(f) && !isHeld(value, settled.index);
   return [
@@ -76,6 +77,7 @@ function checkWaits(
   const guarantee = new GuaranteeCheck(name, meaning);
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
+  // Without both events the clients had no fault-free span in which to finish, so nothing is checked.
   if (begin === undefined || end === undefined) return guarantee.verdict(summary, "operations");
 
   const hindrance = hindranceOf(events);
@@ -87,8 +89,8 @@ function checkWaits(
     const gotTurn = isWaiting(f) && completion?.type === "ok";
     if (endedBeforeSettling && !gotTurn) continue;
     guarantee.checked();
-    if (completion !== undefined && completion.index < end.index) continue;
-    if (!isBreach(invocation, end)) continue;
+    const endedInTime = completion !== undefined && completion.index < end.index;
+    if (endedInTime || !isBreach(invocation, end)) continue;
 
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const beganLate = waitedNs < settlingNs / 2;
@@ -119,6 +121,8 @@ type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {
 
 /** If a client's attempts to get its turn keep failing, they count as one operation that does not end. */
 function operationsOfClients(events: readonly Event[], settling: Event): readonly ClientOperation[] {
+  // A recipe's operations belong to named processes such as "client-1". Numbered processes send single
+  // requests.
   const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
   const attempts = operations.filter(({ f }) => isWaiting(f));
   const endsAfterFaults = ({ completion }: Operation): boolean =>
@@ -130,6 +134,7 @@ function operationsOfClients(events: readonly Event[], settling: Event): readonl
     const failures = sinceLastSuccess(attemptsOfClient);
     if (failures.filter(endsAfterFaults).length <= failuresMax) continue;
 
+    // The merged operation begins with the first of these attempts, and has no completion.
     endlessWaits.push({ ...failures[0]!, completion: undefined });
     for (const failure of failures) mergedAttempts.add(failure);
   }

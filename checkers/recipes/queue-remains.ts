@@ -53,8 +53,9 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
 
 /** The elements of a queue by what happened to them, each with the event that shows it. */
 interface Elements {
-  /** An enqueue did not fail. */
+  /** An enqueue succeeded or stayed unanswered, so the element may have entered the queue. */
   readonly enqueued: Map<string, Event>;
+  /** An enqueue succeeded, so the element has surely entered the queue. A subset of `enqueued`. */
   readonly acknowledged: Map<string, Event>;
   readonly dequeued: Map<string, Event>;
   /** A dequeue that ended `info` may have removed them. */
@@ -123,10 +124,12 @@ export function resolvedWith(
   const lateCompletions: ResolvedEvent[] = [];
   for (const { operation, value, tookEffect } of resolutions) {
     const { invocation, completion = invocation } = operation;
+    // A resolved operation loses both of its original events. If it took effect, it gets new ones below.
     byOrigin.delete(invocation);
     byOrigin.delete(completion);
     if (!tookEffect) continue;
-    // The client continues, so the operation gets a process of its own.
+    // The operation now stays open until the history ends, while its client invokes further ones. A process
+    // can have only one open operation, so this one moves to a process of its own.
     const renamed = { ...invocation, process: `${invocation.process} ${invocation.index}` };
     byOrigin.set(invocation, renamed);
     lateCompletions.push({ event: { ...renamed, type: "ok", value, time }, origin: completion });

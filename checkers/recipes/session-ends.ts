@@ -3,16 +3,19 @@ import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { VanishedZnodes } from "./vanished-znodes.ts";
 
-/** What is known about one session. Times are indexes of events. */
+/** A position in the history. This file uses it as its measure of time. */
+type EventIndex = number;
+
+/** What is known about one session. */
 interface SessionEvidence {
   hasConnected: boolean;
   isEndedByFault: boolean;
   /** The first event by which it had surely ended; Infinity if there is none. */
-  endedBy: number;
-  /** The same, for evidence that an unanswered delete explains as well. */
-  perhapsEndedBy: number;
+  endedBy: EventIndex;
+  /** Like `endedBy`, but the evidence is a missing znode that an unanswered delete may have removed. */
+  perhapsEndedBy: EventIndex;
   /** The invocation of its last successful write. */
-  lastWrite?: number;
+  lastWrite?: EventIndex;
   /** The event from which its own client knows of its end. */
   notice?: Event;
 }
@@ -32,7 +35,8 @@ export class SessionEnds {
 
     const znodes = new VanishedZnodes(steps);
     for (const { session, shownBy, provesSessionEnd } of znodes.disappearances) {
-      // The response may have been delayed, but the znode was gone as soon as anybody saw its zxid.
+      // The response `shownBy` proves that the znode was gone at its zxid, but it may have arrived late. The
+      // first event with that zxid or a later one therefore gives an earlier bound for the session's end.
       const firstWitness = events.find(({ zxid = 0 }) => zxid >= shownBy.zxid);
       const time = firstWitness?.index ?? shownBy.completedAt;
       this.#noteEnd(session, time, provesSessionEnd ? "endedBy" : "perhapsEndedBy");
@@ -71,7 +75,8 @@ export class SessionEnds {
 
     const evidence = this.#evidenceOf(session);
     if (f === "connect") evidence.hasConnected = true;
-    // A fault may send a closeSession, which the session's client never sees.
+    // A fault can end a session by sending a closeSession in its name. The session's client never sees that
+    // request, so it must not become the client's `notice`.
     if (f === "closeSession" && evidence.isEndedByFault) return;
 
     if (f === "session-expired" || f === "closeSession" || error === "SessionExpired") {
@@ -85,7 +90,10 @@ export class SessionEnds {
     if (owner !== undefined) this.#noteEnd(owner, index);
   }
 
-  #noteEnd(session: string, time: number, bound: "endedBy" | "perhapsEndedBy" = "endedBy"): void {
+  /**
+   * Records that the session had ended by `time`. The earliest evidence wins, so the order of calls is free.
+   */
+  #noteEnd(session: string, time: EventIndex, bound: "endedBy" | "perhapsEndedBy" = "endedBy"): void {
     const evidence = this.#evidenceOf(session);
     evidence[bound] = Math.min(evidence[bound], time);
   }

@@ -63,6 +63,8 @@ function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsO
     completion: operation.completion,
     id: numericId(operation),
   }));
+  // For each operation: the greatest id that was issued before its invocation. Concurrent operations may get
+  // their ids in either order, so they are not compared.
   const greatest = greatestBefore(issued, (one, other) => isGreater(one.id, other.id));
 
   for (const [position, { invocation, completion, id }] of issued.entries()) {

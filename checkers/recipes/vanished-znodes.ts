@@ -40,9 +40,11 @@ export class VanishedZnodes {
   readonly #creatorsByPrefix = new Map<string, Set<string>>();
   /** The ephemeral znodes at the current zxid of the replay. */
   readonly #znodes = new Map<string, Ephemeral>();
+  /** Unlike `#znodes`, this keeps a path after its znode is gone. */
   readonly #lastOwnerByPath = new Map<string, string>();
 
   constructor(steps: readonly Step[]) {
+    // An unanswered request has no zxid, and so no place in the replay. All requests are indexed beforehand.
     for (const step of steps) this.#noteRequest(step);
 
     // A read with the zxid of a write comes after it.
@@ -80,10 +82,12 @@ export class VanishedZnodes {
   /** Updates the ephemeral znodes with what a response shows. */
   #replay(step: Step): void {
     const { path, stat, children } = step;
+    // For a create, NoNode is about the parent and not about `path`.
     if (step.error === "NoNode" && step.op !== "create") this.#noteAbsence(path, step);
     if (step.outcome !== "ok") return;
 
     for (const { op, path: writtenPath, mode } of writesOf(step)) {
+      // A successful delete explains the znode's absence, so no disappearance is recorded.
       if (op === "delete") this.#znodes.delete(writtenPath);
       // A successful create shows that an earlier znode with this path was gone.
       if (op === "create") this.#noteAbsence(writtenPath, step);
@@ -99,7 +103,8 @@ export class VanishedZnodes {
     for (const path of this.#znodes.keys())
       if (parentPath(path) === list.path && !paths.has(path)) this.#noteAbsence(path, list);
 
-    // An unknown znode has a known owner if just one session has an unanswered create with its prefix.
+    // The client of an unanswered sequential create never learns the name of its znode. If a list shows an
+    // unknown /lock/n-0000000007, and only one session has such a create of /lock/n-, that session owns it.
     for (const path of paths) {
       const creators = [...(this.#creatorsByPrefix.get(path.slice(0, -sequenceDigits)) ?? [])];
       if (!this.#znodes.has(path) && creators.length === 1) this.#noteOwner(path, creators[0]!, list);
@@ -120,6 +125,7 @@ export class VanishedZnodes {
     if (znode === undefined) return;
     this.#znodes.delete(path);
 
+    // Only unanswered deletes are left as causes: after a successful one, `#replay` has forgotten the znode.
     const overlapsLifetime = ({ invokedAt, completedAt }: Step): boolean =>
       completedAt > znode.firstShownBy.invokedAt && invokedAt < shownBy.completedAt;
     const deletes = this.#deletesByPath.get(path) ?? [];
