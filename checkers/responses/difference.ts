@@ -3,7 +3,7 @@ import { isRecord } from "../../model/json.ts";
 import type { ValueDifference } from "../sentences/index.ts";
 
 /** Lists under these names have no order. */
-const sets: ReadonlySet<string> = new Set(["children", "ephemerals", "paths", "identities"]);
+const unorderedLists: ReadonlySet<string> = new Set(["children", "ephemerals", "paths", "identities"]);
 
 /**
  * The first place at which two values differ: "stat.version 4; expected 3". Undefined if `found` has
@@ -17,12 +17,14 @@ export function findDifference(
   if (expected === found || expected === undefined) return undefined;
   const name = place.slice(place.lastIndexOf(".") + 1);
   if (Array.isArray(expected) && Array.isArray(found)) {
-    if (sets.has(name)) return differenceOfSets(expected.map(show), found.map(show), place);
+    if (unorderedLists.has(name)) return differenceOfSets(expected.map(show), found.map(show), place);
     if (expected.length !== found.length)
       return { place, length: found.length, expectedLength: expected.length };
   } else if (!isRecord(expected) || !isRecord(found)) {
     return { place, expected: expected as Json, found: found as Json | undefined };
   }
+
+  // Here both values are records, or both are lists of one length. Keys that only `found` has are ignored.
   for (const [key, value] of Object.entries(expected)) {
     const other = (found as Readonly<Record<string, unknown>>)[key];
     const difference =
@@ -43,6 +45,7 @@ function differenceOfSets(
   if (missing !== undefined) return { place, missing };
   const extra = found.find((item) => !wanted.has(item));
   if (extra !== undefined) return { place, extra };
+  // Both lists have the same members, so `found` can only be longer if it repeats one.
   return found.length > expected.length ? { place, hasDuplicate: true } : undefined;
 }
 

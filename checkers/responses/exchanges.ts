@@ -63,6 +63,7 @@ export const superuser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 /** A connection, while its events are being read. */
 interface OpenConnection {
   readonly connectionState: ConnectionState;
+  /** As of the event that was read last. Those in `connectionState` stay unchanged until the replay. */
   identities: readonly AuthId[];
   /** The watch events since the last response. */
   readonly events: Event[];
@@ -115,7 +116,8 @@ function trackConnection(
   const key = isForeign ? `${session} ${server}` : session;
   const isSessionEvent = process === sessionsProcess;
   const isConnect = isSessionEvent && f === "connect";
-  // Foreign traffic may lack a handshake, so an incomplete connection stands in for whatever comes next.
+  // Foreign traffic may lack a handshake: at its beginning, or after another session event such as a
+  // disconnect. The following requests then get a stand-in connection, which is marked as incomplete.
   const needsStandIn = isForeign && (isSessionEvent || !connections.has(key));
   if (isConnect || needsStandIn) {
     const identities = isForeign ? superuser : anonymous;
@@ -155,6 +157,7 @@ function completeExchange(
   const { zxid = initialZxid } = completion;
   if (isForeign && zxid <= initialZxid) return undefined;
 
+  // A response takes all watch events that arrived before it, and leaves the list empty for the next one.
   const events = isResponse(completion) ? connection.events.splice(0) : [];
   const exchange = { request, invocation, completion, connectionState, identities, events };
   if (isResponse(completion)) connectionState.last = exchange;

@@ -44,6 +44,7 @@ export function comparable<Value>(
     if (name === "acl") return openAcl;
     if (name === "identities") return undefined;
     if (name === "data" && typeof part === "string") {
+      // Without the key the data cannot be compared, so both sides get the same empty text.
       if (disguise === "unknown") return "";
       return source === "log" && disguise !== undefined ? disguise(part) : part;
     }
@@ -71,6 +72,7 @@ export class RestrictedPaths {
     }
   }
 
+  /** Adds the paths to which a transaction gives a restrictive ACL. A path is never removed again. */
   note(body: TransactionBody): void {
     for (const part of body.type === "multi" ? body.transactions : [body])
       if ("acl" in part && !isPermitted(part.acl, permission.read, [])) this.#paths.add(part.path);

@@ -23,20 +23,28 @@ export class Quotas {
 
   /**
    * Whether a hard limit refuses a write. The leader uses the counters of an earlier moment, so the response
-   * is certain only if they have always been on one side of the limit. Limits of bytes are not followed.
+   * is certain only if they have always been on one side of the limit. For example, with a limit of 5 and
+   * counts between 4 and 5 so far, a create may get either response. Limits of bytes are not followed.
+   *
+   * Each call also records the current count in `#counts`.
    */
   refuses({ op, path }: SubRequest): "always" | "maybe" | "never" {
     if (op !== "create" && op !== "setData") return "never";
+    // Walks up from the znode. The nearest path that has a quota decides.
     for (let limited = path; limited.includes("/") && limited !== "/"; limited = parentPath(limited)) {
       const limits = this.#tree.node(`${quotaRoot}${limited}/zookeeper_limits`)?.data;
       if (typeof limits !== "string") continue;
       if (/byteHardLimit=\d/.test(limits)) return "maybe";
       const limit = Number(/countHardLimit=(\d+)/.exec(limits)?.[1] ?? Infinity);
       const { count } = this.#usage(limited);
-      const [least, most] = this.#counts.get(limited) ?? [count, count];
-      this.#counts.set(limited, [Math.min(least, count), Math.max(most, count)]);
-      if (op === "setData" || Math.max(most, count) < limit) return "never";
-      return Math.min(least, count) >= limit ? "always" : "maybe";
+      const [leastBefore, mostBefore] = this.#counts.get(limited) ?? [count, count];
+      const least = Math.min(leastBefore, count);
+      const most = Math.max(mostBefore, count);
+      this.#counts.set(limited, [least, most]);
+
+      // A setData adds no znode, so a limit on their number cannot refuse it.
+      if (op === "setData" || most < limit) return "never";
+      return least >= limit ? "always" : "maybe";
     }
     return "never";
   }

@@ -106,6 +106,7 @@ class LogReplay {
     const isForeign = this.#foreignClients !== undefined;
     const requestOf = isForeign ? writesByZxid(exchanges) : writesByHeader(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? initialZxid;
+    // The sort is stable, so responses with the same zxid stay in the order in which they arrived.
     const answeredExchanges = exchanges
       .filter(({ completion }) => isResponse(completion))
       .toSorted((a, b) => zxidOf(a) - zxidOf(b));
@@ -120,6 +121,7 @@ class LogReplay {
     while (!responses.isDone) {
       const exchange = responses.take();
       const isAfterLog = zxidOf(exchange) > this.#server.tree.lastProcessedZxid;
+      // Foreign traffic may continue after the log was copied. For our own clients such a zxid is a finding.
       if (isForeign && isAfterLog) this.#tally.skip("responses", "the log ends before them");
       else this.#checkExchange(exchange);
     }
@@ -135,6 +137,8 @@ class LogReplay {
     const response = this.#server.apply(header, body);
     this.#currentZxid = noTransaction;
 
+    // The order matters. The result depends on the tree before this transaction, and the digest only verifies
+    // the tree after it.
     this.#lastWrite = exchange && { exchange, result: this.#isTreeVerified ? response : undefined };
     this.#isTreeVerified ||= this.#treeMatches(digest);
   }
@@ -176,6 +180,7 @@ class LogReplay {
   #checkExchange(exchange: Exchange): void {
     const { connectionState } = exchange;
     connectionState.identities = exchange.identities;
+    // The response to a write has the zxid of its transaction, so that must be the one that was applied last.
     const write = this.#lastWrite?.exchange === exchange ? this.#lastWrite : undefined;
     const isResultUnknown = write !== undefined && write.result === undefined;
     if (this.#isTreeVerified && !isResultUnknown) {

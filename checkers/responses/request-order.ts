@@ -43,6 +43,7 @@ export function checkRequestOrder(
     if (body.type === "closeSession" && !endOfSession.has(header.session))
       endOfSession.set(header.session, header.zxid);
     const exchange = requestOf(header);
+    // A refused write is logged too, but it has no effect, so its place does not matter.
     if (exchange === undefined || refusalIn(body) !== undefined || body.type === "closeSession") continue;
     const previous = newest.get(header.session);
     if (previous === undefined) {
@@ -51,6 +52,7 @@ export function checkRequestOrder(
     }
 
     guarantee.checked();
+    // The comparison is strict, so a write that is logged twice in a row counts as late behind itself.
     const isInOrder = previous.invocation.index < exchange.invocation.index;
     if (isInOrder) newest.set(header.session, exchange);
     else lateWrites.push({ exchange, zxid: header.zxid, after: previous });
@@ -109,8 +111,8 @@ function classifyLateWrite(
 }
 
 /**
- * True if the session contacted the server of its unanswered write again, before anybody had seen that
- * write's zxid.
+ * True if the session contacted the server of its unanswered write again, before the session had seen that
+ * write's zxid or a later one.
  */
 function hasReturned(
   { completion, connectionState }: Exchange,

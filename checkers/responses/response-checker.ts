@@ -73,6 +73,8 @@ export class ResponseChecker {
     if (completion.type !== "ok") return undefined;
 
     if (request.op === "exists" && !eventsNeedRead) {
+      // Such a release answers an exists without checking the ACL. A getData on the model shows whether the
+      // client has the permission to read.
       const { error } = this.#server.respond({ op: "getData", path: request.path }, connectionState);
       if (error === "NoAuth") return { kind: "exists-without-permission", details: {} };
     }
@@ -89,6 +91,7 @@ export class ResponseChecker {
   #executeAndCompare(exchange: Exchange, writeResult: ZnodeResponse | undefined): WrongResponse | undefined {
     const { request, completion, connectionState } = exchange;
     const { zxid = initialZxid, error = "ok" } = completion;
+    // These errors are about the session. They say nothing about the tree, so there is nothing to compare.
     if (sessionErrors.has(error)) return undefined;
     if (this.#foreign !== undefined && dependsOnClient(exchange)) {
       this.#tally.skip("responses", "they depend on who the client is");
@@ -192,6 +195,8 @@ function withoutUnsentStats(expected: object, actual: object): object {
   const results = expectedResult.results?.map((result, i) =>
     result.op === "create" ? withoutUnsentStats(result, actualResult.results?.[i] ?? {}) : result,
   );
+  // The result of a create has `path`, and that of a getChildren has `children`. An expected Stat that is
+  // undefined matches anything in `findDifference`.
   const isOptional = "path" in expectedResult || "children" in expectedResult;
   return {
     ...expectedResult,

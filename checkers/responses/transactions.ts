@@ -56,7 +56,10 @@ export class TransactionChecker {
   /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
   readonly #foreignClients: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
-  /** The global sessions; undefined if the log does not begin with the ensemble. */
+  /**
+   * The sessions that have a createSession in the log. Any other session is *local*: only its own server
+   * knows it. Undefined if the log's beginning was purged, so that no session is known to be local.
+   */
   readonly #globalSessions: Set<string> | undefined;
   readonly #closedSessions = new Set<string>();
   /** Znodes that have lost a child with its session. */
@@ -137,6 +140,8 @@ export class TransactionChecker {
 
     // A lone check travels as a multi with one part.
     const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
+    // How the logged transaction differs from the one that the model prepares for a client with these
+    // identities.
     const differenceAs = (ids: readonly AuthId[]): ValueDifference | undefined =>
       findDifference(withOutcomeFirst(this.#preparation.prepare(header, sent, ids)), withOutcomeFirst(body));
     const unrestricted = [...identities, ...superuser];
@@ -145,10 +150,13 @@ export class TransactionChecker {
 
     // A multi ends at the part that is refused.
     const executedParts = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
+    // The model has removed the ephemeral children of a closed session. If that closeSession was still in
+    // flight, the real leader may have counted them, and so refused to delete their parent.
     const mayHaveCountedExpiredChild =
       refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executedParts.at(-1)?.path ?? "");
     if (mayHaveCountedExpiredChild) return "undecided";
 
+    // A create or a delete needs a permission on the parent, and the other writes need one on the znode.
     const governingPaths = executedParts.flatMap(({ path }) => [path, parentPath(path)]);
     if (governingPaths.some((path) => this.#hasChangedAcl(path))) {
       // An older ACL can have refused the request, or have allowed what the current one forbids.
@@ -174,6 +182,7 @@ export class TransactionChecker {
       return refusals.includes("always") ? { kind: "ignored-quota", details: {} } : undefined;
 
     const expectation = refusals[refusal.at];
+    // The model's leader ignores quotas. So an unjustified QuotaExceeded shows up in the comparison with it.
     if (refusal.error !== "QuotaExceeded" || expectation === "never") return undefined;
     return expectation === "always" ? "right" : "undecided";
   }
