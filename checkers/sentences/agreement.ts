@@ -16,6 +16,13 @@ type MissingRange = {
   server: string;
   range: Pair<Zxid>;
   loggers: readonly string[];
+  /**
+   * Why the server should have them, or why that is uncertain:
+   * - "quorum": the loggers are a quorum;
+   * - "skipped": the server has later transactions of the same epoch;
+   * - "unread-log", "no-snapshots": they may be in a file that the check did not see;
+   * - `hidden`: the snapshots of these servers hide whether they had them, too.
+   */
   why: "quorum" | "skipped" | "unread-log" | "no-snapshots" | { hidden: readonly string[] };
 };
 
@@ -23,13 +30,17 @@ type MissingRange = {
 export type TreeDifference =
   | { path: string; field: "missing"; on: Pair<string>; created: Zxid }
   | { path: string; field: "data"; on: Pair<string>; values: Pair<string | null>; written: Pair<Zxid> }
+  /** The values are the session's timeout in ms, or null where it is closed. */
   | { path?: undefined; field: "session"; session: string; on: Pair<string>; values: Pair<number | null> }
   | { path: string; field: keyof Stat | "ACL"; on: Pair<string>; values: Pair<number | string> };
 
 /** The zxid in a tree that shows that a later write has had no effect. */
 export type MissingEffect =
+  /** The znode is still there, with this czxid. */
   | { path: string; created: Zxid }
+  /** The znode still has this mzxid. */
   | { path: string; written: Zxid }
+  /** The znode is absent, and its ancestor still has this pzxid. */
   | { path: string; ancestor: string; changed: Zxid };
 
 /** A write, by the index of its response. */
@@ -52,6 +63,7 @@ export interface AgreementDetails {
   "digest-unexplained": {
     server: string;
     record: RecordReference;
+    /** Another server, whose log does lead to that digest. */
     witness?: string | undefined;
     /** The record before it in the log is a second copy. Applying that again has changed the tree. */
     followsRepeat?: true | undefined;
@@ -132,7 +144,7 @@ function missingRange({ server, range, loggers, why }: MissingRange): string {
   return `${lacks} and kept; snapshots hide whether ${inWords(why.hidden)} had it, too`;
 }
 
-const shownMax = 40;
+const dataCharactersMax = 40;
 
 /** "/a has version 1 on s1, and 2 on s2". `on` replaces the names of the trees. */
 export function describeTreeDifference(how: TreeDifference, on: readonly string[] = how.on): string {
@@ -158,7 +170,7 @@ export function describeTreeDifference(how: TreeDifference, on: readonly string[
 
 function describeData(data: string | null, mzxid: Zxid): string {
   const text = JSON.stringify(data);
-  const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
+  const cut = text.length > dataCharactersMax ? `${text.slice(0, dataCharactersMax)}…` : text;
   return `${cut} (written by ${formatZxid(mzxid)})`;
 }
 

@@ -104,6 +104,7 @@ export const readSentences: Sentences<ReadDetails> = {
     showDivergence(difference),
 };
 
+/** The caller continues with "of /path", so a phrase that ends in a clause also ends in a comma. */
 function misfit(wrong: StatMisfit): string {
   if ("bytes" in wrong) return `dataLength ${wrong.dataLength} with ${wrong.bytes} bytes`;
   const children = `numChildren ${wrong.numChildren}`;
@@ -121,6 +122,7 @@ const changeNames = {
 } as const;
 
 function showPart(part: ResponsePart): string {
+  // This test must come before that for `data`, because an outcome can have data, too.
   if ("outcome" in part) {
     const data = part.data === undefined ? "" : ` ${JSON.stringify(part.data)}`;
     return `${part.outcome}${data}${part.version === undefined ? "" : ` in version ${part.version}`}`;

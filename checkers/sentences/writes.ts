@@ -4,6 +4,7 @@ import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName, eventNames } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } from "./words.ts";
 
+/** `write` took effect at `zxid`, behind the write `after`, although its session had sent it first. */
 type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
 
 /** A write that later responses lack. */
@@ -58,8 +59,11 @@ export interface WriteDetails {
   "missing-write": WriteLoss;
   "lost-observed-write": WriteLoss;
   "not-linearizable": {
+    /** The call that the sentence names as unexplained. */
     earliest: NamedCall;
+    /** The calls with which it conflicts. */
     others: readonly NamedCall[];
+    /** The states from which these calls may have started. */
     states: readonly string[];
     /** A later event. Until then, unanswered operations could have explained these calls. */
     proof?: EventPlace;
@@ -188,6 +192,7 @@ function describeStartStates(states: readonly string[]): string {
 }
 
 function nameOfCall({ call, process, invocation, completion }: NamedCall): string {
+  // JSON.stringify returns undefined for an unknown result, which is then shown as "?".
   const words =
     typeof call === "string"
       ? call
