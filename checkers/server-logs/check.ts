@@ -104,18 +104,21 @@ function findingsIn(
 ): readonly Finding[] {
   const { server } = log;
   const clock = logClock(events, zeroMs ?? 0);
-  const ofEvents = [...symptomEvents].flatMap(([eventKind, symptom]) => {
+  // All events of one kind become a single finding, which has the time of the first one and their number.
+  const eventSymptoms = [...symptomEvents].flatMap(([eventKind, symptom]) => {
     const matchingEvents = log.events.filter(({ kind }) => kind === eventKind);
     const [first] = matchingEvents;
     if (first === undefined) return [];
     return [{ ...symptom, timeMs: first.timeMs, count: matchingEvents.length, issue: undefined }];
   });
 
+  // A server complains when it logs a zxid twice. If the disks show that this did no harm, it is only a
+  // warning.
   const complaints = log.complaints.map((complaint): Complaint =>
     isHarmlessRepeat(complaint, log, disks) ? { ...complaint, severity: "warning" } : complaint,
   );
 
-  return [...complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) =>
+  return [...complaints, ...eventSymptoms].map(({ kind, severity, quote, issue, count, timeMs }) =>
     omitUndefined({
       kind,
       severity,

@@ -76,8 +76,8 @@ export class Complaints {
    */
   #hasDiverged = false;
   /**
-   * How often the server has voted, which needs its database. A refusal to load that afterwards is another
-   * incident.
+   * How many elections the server has begun. It can only vote after it has loaded its database. So two
+   * failures to load it are separate incidents if an election lies between them.
    */
   #elections = 0;
   /**
@@ -115,6 +115,7 @@ export class Complaints {
       if (!isRecorded) this.#classifyError(line, entry);
     }
 
+    // The calls above move `#reasonLine` to this entry if they find an error that is not routine.
     const hasRecordedError = this.#reasonLine === entry.line;
     if (hasRecordedError && message.startsWith("Failed to process ")) this.#dumpsExpected++;
   }
@@ -144,6 +145,7 @@ export class Complaints {
     if (match === undefined) return false;
     this.#reasonLine = entry.line;
     const { verdict, issue, summary = text } = match;
+    // The user has declared this text harmless. It counts as handled, but no complaint is stored.
     if (verdict === "holds") return true;
 
     // With a summary, all matches are one complaint. Otherwise each different text is one.
@@ -163,6 +165,7 @@ export class Complaints {
     if (match === undefined) return false;
     this.#reasonLine = entry.line;
     const { kind, severity, followsDiskErrors = false } = match;
+    // A fault has already explained a disk error in this log, and this symptom is a known consequence of one.
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#add(key, { kind, severity }, text, entry);

@@ -75,6 +75,7 @@ export class LogEntries {
 
   write(text: string): void {
     this.#line++;
+    // `unwrap` removes what a container runtime or a log collector has added. One line may hold several.
     for (const whole of unwrap(text).lines) {
       const line = whole.slice(0, charactersMax);
       const head = parseEntryHead(line);
@@ -84,6 +85,9 @@ export class LogEntries {
     }
   }
 
+  /**
+   * Emits all open entries. The caller does so at the end of the log, and this class whenever none can grow.
+   */
   end(): void {
     for (const { entry } of this.#drafts.splice(0)) this.#onEntry(entry);
   }
@@ -94,9 +98,11 @@ export class LogEntries {
    */
   #takeUntimedLine(line: string): void {
     if (this.#drafts.at(-1)?.tryAppend(line) === true) return;
-    const traced = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);
-    if (traced?.tryAppend(line) === true) return;
-    if (traced === undefined || this.#drafts.length > interruptionsMax) this.end();
+    const interruptedTrace = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);
+    if (interruptedTrace?.tryAppend(line) === true) return;
+
+    // The line begins an entry of its own. Earlier entries stay open only while a stack trace may continue.
+    if (interruptedTrace === undefined || this.#drafts.length > interruptionsMax) this.end();
     this.#drafts.push(
       new Draft({ line: this.#line, text: line, level: undefined, message: line, timeMs: this.#timeMs }),
     );
@@ -124,6 +130,7 @@ class Draft {
   readonly #exceptions: Exception[] = [];
 
   constructor(first: Omit<LogEntry, "exceptions">) {
+    // The entry shares this array, so it also gets the exceptions that are appended later.
     this.entry = { ...first, exceptions: this.#exceptions };
   }
 

@@ -79,6 +79,8 @@ export class LogFacts {
   #takeStart({ message, timeMs }: LogEntry): void {
     const isStandalone = message.startsWith("Starting server");
     if (message.startsWith("Starting")) this.#role = isStandalone ? "standalone" : undefined;
+    // A snapshot proves that the server had applied its zxid. It may have applied more, so this is a lower
+    // bound.
     this.appliedBeforeStart = this.#newestSnapshotZxid;
     // A standalone server serves unless it logs a failure.
     this.#enter({ state: isStandalone ? "serves" : "starts" }, timeMs);
@@ -86,6 +88,7 @@ export class LogFacts {
 
   #takeState(entry: LogEntry): void {
     const { message, timeMs } = entry;
+    // A server that loses its leader while it serves had joined successfully, so that does not count.
     const hasFailedToJoin = this.last.state !== "serves" && signsOfLostLeader.test(message);
     if (hasFailedToJoin) {
       this.failedJoins++;

@@ -13,7 +13,12 @@ const fuzzyMs = 5000;
 /** How many transactions that can be. */
 const fuzzyTransactionsMax = 1000;
 
-/** Follows a server's snapshots, to recognize the false alarms that fuzzy or unfinished ones cause. */
+/**
+ * Follows a server's snapshots, to recognize the false alarms that fuzzy or unfinished ones cause.
+ *
+ * A snapshot is *fuzzy* because writes continue while it is taken, so it may contain some that are newer than
+ * its zxid. A server that applies those again compares their digests with a tree that is already ahead.
+ */
 export class SnapshotWarnings {
   /** The zxid and the time of the last snapshot that a leader sent. */
   #receivedZxid = -Infinity;
@@ -21,7 +26,7 @@ export class SnapshotWarnings {
   /** True while the server applies what the leader sends with that snapshot. */
   #isInSnap = false;
   /** The transaction whose digest is in the last snapshot that the server read from its disk. */
-  #digestInSnapshot: number | undefined;
+  #zxidOfSnapshotDigest: number | undefined;
   /** The name of the snapshot that the server has begun to write, and not finished. */
   #unfinishedSnapshot: string | undefined;
 
@@ -34,14 +39,14 @@ export class SnapshotWarnings {
     if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
 
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
-    if (digested !== undefined) this.#digestInSnapshot = Number(digested);
+    if (digested !== undefined) this.#zxidOfSnapshotDigest = Number(digested);
 
     const [, begun] = /^Snapshotting: .*\/(snapshot\.\S+)$/.exec(message) ?? [];
     if (begun !== undefined) this.#unfinishedSnapshot = begun;
     if (message.startsWith("Snapshot taken in ")) this.#unfinishedSnapshot = undefined;
   }
 
-  /** Whether the entry that was taken last is such a false alarm. */
+  /** Whether an entry is such a false alarm. Call `read` with the same entry first. */
   isHarmless(entry: LogEntry): boolean {
     return this.#isFromFuzzySnapshot(entry) || this.#isAboutUnfinishedSnapshot(entry);
   }
@@ -53,7 +58,7 @@ export class SnapshotWarnings {
 
     // A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns
     // about that one zxid when it starts. If its tree really differs, it also warns about the next ones.
-    if (zxid === this.#digestInSnapshot) return true;
+    if (zxid === this.#zxidOfSnapshotDigest) return true;
     // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new
     // one.
     if (this.#isInSnap && counterOf(zxid) <= fuzzyTransactionsMax) return true;

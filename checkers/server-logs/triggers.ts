@@ -81,9 +81,11 @@ export class TermTriggers {
     }
 
     const deletedZxid = hexIn(message, /^Delete empty tail log file.* log\.([0-9a-f]+)/);
-    // A server that has just started has no open log.
+    // A disk error in a new log leaves that file empty while the server still holds it open. A server that
+    // has just started has no open log, so it may safely delete an empty one.
     const isLogOpen = this.#previousEvent !== "starts" && this.#diskErrors.hasFailedInNewLog;
     if (deletedZxid !== undefined && isLogOpen) {
+      // The end of the range is not known yet. `#endDeletedRange` sets it when the next log begins.
       const zxids = { after: deletedZxid - 1, to: afterAllZxids };
       this.#triggers.push({ kind: "open-log-deleted", timeMs, zxids });
     }
@@ -95,6 +97,7 @@ export class TermTriggers {
       ({ kind }) => kind === "open-log-deleted" || kind === "restart",
     );
     const last = this.#triggers[index];
+    // A restart has no `zxids`. So if it is the later of the two, this test fails and the range stays open.
     if (last?.zxids?.to === afterAllZxids) this.#triggers[index] = { ...last, zxids: { ...last.zxids, to } };
   }
 
@@ -105,6 +108,7 @@ export class TermTriggers {
         this.#takeStart(timeMs);
         break;
       case "looks for a leader":
+        // The first election of a process ends no term.
         if (this.#previousEvent !== undefined && this.#previousEvent !== "starts")
           this.#triggers.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
@@ -149,7 +153,10 @@ export class TermTriggers {
     if (kind === "SNAP") this.#triggers.push({ kind: "snap", timeMs });
   }
 
-  /** Only the exception proves it, because 3.4 does not log the end of a synchronization. */
+  /**
+   * Called for an exception during a synchronization. A missing end would prove nothing, because 3.4 logs
+   * none.
+   */
   #takeInterruption(timeMs: number | undefined): void {
     if (this.#sync === undefined) return;
     if (this.#sync.kind === "SNAP")
@@ -171,6 +178,7 @@ export class TermTriggers {
 
   /** Sets the end of the triggers of this kind that have none yet. */
   #endTriggers(kind: TriggerKind, untilMs: number | undefined): void {
+    // A trigger that ended at an unknown time has the key `untilMs` with the value undefined. It is not open.
     const isOpen = (trigger: LoggedTrigger): boolean => trigger.kind === kind && !("untilMs" in trigger);
     this.#triggers = this.#triggers.map((trigger) => (isOpen(trigger) ? { untilMs, ...trigger } : trigger));
   }

@@ -55,7 +55,8 @@ export class Truncations {
   }
 
   #takeEvent({ kind, zxids }: ServerEvent): void {
-    // Any event ends the synchronization, so these proposals were not logged again.
+    // The next event, such as a start or an election, ends the synchronization. If `#openProposals` is still
+    // set, UPTODATE never came, so the server has not logged these proposals again.
     if (this.#openProposals !== undefined) this.#add("open-proposals-truncated", this.#openProposals);
     this.#removedRange = undefined;
     this.#openProposals = undefined;
@@ -82,6 +83,7 @@ export class Truncations {
   #takeSnapshot(message: string): void {
     this.#snapshots.read(message);
     if (message.startsWith("Snapshot taken in ")) this.#finishSnapshot();
+    // The reload within a TRUNC is left to `#checkReload`.
     const isOrdinaryLoad = message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
     if (isOrdinaryLoad) this.#reportLostSnapshot();
   }
@@ -95,7 +97,10 @@ export class Truncations {
     if (cut < snapshotZxid) this.#unloggedRange = { after: cut, to: snapshotZxid };
   }
 
-  /** If the server has loaded an older snapshot than that one, its log cannot supply the rest. */
+  /**
+   * If the server has loaded a snapshot from before the end of `#unloggedRange`, its log cannot supply the
+   * rest.
+   */
   #reportLostSnapshot(): void {
     if (this.#unloggedRange === undefined || this.#snapshots.lastReadZxid >= this.#unloggedRange.to) return;
     this.triggers.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unloggedRange });
@@ -109,6 +114,7 @@ export class Truncations {
   #takeEndOfSync(message: string): void {
     if (this.#removedRange === undefined) return;
     const { after, to } = this.#removedRange;
+    // The removed transactions can only be open proposals of this leader if they are of its own epoch.
     if (message === `Set the current epoch to ${epochOf(to)}`) {
       const lastCommitted = Math.max(after, this.#unloggedRange?.to ?? initialZxid);
       this.#openProposals = { after: lastCommitted, to };

@@ -51,13 +51,15 @@ function parseJsonEntry(line: string): readonly string[] {
   } catch {
     return [line];
   }
-  // Docker and journald put the server's whole line into one field.
+  // Docker and journald put the server's whole line into one field. That line may be JSON again, so this
+  // function and `unwrap` call each other. Each round removes one layer.
   const wrapped = firstField(fields, ["log", "MESSAGE"]);
   if (typeof wrapped === "string") return unwrap(wrapped.trimEnd()).lines;
 
   const message = firstField(fields, ["message", "msg", "formattedMessage"]);
   const date = new Date(timeMsIn(fields));
   if (typeof message !== "string" || Number.isNaN(date.getTime())) return [line];
+  // The result imitates a server's own layout. The word "json" stands in for the name of the logging class.
   return `${date.toISOString()} ${levelIn(fields)} json - ${message}\n${stackTraceIn(fields)}`
     .trimEnd()
     .split("\n");
@@ -70,6 +72,7 @@ function firstField(fields: JsonObject, names: readonly string[]): Json | undefi
 /** NaN if the entry has no valid time. */
 function timeMsIn(fields: JsonObject): number {
   const time = firstField(fields, ["@timestamp", "timestamp", "time", "timeMillis", "ts"]);
+  // Log4j 2 has none of these fields, but writes {"instant": {"epochSecond": ...}}.
   if (time === undefined || time === null) return 1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
   const isDate = typeof time === "string" && !/^\d+$/.test(time);
   return isDate ? (parseTime(time)?.timeMs ?? NaN) : Number(time);

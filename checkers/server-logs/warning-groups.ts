@@ -66,6 +66,7 @@ export class WarningGroups {
     // Each exception counts for its own group, and a warning without one counts once.
     for (const exception of entry.exceptions) countIn(this.#findOrAddGroup(entry, exception));
     if (entry.exceptions.length === 0 && isWarning(entry)) countIn(this.#findOrAddGroup(entry));
+    // The state changes last, so that the entry which reports an outage also counts as a reason for it.
     if (state !== this.#state) this.#enterState(state, entry.timeMs);
   }
 
@@ -91,8 +92,8 @@ export class WarningGroups {
   }
 
   #findOrAddGroup(entry: LogEntry, exception?: LoggedException): WarningGroup {
-    // An uncaught exception appears below any line. So a message that is no warning has nothing to do with
-    // it.
+    // Java prints an uncaught exception below whichever line was logged last. If that line is not a warning,
+    // it is taken to be unrelated, and is left out of the group's key.
     const message = isWarning(entry) ? entry.message : "";
     const trace = exception === undefined ? "" : textOfException(exception);
     const kind = classifyWarning(message, exception);
@@ -107,6 +108,7 @@ export class WarningGroups {
     const knownGroup = this.#groups.get(template);
     if (knownGroup !== undefined) return knownGroup;
 
+    // The new group always gets a place, because the error that ended the server comes last in its log.
     if (this.#groups.size >= groupsMax) this.#evictGroup();
     const group = {
       template,
@@ -128,8 +130,8 @@ export class WarningGroups {
   }
 
   /**
-   * Drops the rarest group, and an alarming one only if there is no other.
-   * A flood of templates must not keep out the error at the end, or push out the last reason for an alarm.
+   * Drops the rarest group. An alarming one may explain an outage, so it is dropped only if there is no
+   * other.
    */
   #evictGroup(): void {
     const harmlessGroups = this.all.filter((group) => !isAlarming(group));

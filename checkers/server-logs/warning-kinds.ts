@@ -63,7 +63,9 @@ export function classifyWarning(message: string, exception: LoggedException | un
   const cause = exception && ordinaryCause(textOfException(exception));
   if (timeout.test(root)) return "timeout";
   if (unreachable.test(root)) return "unreachable";
+  // A truncated file also throws an EOFException, but that is no lost connection.
   if (disconnected.test(root) && cause !== "damaged files") return "disconnected";
+  // `ordinaryCause` lists the known harmless NullPointerExceptions in the code that handles connections.
   const isHarmlessRace = cause === "connections" && root.includes("NullPointerException");
   const isRoutine = cause === "shutdown" || cause === "purges" || routineEnding.test(root);
   return isRoutine || isHarmlessRace ? "notice" : "unusual";
@@ -87,6 +89,9 @@ export function quoteWarning(message: string, exception: LoggedException | undef
   const root = exception === undefined ? message : withoutPackages(rootCause(exception));
   if (meaning !== undefined) return `${meaning} (${root})`;
   if (exception === undefined) return root;
+
+  // A vague message does not say what the server was doing. The exception that wraps the root takes its
+  // place.
   const isVague = /^Unexpected exception|exiting abnormally/.test(message);
   const outer = exception.causes.length === 0 ? "" : withoutPackages(exception.firstLine);
   const context = isVague ? outer : message.trim();

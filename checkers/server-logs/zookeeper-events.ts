@@ -33,10 +33,10 @@ const zookeeperPatterns: readonly EventPattern[] = [
 export class ZookeeperEvents {
   readonly #events = new ServerEvents();
   /** The zxid of a TRUNC, until the server has read the snapshot from which it continues. */
-  #truncatedTo: number | undefined;
+  #truncatedTo: Zxid | undefined;
 
   /** Where its leader's history ended, according to the server's last DIFF. */
-  #synchronizedTo: number | undefined;
+  #synchronizedTo: Zxid | undefined;
 
   /** Where its history ended when it last began an election. */
   #ownZxid: Zxid = initialZxid;
@@ -72,6 +72,10 @@ export class ZookeeperEvents {
     this.releases.add(release);
   }
 
+  /**
+   * The pattern of "leads" captures an epoch, and that of a synchronization captures the leader's zxid. A
+   * synchronization takes the server from its own zxid to that one, so the range of a TRUNC runs backwards.
+   */
   #detailsOf({ kind, pattern }: EventPattern, text: string): Pick<ServerEvent, "epoch" | "zxids"> {
     const epochOrZxid = hexIn(text, pattern);
     if (epochOrZxid === undefined) return {};
