@@ -38,6 +38,7 @@ export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   for (const loggedHolders of loggedAnywhere(ensemble.servers)) {
     ranges.next();
     conflicts.push(...checkSameTransaction(loggedHolders, ensemble));
+    // If every server has logged it, none can lack it.
     if (loggedHolders.copies.length === ensemble.servers.length) continue;
 
     const groups = groupServers(loggedHolders, ensemble);
@@ -92,6 +93,7 @@ function checkMissingOrKept(groups: ServerGroups, ensemble: LoggedEnsemble): Tra
   const losses = lost
     .filter(mustHaveIt)
     .map((server) => missingOn(server, groups, isOnQuorum ? "quorum" : "skipped"));
+  // A server that must have the transaction and lacks it is the wrong one. So the holders are not suspected.
   if (losses.length > 0) return [...doubts, ...losses];
   return [...doubts, ...checkEpochChange(groups, ensemble)];
 }
@@ -110,6 +112,7 @@ function checkEpochChange(groups: ServerGroups, ensemble: LoggedEnsemble): Trans
     (server) => !retaining.includes(server) && !lost.includes(server),
   );
   const snapshotHolders = otherLogs.filter((server) => zxid <= reachedZxid(server));
+  // Any two quorums overlap. So if a whole quorum lacks the transaction, no quorum can have it.
   const mayBeCommitted =
     isQuorum([...retaining, ...snapshotHolders], ensemble) && lost.length < ensemble.quorum;
   if (mayBeCommitted) {
@@ -185,6 +188,7 @@ function* checkPrefixes(
     for (const having of retaining) {
       const snapshotZxid = Math.max(newestSnapshotZxid(having), newestSnapshotZxid(without));
       const shared = newestShared(having, without);
+      // Up to a snapshot, the logs may differ legally. After `shared`, the zxid is in no common prefix.
       if (zxid <= snapshotZxid || zxid > shared) continue;
       yield {
         report: { kind: "prefixes-differ", details: { having: having.name, without: without.name, shared } },

@@ -124,6 +124,7 @@ function readabilityVerdict(
   });
   if (records > 0 || readable.verdict !== "holds") return readable;
 
+  // Without a single record, "holds" would only hide that the wrong folder may have been read.
   const detail = `no transaction was found in the logs of ${serversText}: are they elsewhere (dataLogDir)?`;
   return { ...readable, verdict: "unknown", detail };
 }
@@ -218,6 +219,8 @@ function digestsVerdict(
     detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
     coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
     counts: { trees: rebuilt, replayed },
+    // A tree is tested against another server's tree, or against the digests in the log. One of them
+    // suffices.
     isVacuous: rebuilt < 2 && replayed === 0,
   });
 }

@@ -30,6 +30,7 @@ export function unbrokenLog(disks: readonly ServerDisk[]): {
     const entry = findRecord(servers, zxid);
     if (entry === undefined) break;
     records.push(entry.record);
+    // Zxids are consecutive within an epoch. What came before the counter 1 has to be found on the disks.
     zxid = counterOf(zxid) > 1 ? zxid - 1 : endOfPreviousEpoch(zxid, servers);
   }
   return { records: records.reverse(), after: zxid };
@@ -45,6 +46,7 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undef
   const fittingSnapshots = disks
     .flatMap(({ snapshots }) => snapshots)
     .filter((snapshot) => snapshot.readTree !== undefined && zxids.has(snapshot.zxid));
+  // The oldest snapshot leaves the most transactions to replay, and so to check.
   const oldest = minBy(fittingSnapshots, ({ zxid }) => zxid);
   const start = oldest?.readTree?.();
   if (oldest === undefined || start === undefined) return undefined;
@@ -80,7 +82,8 @@ function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | 
   const direct = witnesses.find(({ snapshotBetween }) => snapshotBetween === undefined);
   if (direct !== undefined) return direct.lastLogged;
 
-  // A snapshot with the counter 0 names no transaction, so the walk back would end there.
+  // Every witness has a snapshot after its last record, so that snapshot says where the epoch ended. One with
+  // the counter 0 is the last choice: it names no transaction, so the walk back would stop there.
   const snapshotZxids = witnesses.flatMap(({ snapshotBetween }) => snapshotBetween ?? []);
   return snapshotZxids.find((zxid) => counterOf(zxid) > 0) ?? snapshotZxids[0];
 }

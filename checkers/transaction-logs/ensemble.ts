@@ -15,7 +15,10 @@ export interface LoggedEnsemble {
   readonly loggedZxids: readonly Zxid[];
   /** How many of these were logged by more than one server. */
   readonly sharedCount: number;
-  /** For each server, the newest record that another server's snapshot may have replaced (see replacedTo). */
+  /**
+   * For each server, the newest record that a snapshot from its leader may have replaced. Such records stay
+   * in the log, but no longer say what is in the server's tree.
+   */
   readonly lastReplacedZxids: ReadonlyMap<ServerLog, Zxid>;
 }
 
@@ -59,6 +62,7 @@ export interface ZxidHolders {
 
 /** Every zxid that any server logged, ascending: a merge of the servers' sorted logs. */
 export function* loggedAnywhere(servers: readonly ServerLog[]): Generator<ZxidHolders> {
+  // `zxids` and `inOrder` of a server are parallel arrays, so one position serves for both.
   const cursors = servers.map((server) => ({ server, position: 0 }));
   for (;;) {
     let zxid = afterAllZxids;

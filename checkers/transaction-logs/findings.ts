@@ -138,12 +138,16 @@ export function buildVerdict(
   const findings = allFindings.filter(({ kind }) => checkOfKind[kind] === name);
   const withSeverity = (severity: Severity): readonly DiskFinding[] =>
     findings.filter((finding) => finding.severity === severity);
+
+  // `severities` begins with the gravest. Having no findings is treated like having only warnings: it holds.
   const worst = severities.find((severity) => withSeverity(severity).length > 0) ?? "warning";
   const outcome = outcomeOfSeverity[worst];
+
+  // The sentence describes only the findings that decide the outcome, and one warning.
   const warnings = withSeverity("warning");
-  const found = outcome === "holds" ? [] : withSeverity(worst);
-  const summary = outcome === "holds" ? detailIfHolds : describeFindings(found, shownMax);
-  const example = describeExample(found[0]?.details ?? {});
+  const decisiveFindings = outcome === "holds" ? [] : withSeverity(worst);
+  const summary = outcome === "holds" ? detailIfHolds : describeFindings(decisiveFindings, shownMax);
+  const example = describeExample(decisiveFindings[0]?.details ?? {});
   const warned = warnings.length === 0 ? "" : `; warning: ${describeFindings(warnings, 1)}`;
   return {
     name,

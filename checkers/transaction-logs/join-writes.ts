@@ -54,6 +54,7 @@ function requestIndex(servers: readonly ServerLog[]): ReadonlyMap<string, Logged
     for (const entry of server.entries) {
       const { session, cxid } = entry.record.transaction.header;
       const records = getOrCreate(index, requestKey(session, cxid), () => []);
+      // Several servers log the same transaction. Only its first copy is kept.
       const isCopy = records.some((other) => other.record.content === entry.record.content);
       if (!isCopy) records.push(entry);
     }
@@ -73,6 +74,7 @@ function join(
 ): JoinedWrite {
   const { completion } = operation;
   const byRequest = findByRequest(operation, requests);
+  // Only a success counts as acknowledged. Any other write gets the zxid of its record, if it has one.
   const zxid = completion?.type === "ok" ? completion.zxid : undefined;
   if (zxid === undefined || byRequest?.zxid === zxid)
     return { operation, zxid: byRequest?.zxid, entry: byRequest };
@@ -107,11 +109,13 @@ function normalSession(session: string | undefined): string | undefined {
  */
 function matchesRequest(operation: Operation, record: LoggedTransaction): boolean {
   const { body } = record.transaction;
+  // The record of a refused write has neither a path nor data, so it fits any request.
   if (body.type === "error") return true;
   if (bodyTypes[operation.f]?.includes(body.type) !== true) return false;
   if (operation.f === "reconfig") return true;
 
   const { path, mode, data } = fieldsOf(operation.invocation.value);
+  // A multi or a closeSession has no single path. For them, the matching type must suffice.
   if (typeof path !== "string" || !("path" in body)) return true;
   const isSequential = typeof mode === "string" && mode.includes("sequential");
   const isSamePath = isSequential ? body.path.startsWith(path) : body.path === path;

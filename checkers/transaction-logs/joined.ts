@@ -68,6 +68,7 @@ function checkAcknowledged(
 
   const { acknowledged, withoutZxid, inSnapshotsOnly } = counts;
   const coverage = { examined: acknowledged - withoutZxid, skipped: withoutZxid };
+  // A write that cannot be looked up may be lost, so it rules out "holds". A violation stands regardless.
   if (violations.length === 0 && withoutZxid > 0) {
     const detail = `${withoutZxid} of ${acknowledged} acknowledged writes have neither a zxid nor a session and xid to find them by`;
     return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
@@ -81,6 +82,7 @@ function checkAcknowledged(
 /** True if the transaction is in the server's log, or one of its snapshots may have brought it. */
 function holdsZxid(server: ServerLog, zxid: Zxid): boolean {
   if (server.byZxid.has(zxid)) return true;
+  // An absence is also "legal" if the server is merely behind. The test of the snapshot's zxid excludes that.
   return zxid <= newestSnapshotZxid(server) && classifyAbsence(server, zxid) === "legal";
 }
 
@@ -96,6 +98,7 @@ function checkDurability(
   const holders = servers.filter((server) => holdsZxid(server, zxid));
   if (holders.filter((server) => voters.has(server)).length < quorum) {
     const missingOn = [...voters].filter((server) => !holders.includes(server));
+    // `voters` has only the servers whose disks were given, and those may be fewer than a quorum.
     const details = { write, servers: names(holders), quorum, voters: Math.max(voters.size, quorum) };
     return { kind: "write-not-on-quorum", zxid, operation, missingOn, details };
   }

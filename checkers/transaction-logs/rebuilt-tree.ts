@@ -36,6 +36,7 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
 
   // The snapshots and the records are merged by zxid.
   const pendingSnapshots = new Set(server.snapshots.filter(({ unread }) => unread === undefined));
+  // The highest zxid that has been applied so far.
   let previous = initialZxid;
   const addSnapshotsBefore = (next: Zxid): void => {
     for (const snapshot of pendingSnapshots) {
@@ -48,6 +49,8 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
   for (const entry of server.entries) {
     addSnapshotsBefore(entry.zxid);
     rebuilder.apply(entry);
+    // A record that is logged behind a newer one is applied, too. But its digest describes a tree without the
+    // newer one, so that digest is not compared.
     const isOutOfOrder = entry.zxid < previous;
     if (isOutOfOrder) continue;
     rebuilder.checkDigest(entry);
@@ -55,6 +58,7 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
     previous = entry.zxid;
   }
   addSnapshotsBefore(afterAllZxids);
+  // The server may end at a snapshot that is newer than its last record.
   recordDigest(reachedZxid(server));
   return rebuilder.result(server, digests);
 }
@@ -112,6 +116,8 @@ class Rebuilder {
 
   /** A snapshot that was written when `previous` was the newest record in the log. */
   addSnapshot(snapshot: SnapshotFile, previous: Zxid): void {
+    // If the log has reached exactly the snapshot's zxid, the snapshot adds nothing, and is only checked.
+    // Otherwise it has transactions that the replay lacks.
     const isCoveredByLog = this.#tree !== undefined && snapshot.zxid === previous;
     if (isCoveredByLog) this.#replayBesideLog(snapshot);
     else this.#continueFrom(snapshot);
@@ -125,6 +131,7 @@ class Rebuilder {
   #replayBesideLog(snapshot: SnapshotFile): void {
     const tree = snapshot.readTree?.();
     if (tree !== undefined) this.#fuzzyTrees.set(snapshot, tree);
+    // `#compareWithLog` takes the tree from `#fuzzyTrees`, so it had to be entered first.
     if (this.#hasSameDigest(snapshot) && this.#compareWithLog(snapshot).length === 0)
       this.#fuzzyTrees.delete(snapshot);
   }
@@ -141,6 +148,7 @@ class Rebuilder {
 
     this.#tree = tree;
     this.#fuzzyTo = snapshot.newestZxid;
+    // A mismatch of a trusted tree must still be reported, even though the snapshot has replaced that tree.
     if (this.#digestState.kind === "wrong") return;
     // A snapshot that shows no transaction cannot be fuzzy, so it is trusted at once.
     this.#digestState = { kind: snapshot.newestZxid === initialZxid ? "trusted" : "unverified" };

@@ -83,7 +83,10 @@ function indexRecords(entries: readonly LoggedRecord[]): RecordIndex {
 /** ZooKeeper's own purge never leaves fewer snapshots than this (DatadirCleanupManager, PurgeTxnLog). */
 const keptSnapshotsMin = 3;
 
-/** See `ServerLog.purgedTo`. Only a snapshot from before the first log shows that no older log is gone. */
+/**
+ * See `ServerLog.purgedTo`. With enough snapshots, ZooKeeper's own purge may have run. With fewer, older
+ * files may still have been deleted in another way, unless a snapshot precedes the first log.
+ */
 function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
   const [oldest] = snapshots;
   const firstLogged = disk.logs[0]?.firstZxid ?? initialZxid;
@@ -130,6 +133,7 @@ export type AbsenceFromLog =
  */
 export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
+  // The first record after the missing one. It exists, because `zxid` is less than `server.last`.
   const afterGap = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
   if (afterGap <= server.purgedTo) return "legal";
   if (server.snapshots.some((snapshot) => zxid <= snapshot.zxid && snapshot.zxid < afterGap)) return "legal";
@@ -168,6 +172,7 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
  * it had logged.
  */
 export function lastReplacedZxidOf(server: ServerLog): Zxid {
+  // A server names its own snapshot after a transaction that it has logged. Any other one counts as received.
   const receivedSnapshots = server.snapshots.filter(({ zxid }) => !server.byZxid.has(zxid));
   // A purge may have deleted a received snapshot, which can have been anywhere before the oldest one.
   const [oldest] = server.snapshots;

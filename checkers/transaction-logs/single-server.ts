@@ -59,8 +59,9 @@ function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] 
   const finding = { kind: "records-behind-end", ...location, details } as const;
   if (firstLost === undefined) return [{ ...finding, severity: "warning" }];
 
-  // A padded record was written completely, before preallocation overwrote one of its bytes. If the loss
-  // begins directly after such a record, then it includes that record.
+  // A padded record was written completely, before preallocation overwrote one of its bytes. It cannot be
+  // read, so it is not among `records`. If the record right after it is lost, the reported range begins one
+  // zxid earlier, to include it.
   const endsAtPaddedRecord = file.end.kind === "damaged" && file.end.isPadded === true;
   const firstLostZxid = firstLost.transaction.header.zxid;
   const zxid = endsAtPaddedRecord && firstLost === records[0] ? firstLostZxid - 1 : firstLostZxid;
@@ -71,6 +72,8 @@ function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] 
 /** True if neither a readable record nor a snapshot of the server can have the transaction. */
 function isLost(server: ServerLog, zxid: Zxid): boolean {
   if (server.byZxid.has(zxid)) return false;
+  // `classifyAbsence` excuses a zxid beyond the log's end, because the server may only be behind. Here the
+  // record proves that the server once had it, so that case is a loss, too.
   return zxid > reachedZxid(server) || classifyAbsence(server, zxid) === "lost";
 }
 

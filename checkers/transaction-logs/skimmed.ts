@@ -82,10 +82,12 @@ function findHoles(disk: ServerDisk): readonly DiskFinding[] {
   const firstDecoded = logs[0]?.firstZxid ?? afterAllZxids;
   let highest = initialZxid;
   for (const { from, to } of runs) {
-    // The decoded logs begin here, and the other checks cover them.
+    // The other checks cover the decoded logs. Only their first run is checked here, for a hole before it.
     if (from > firstDecoded) break;
 
+    // One log does not show where an epoch ended. So a new epoch only has to begin with the counter 1.
     const expected = epochOf(from) === epochOf(highest) ? highest + 1 : firstInEpochOf(from);
+    // Nothing is expected of the first run, because older logs may have been purged.
     const followsGap = highest !== initialZxid && from > expected;
     if (followsGap && !maySnapshotFillGap(disk, expected, from)) {
       findings.push({
@@ -118,6 +120,7 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const findings: DiskFinding[] = [];
   for (const { name, skimmed = [] } of disks) {
     for (const { start, sum } of completeBlocks(skimmed)) {
+      // The first server to have a block becomes the reference, and so trivially agrees with itself.
       const other = getOrCreate(firstByStart, start, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({
@@ -163,6 +166,7 @@ function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
       next: from,
       isContiguous: true,
     }));
+    // The count alone would not do: a repeated record could make up for a missing one.
     if (from !== block.next) block.isContiguous = false;
     block.count += to - from + 1;
     block.sum += sum;

@@ -20,11 +20,12 @@ function isClientVisible({ field }: TreeDifference): boolean {
 const differencesMax = 100;
 
 /**
- * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each needs its own
- * cause, so that a known defect in one znode does not hide a new one in another.
+ * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each difference
+ * becomes a finding of its own, so that a known defect in one znode does not hide a new one in another.
  */
 export function stateDifferences(actual: NamedTree, expected: NamedTree): readonly TreeDifference[] {
   const ofZnodes = [...treeDifferences(actual, expected)].filter(
+    // Only a difference of sessions has no path, and there are none here. The default satisfies the type.
     ({ path = "/" }) => isReachable(actual.tree, path) || isReachable(expected.tree, path),
   );
   const differences = [

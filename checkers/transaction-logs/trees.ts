@@ -62,6 +62,8 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
   const reaching = trees.filter(({ digests }) => digests.has(zxid));
   const countEqual = (one: RebuiltTree): number =>
     reaching.filter((other) => other.digests.get(zxid) === one.digests.get(zxid)).length;
+  // The most common digest serves as the reference. It may still be the wrong one, so a finding names both
+  // servers.
   const majority = maxBy(reaching, countEqual);
   if (majority === undefined) return [];
   return reaching.flatMap((other): DiskFinding[] => {
@@ -101,6 +103,7 @@ function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
         findings.push(...compareDigest({ server, file: file.path, zxid, digest }, earlierServers));
     }
     for (const { digest, path } of snapshots) {
+      // A snapshot's digest is independent of the server's own log, so that log can be the reference, too.
       if (digest !== undefined)
         findings.push(...compareDigest({ server, file: path, zxid: digest.zxid, digest }, servers));
     }
@@ -124,6 +127,7 @@ function compareDigest(
   if (reference === undefined) return [];
   const entry = reference.byZxid.get(zxid)!;
   const expected = entry.record.digest!;
+  // Digests of different versions are computed differently, so they cannot be compared.
   if (expected.version !== digest.version || BigInt(expected.value) === BigInt(digest.value)) return [];
   return [
     {
@@ -144,7 +148,8 @@ function compareDigest(
 }
 
 /**
- * A later change of these fields would leave a newer zxid in the znode, and so mark the snapshot as fuzzy.
+ * The fields in which two snapshots of one zxid must agree. A later write that changed one of them would also
+ * have left its own zxid in the znode. The snapshot would then count as fuzzy, and not be compared.
  */
 const datedFields: readonly string[] = ["data", "mzxid", "version", "czxid"];
 

@@ -17,6 +17,7 @@ export function resolveUnanswered(joined: readonly JoinedWrite[], servers: reado
   const unansweredWrites = joined.filter(
     ({ operation }) => operation.completion === undefined || operation.completion.type === "info",
   );
+  // This is cautious: one server whose log lacks the beginning makes every missing record inconclusive.
   const mayBeInSnapshot = servers.some(beginsWithSnapshot);
 
   const counts = {
@@ -57,6 +58,7 @@ function beginsWithSnapshot(server: ServerLog): boolean {
 }
 
 function fateOf({ operation, entry }: JoinedWrite, mayBeInSnapshot: boolean): Fate {
+  // A record on any one server is enough. It is not checked that a quorum has committed it.
   if (entry !== undefined)
     return refusalIn(entry.record.transaction.body) === undefined ? "happened" : "refused";
 

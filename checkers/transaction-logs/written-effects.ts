@@ -34,7 +34,8 @@ function effectsOf(body: TransactionBody): Effect[] {
     case "setData":
       return [{ kind: "setData", path: body.path }];
     case "multi": {
-      // A later part may undo an earlier one: both then have the same zxid.
+      // A multi may delete /a and create it again. Both parts have the same zxid, so the tree cannot tell
+      // their effects apart. Only the paths that occur once are checked.
       const parts = body.transactions.flatMap(effectsOf);
       return parts.filter(({ path }) => parts.filter((other) => other.path === path).length === 1);
     }
@@ -59,7 +60,7 @@ function requestedEffects({ f, invocation }: Operation): Effect[] {
 function findMissingEffect(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): MissingEffect | undefined {
   const node = tree.node(path);
   if (node !== undefined) {
-    // If the node was created again, that happened later.
+    // The znode was deleted and created again after the write, so nothing of the write has to remain.
     if (node.czxid > zxid) return undefined;
     if (kind === "delete") return { path, created: node.czxid };
     const written = kind === "create" ? node.czxid : node.mzxid;
