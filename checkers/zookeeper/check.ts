@@ -57,9 +57,12 @@ export function checkZookeeper(events: readonly Event[], options: ZookeeperOptio
 /** Like `checkZookeeper`, for a history that was read before. */
 export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
-  if (history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0)) {
-    return withoutZxids(history);
-  }
+  const lacksZxids =
+    history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0);
+  if (lacksZxids) return withoutZxids(history);
+
+  // A client that reconnects sends setWatches. Which changes it has missed depends on the tree at that
+  // moment, and that tree exists only during the replay. So they are collected here for `checkWatches`.
   const missed = new Map<Step, readonly MissedChange[]>();
   const replay = replayHistory(history, {
     afterStep: (step, tree) => {
@@ -69,6 +72,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   });
   const { acknowledged, writes, reads, multi, ephemerals } = checkTree(history, replay);
 
+  // These checks need no tree. They share one pass over the steps.
   const sessionOrder = new SessionOrderCheck();
   const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
@@ -115,6 +119,8 @@ function checkTree(
   const ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
   const guarantees = { writes, reads, multi, ephemerals };
   const { contradictions, inferredWrites } = replay;
+  // The index of writes only serves to analyze contradictions. Without any, the acknowledged writes are not
+  // indexed.
   const isExplained = contradictions.length === 0;
   const knownWrites = new KnownWrites(isExplained ? [] : history.writesWithZxid, inferredWrites);
   reportReplay(history, replay, knownWrites, guarantees);
@@ -146,6 +152,8 @@ function checkTree(
 }
 
 function checkClientOrder({ writesWithZxid }: ZookeeperHistory, { inferredWrites }: ReplayResult): Verdict {
+  // An unanswered write can prove a wrong order only if the replay knows its exact zxid, and has not guessed
+  // it.
   const placed = inferredWrites.filter(({ position }) => position.isZxidExact && position.guessed !== true);
   const check = new ClientOrderCheck(
     placed.map(({ candidate, position }) => ({ candidate, zxid: position.zxid })),

@@ -45,13 +45,15 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
   );
   const faults = faultPeriods(events);
   for (const { event, session, timeoutNs } of expiriesIn(events)) {
-    // Condition 4. The first response is at most one timeout before the expiry.
+    // Condition 4. The first response is at most one timeout before the expiry, and the timeout before that
+    // response must be free of faults, too. That makes two timeouts.
     const isNearFault = faults.some(
       ({ beginNs, endNs }) => beginNs <= event.time && endNs >= event.time - 2 * timeoutNs,
     );
     if (isNearFault) continue;
 
     guarantee.checked();
+    // Condition 1: only the operations that began within one timeout before the expiry count.
     const from = searchIndex(
       answeredOperations,
       ({ invocation }) => invocation.time > event.time - timeoutNs,
@@ -141,6 +143,7 @@ function findProofOfActivity(
     if (completion.server !== server || completion.zxid === undefined) return false;
     return epochOf(completion.zxid) === epochOf(zxid);
   };
+  // The argument needs one server and one leader. It fails if the session moved, or an election came between.
   if (!ofSession.every(hasSameServerAndEpoch)) return undefined;
 
   // Condition 2.

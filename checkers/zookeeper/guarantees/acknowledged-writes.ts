@@ -72,6 +72,7 @@ export function checkAcknowledgedWrites(
 
 function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss {
   const { write, first, missing, isReplaced } = lostWrite;
+  // If all servers have the write again in the end, the finding names the one that first lacked it.
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   return {
     write: { kind: write.kind, path: write.path, data: write.data },
@@ -122,10 +123,12 @@ function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuar
     zxid: write.isZxidExact ? write.zxid : undefined,
   };
   if (!write.step.isAnswered) {
+    // Nobody acknowledged this write, so the server that showed it may be as wrong as those that lack it.
     const blame = blameOneOf([first.server, ...lacking, known.read().server]);
     return { ...common, kind: "lost-observed-write", blame };
   }
-  // If all servers lack it, they have followed a leader that lacked it.
+  // If all servers lack it, they have followed a leader that lacked it. Responses do not show which server
+  // that was, so nobody is blamed.
   return isGone
     ? { ...common, kind: "lost-write", blame: unknownBlame }
     : { ...common, kind: "missing-write", blame: blameAll([...lacking]) };

@@ -18,6 +18,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     "After all faults and writes have ended, all servers return the same data.",
   );
   for (const readByServer of groupFinalReads(history.steps)) {
+    // Equality is transitive, so it is enough to compare each server with the first.
     const [first, ...otherSteps] = readByServer.values();
     if (first === undefined) continue;
     for (const other of otherSteps) {
@@ -63,6 +64,7 @@ const comparedStatFields = ["czxid", "mzxid", "version", "aversion", "ctime", "m
 function compareReads(first: Step, other: Step): Divergence | undefined {
   if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
 
+  // Both steps are the same request. If that returns no children or no data, both get the same default.
   const children = listDifference(first.children ?? [], other.children ?? []);
   if (children !== undefined) return children;
 

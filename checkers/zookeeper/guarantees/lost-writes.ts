@@ -16,9 +16,11 @@ export interface LostWrite {
   readonly write: KnownWrite;
   /** The first response that lacks the write. */
   readonly first: Step;
-  /** For each server: its first response without the write after the last one that shows it. */
+  /**
+   * The servers that lack the write in the end, each with the first response since which it has lacked it.
+   */
   readonly missing: ReadonlyMap<string, Step>;
-  /** The servers that have answered a read without the write, at any time. */
+  /** The servers that have ever answered a read without the write, even if they showed it again later. */
   readonly lacking: ReadonlySet<string>;
   /** Servers whose last response shows the write. */
   readonly showing: readonly string[];
@@ -68,6 +70,7 @@ function makesNextVersion(write: KnownWrite, previous: KnownWrite | undefined): 
 function isReplacedIn({ czxid, mzxid, version }: Stat, write: KnownWrite): boolean {
   if (write.kind !== "setData" || write.version === undefined) return false;
   const isLaterWrite = write.czxid === czxid && write.zxid < mzxid;
+  // `countFrom(a, b)` is b - a for counters that wrap around at 32 bits.
   const hasHigherVersion = countFrom(version, write.version) < 0;
   return isLaterWrite && !hasHigherVersion;
 }
@@ -105,6 +108,7 @@ class LostWritesSearch {
     this.#placedSteps = new Set(replay.inferredWrites.map(({ candidate }) => candidate.step));
     for (const { step, path } of replay.contradictions) {
       this.#suspectPaths.add(path);
+      // The contradiction is about one child in a list. Its siblings may be lost as well.
       if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
     }
   }
@@ -153,7 +157,8 @@ class LostWritesSearch {
   readonly #visitStat = (path: string, stat: Stat, step: Step): void => {
     if (!this.#suspectPaths.has(path)) return;
     const { czxid, mzxid } = stat;
-    // The znode did not exist before its creation.
+    // A Stat also proves that the path was free just before its czxid. If an older znode should still have
+    // been there, the writes of that one are lost.
     this.#visitAbsent(path, step, beforeInferred(czxid));
 
     // Walk back from the response's zxid to the creation of this znode.
@@ -162,6 +167,7 @@ class LostWritesSearch {
     while (position >= 0) {
       const write = writes[position]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
+      // An inferred write whose zxid is only estimated cannot be compared with the zxids in a Stat.
       const effect = write.isZxidExact ? effectIn(stat, write) : "unknown";
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
@@ -223,6 +229,7 @@ class LostWritesSearch {
    */
   #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, afterZxid: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
+    // `nextWriteZxid` is an upper bound for a candidate, because a session's writes apply in order.
     return candidates.some(
       (candidate) => !this.#placedSteps.has(candidate.step) && candidate.nextWriteZxid > afterZxid,
     );
@@ -237,6 +244,7 @@ class LostWritesSearch {
       isReplaced: false,
     }));
     if (!evidence.missing.has(step.server)) evidence.missing.set(step.server, step);
+    // The leader decides the result of a write, so only a read shows what the answering server has.
     if (!step.isWrite) evidence.lacking.add(step.server);
     evidence.showing.delete(step.server);
     return evidence;
@@ -244,6 +252,7 @@ class LostWritesSearch {
 
   #markVisible(write: KnownWrite, step: Step): void {
     const evidence = this.#evidenceByWrite.get(write);
+    // Only writes that some response has already lacked are tracked.
     if (evidence === undefined) return;
     evidence.missing.delete(step.server);
     evidence.showing.add(step.server);

@@ -52,7 +52,8 @@ export function reportReplay(
     };
     const report = reportContradiction(contradiction);
     const doubt = contradiction.isDoubtful ? { attempts } : undefined;
-    // Such a read is reported here, so it leaves the map, whose rest is reported below.
+    // A read of unwritten data may also be a contradiction, and must be reported only once. So it is removed
+    // from `unwritten`, whose remaining entries are reported after this loop.
     const showsUnwrittenData = unwritten.delete(keyOf(contradiction));
     const violation: BrokenGuarantee = showsUnwrittenData
       ? asKind("unwritten-data", report)
@@ -60,6 +61,8 @@ export function reportReplay(
 
     for (const guarantee of selectChecks(contradiction, guarantees, shownMultiParts))
       guarantee.broken(violation);
+    // The replayed tree has adopted this wrong response, so its server may be the cause of later
+    // contradictions.
     suspects.add(original);
   }
 
@@ -88,8 +91,10 @@ interface ReportedContradiction extends Contradiction {
 
 /**
  * The leader decides the result of a write, and the history does not say who led. For a read, either its
- * server is wrong or the replayed tree is. The tree has learned from the `witness` event and the `rival`, and
- * has adopted the earlier wrong responses of the `suspects`.
+ * server is wrong or the replayed tree is. Three kinds of servers can have misled the tree:
+ * - that of the `witness`, the event from which the replay took the znode's state;
+ * - that of the `rival`, a later response that conflicts with this one;
+ * - the `suspects`, whose earlier wrong responses the tree has adopted.
  */
 function blameContradiction(
   { step, path, witness, rival }: ReportedContradiction,
@@ -155,13 +160,13 @@ export interface TreeGuarantees {
 /** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
 function observedMultiParts(
   steps: readonly Step[],
-  acknowledgedZxid: WritesByZxid,
+  acknowledgedWrites: WritesByZxid,
 ): ReadonlyMap<Zxid, ReadonlySet<string>> {
   const shownMultiParts = new Map<Zxid, Set<string>>();
   for (const step of steps) {
     if (step.isWrite || step.outcome !== "ok") continue;
     forEachStat(step, (path, stat) => {
-      if (acknowledgedZxid.at(stat.mzxid)?.op !== "multi") return;
+      if (acknowledgedWrites.at(stat.mzxid)?.op !== "multi") return;
       getOrCreate(shownMultiParts, stat.mzxid, () => new Set()).add(path);
     });
   }
@@ -169,8 +174,8 @@ function observedMultiParts(
 }
 
 /**
- * The guarantees that an unexplained response breaks: that of its operation, and that of the znode in
- * question.
+ * The guarantees that an unexplained response breaks. It always breaks that for writes or that for reads. It
+ * also breaks those for multis and for ephemeral znodes, if one of these is involved.
  */
 function selectChecks(
   { step, path, because, ephemeralOwner }: Contradiction,

@@ -56,6 +56,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   history.steps.forEach((step) => {
     if (step.outcome !== "ok") return;
     if (step.createsSequential) addNode(step, step.path, step.createdPath);
+    // Only a multi has `results`. They are in the order of its operations.
     step.results?.forEach((result, i) => {
       const request = step.operations[i];
       if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
@@ -100,6 +101,7 @@ function checkGrowingByZxid(siblings: readonly NumberedZnode[], guarantee: Guara
   const byZxid = siblings.filter(({ step }) => hasZxid(step)).sort((a, b) => a.step.zxid - b.step.zxid);
   byZxid.forEach(({ step, path, number }, i) => {
     const before = byZxid[i - 1];
+    // Equal numbers pass here, because `checkUnique` reports them.
     if (before === undefined || before.step.zxid === step.zxid || !isLess(number, before.number)) return;
     guarantee.broken({
       kind: "falling-sequence-number",
@@ -121,6 +123,7 @@ function checkGrowingInTime(siblings: readonly NumberedZnode[], guarantee: Guara
   let greatest: NumberedZnode | undefined;
   let next = 0;
   for (const { step, path, number } of siblings) {
+    // Advances over the creates that were acknowledged before this one began.
     for (; next < byCompletion.length; next++) {
       const other = byCompletion[next] as NumberedZnode;
       if (other.step.completedAt > step.invokedAt) break;

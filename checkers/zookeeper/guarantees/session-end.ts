@@ -93,6 +93,7 @@ export class SessionEndCheck {
   readonly visit: StepVisitor = (step) => {
     if (step.outcome !== "ok") return;
     const end = this.#endedAt.get(step.session);
+    // An operation that began before the end was reported may have taken effect while the session lived.
     if (end === undefined || step.invokedAt < end) return;
     this.guarantee.broken({
       kind: "success-after-session-end",
@@ -124,6 +125,8 @@ export class SessionEndCheck {
     if (this.#askedToClose.has(session) || this.#hasUnknownClosings) return;
     const opening = this.#openings.get(session)?.findLast(({ index }) => index < seenAt);
     if (opening === undefined) return;
+    // The session ended at or before `seenAt`. Seeing that late only makes its life seem longer, so it cannot
+    // cause a false finding.
     const lifetimeNs = this.#events.timeAt(seenAt) - this.#events.timeAt(opening.index);
     if (lifetimeNs + slackNs >= opening.timeoutMs * nsPerMs) return;
     this.guarantee.broken({

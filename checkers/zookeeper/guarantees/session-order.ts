@@ -26,6 +26,7 @@ export class SessionOrderCheck {
 
   /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
+    // A server answers addAuth outside the order of the other requests.
     if (!step.isAnswered || step.op === "addAuth") return;
     // Recordings erase this zxid if the session may be local.
     if (step.op === "closeSession" && step.zxid === 0) return;
@@ -33,7 +34,7 @@ export class SessionOrderCheck {
       this.sameServer.notChecked("the history does not record their sessions and zxids");
       return;
     }
-    // A write has a position if its zxid is that of its own transaction.
+    // A write that never became a transaction has no place in the order of the zxids.
     if (step.isWrite && !step.hasOwnZxid) return;
 
     const newestStep = this.#newest.get(step.session);
@@ -84,6 +85,7 @@ export class VersionOrderCheck {
   readonly visit: StepVisitor = (step) => {
     const { stat, session, path } = step;
     if (stat === undefined || isUnknownSession(session)) return;
+    // A znode that is created again starts at version 0, so a lower version would prove nothing there.
     if (step.op === "create" || this.#deletablePaths.has(path)) return;
 
     let seen = this.#newest.get(session);
@@ -107,6 +109,7 @@ export class VersionOrderCheck {
           blame: blameFor(step, last),
           path,
         });
+        // The higher version stays in `seen`, so that the next response is compared with it, too.
         return;
       }
     }

@@ -27,9 +27,9 @@ export class StatFieldsCheck {
   readonly visit: StepVisitor = (step) => forEachStat(step, this.#checkStat);
 
   readonly #checkStat = (path: string, stat: Stat, step: Step): void => {
-    // Servers write below /zookeeper without a transaction.
+    // Servers write below /zookeeper without a transaction, so equal zxids do not imply equal times there.
     const last = path.startsWith("/zookeeper") ? undefined : this.#last.get(path);
-    // Equal consecutive Stats are one object.
+    // The reader of the history interns Stats: equal consecutive ones are one object, so `!==` compares them.
     if (last?.stat !== stat) this.#last.set(path, { stat, step });
     const guarantee = step.isWrite ? this.#writes : this.#reads;
     const wrong = findInconsistentCounts(stat) ?? findWrongLengths(stat, step);
@@ -55,7 +55,10 @@ export class StatFieldsCheck {
   };
 }
 
-/** `cversion` counts creates and deletes, so it is even if and only if `numChildren` is even. */
+/**
+ * `cversion` is creates + deletes, and `numChildren` is creates - deletes, so their sum must be even. An
+ * ephemeral znode cannot have children.
+ */
 function findInconsistentCounts({ cversion, numChildren, ephemeralOwner }: Stat): StatMisfit | undefined {
   if (((cversion + numChildren) & 1) !== 0) return { cversion, numChildren };
   if (ephemeralOwner !== noOwner && numChildren !== 0) return { ephemeralOwner, numChildren };
@@ -67,7 +70,7 @@ function findWrongLengths(
   { dataLength, numChildren }: Stat,
   { dataRead, children }: Step,
 ): StatMisfit | undefined {
-  // U+FFFD stands for bytes that are not valid UTF-8.
+  // A decoder puts U+FFFD in place of bytes that are not valid UTF-8. Their number is then unknown.
   const isText = dataRead !== undefined && dataRead?.includes("\ufffd") !== true;
   if (isText && byteLength(dataRead) !== dataLength) return { dataLength, bytes: byteLength(dataRead) };
   if (children !== undefined && children.length !== numChildren)

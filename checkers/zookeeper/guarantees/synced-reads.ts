@@ -10,10 +10,17 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
 /**
- * Checks reads after a sync that miss writes acknowledged before the sync began. Sync does not ask a quorum,
- * so a server of a deposed leader may miss the writes of a later epoch. A leader may also answer before it
- * has applied what it has told its followers to commit. Nothing excuses a follower that misses a write of its
- * own epoch. The history does not say who led, but of two servers in one epoch, one is a follower.
+ * Checks whether a read after a sync shows all writes that were acknowledged before the sync began. A read
+ * that misses one is *stale*. There are three cases:
+ *
+ * - The write is of a later epoch. Sync does not ask a quorum, so a deposed leader and its followers may miss
+ *   it. That is a warning.
+ * - The write is of the same epoch, and the leader answered. It may do so before it has applied what it has
+ *   told its followers to commit. That is legal.
+ * - The write is of the same epoch, and a follower answered. That is a violation.
+ *
+ * The history does not say who led. But if two servers give stale reads in one epoch, one of them is a
+ * follower.
  */
 export function checkSyncedReads({
   syncedReads: reads,
@@ -31,14 +38,16 @@ export function checkSyncedReads({
     const missed = newestReplies.writes.before(step.syncedSince!);
     return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
   });
-  const inEpoch = stale.filter((read) => !isDeposed(read) && read.step.server !== "");
+
+  // A read whose server is unknown ("") cannot help to show that two different servers were stale.
+  const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== "");
   for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
     checkEpoch(staleReads, guarantee);
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   return {
     ...verdict,
     detail: verdict.verdict === "holds" ? describeLegal(checkedSteps.length, stale) : verdict.detail,
-    findings: [...verdict.findings!, ...stale.filter(isDeposed).map(warningAbout)],
+    findings: [...verdict.findings!, ...stale.filter(missesLaterEpoch).map(warningAbout)],
     counts: { synced: checkedSteps.length, "stale-sync": stale.length },
   };
 }
@@ -49,7 +58,7 @@ interface StaleRead {
   readonly missed: Step;
 }
 
-function isDeposed({ step, missed }: StaleRead): boolean {
+function missesLaterEpoch({ step, missed }: StaleRead): boolean {
   return epochOf(missed.zxid) > epochOf(step.zxid);
 }
 
@@ -58,6 +67,7 @@ function checkEpoch(stale: readonly StaleRead[], guarantee: GuaranteeCheck): voi
   const onePerServer = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
   for (const { step, missed } of stale) {
     const other = onePerServer.find(({ server }) => server !== step.server);
+    // Only one server was stale, and it may have been the leader.
     if (other === undefined) return;
     guarantee.broken({
       kind: "stale-sync-in-epoch",

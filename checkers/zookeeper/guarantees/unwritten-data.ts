@@ -49,6 +49,7 @@ export function findUnwrittenData({
   const hasWrittenData = ({ path, stat, dataRead }: Step): boolean => {
     const writesAtMzxid = (stat && acknowledged.get(stat.mzxid)) ?? [];
     const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(requestsOf)).forPath(path);
+    // Otherwise the data of any request for this path will do, even those of a refused or unanswered one.
     const candidates = dataAtMzxid.length > 0 ? dataAtMzxid : written.forPath(path);
     return candidates.some((data) => data.has(dataRead ?? ""));
   };
@@ -101,7 +102,10 @@ class WrittenData {
     }
   }
 
-  /** The data of the requests that can have written this znode. */
+  /**
+   * The data of the requests that can have written this znode; an empty list if there are none. For
+   * /q/n-0000000007, those are the requests for that path and the sequential creates of /q/n-.
+   */
   forPath(path: string): readonly ReadonlySet<string>[] {
     const numbered = requestedNames(path).map((prefix) => this.#byPrefix.get(prefix));
     return [this.#byPath.get(path), ...numbered].filter((data) => data !== undefined);

@@ -19,6 +19,7 @@ export function assignIdentities(steps: readonly Step[], sessions: readonly Sess
   const identities = new Map<string, readonly AuthId[]>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const step of steps) {
+    // Catches up with the reconnects before this request. Each new connection starts without identities.
     while (sessionEvents.nextKey <= step.invokedAt) {
       const { event } = sessionEvents.take();
       if (event.f === "connect") identities.delete(event.session);
@@ -44,6 +45,7 @@ export function markSyncedReads(steps: readonly Step[]): void {
     const sync = lastSync.get(step.session);
     if (sync !== undefined && isOnSameConnection(sync, step)) step.syncedSince ??= sync.invokedAt;
 
+    // A sync counts only for the very next step of its session.
     lastSync.delete(step.session);
     if (step.op === "sync" && step.outcome === "ok") lastSync.set(step.session, step);
   }
@@ -53,8 +55,9 @@ function isOnSameConnection(sync: Step, read: Step): boolean {
   const areServersKnown = sync.server !== unknownServer && read.server !== unknownServer;
   if (areServersKnown && sync.server !== read.server) return false;
 
-  // A connection answers in order, so a read need not wait for the response to its sync. But then only the
-  // servers can show that both used one connection.
+  // A connection answers in order, so a client may send the read before its sync is answered. The two then
+  // belong to different processes, and only their servers can show that both used one connection. Otherwise
+  // the same process must have sent both.
   const isPipelined = sync.completedAt > read.invokedAt;
   return isPipelined ? areServersKnown : sync.process === read.process;
 }

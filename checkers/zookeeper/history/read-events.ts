@@ -60,7 +60,8 @@ export class StepReader {
   }
 
   addEvent(event: Event): void {
-    // The rules call `#createStep` for an invocation, and return that step with its completion.
+    // For an invocation, `check` calls `#createStep` and keeps the result. It returns that step only when it
+    // gets the matching completion.
     const step = this.#rules.check(event);
     if (step !== undefined) {
       step.complete(event, this.#paths);
@@ -88,9 +89,11 @@ export class StepReader {
     const steps = this.#steps;
     const lists = this.#lists;
     const sessions = this.#sessions;
+    // `addInvoked` reads `syncedSince`, so the reads must be marked first.
     if (this.#ops.has("sync")) markSyncedReads(steps);
     if (this.#ops.has("addAuth")) assignIdentities(steps, sessions);
     steps.forEach((step) => lists.addInvoked(step));
+    // The builder itself becomes the history. A spread would lose its getter `floor`.
     return Object.assign(lists, {
       events: this.#events,
       steps,

@@ -80,6 +80,7 @@ export class StepListsBuilder implements StepLists {
     else this.#firstRead = Math.min(this.#firstRead, zxid);
     this.newestReplies.add(step);
     if (step.isDetermined) this.replayable.push(step);
+    // The zxid of a closeSession is the one at which the session ends, so it is no sign of life.
     if (step.outcome === "ok" && op !== "closeSession" && !isUnknownSession(session))
       this.#noteAlive(session, zxid);
   }
@@ -94,6 +95,7 @@ export class StepListsBuilder implements StepLists {
   addInvoked(step: Step): void {
     const { op } = step;
     if (step.hasOwnZxid) this.writesWithZxid.push(step);
+    // A successful write whose reply has no zxid is open, too: it has happened, but at an unknown place.
     else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) this.open.push(step);
     if (step.setsWatches || op === "removeWatches") this.watching.push(step);
     if (step.syncedSince !== undefined) this.syncedReads.push(step);
@@ -130,6 +132,7 @@ export class StepListsBuilder implements StepLists {
     for (const part of parts) {
       if (part.op === "delete") this.#addDeletion(part.path);
       if (part.op !== "create") continue;
+      // This ignores the mode, which is safe: a deletable path is only exempted from checks.
       this.deletablePaths.add(part.path);
       this.unreadable.note(part.path, part.acl, isSequential(part.mode));
     }

@@ -29,7 +29,7 @@ export const unknownServer = "";
 export const anyVersion = -1;
 
 /** The bits of a step's booleans. */
-const flags = { setsWatches: 1, isFinal: 2, hasPosition: 4 } as const;
+const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4 } as const;
 
 /**
  * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history
@@ -92,6 +92,7 @@ export class Step {
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
     this.version = typeof version === "number" ? version : anyVersion;
     this.mode = op === "create" ? (mode as CreateMode) : undefined;
+    // The fields above describe a plain request completely, so its object can be freed.
     const hasRareFields = acl !== undefined || ttlMs !== undefined;
     this.#request = kind.isPlain && !hasRareFields ? undefined : request;
 
@@ -122,7 +123,7 @@ export class Step {
 
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
     const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
-    if (isTransaction && hasZxid(this)) this.#setFlag(flags.hasPosition);
+    if (isTransaction && hasZxid(this)) this.#setFlag(flags.hasOwnZxid);
   }
 
   #recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenPaths): void {
@@ -133,6 +134,8 @@ export class Step {
     else if (op === "getData") this.data = data;
     else if (op === "getChildren") this.#childrenOrResults = children;
 
+    // A history may lack the zxids of replies. A Stat can then supply that of a write; a multi has its Stats
+    // in its results.
     if (stat !== undefined) this.#recordStat(seenPath, stat);
     else if (this.zxid === unknownZxid) this.zxid = zxidInResults(this.results);
   }
@@ -190,10 +193,13 @@ export class Step {
 
   /** True if the reply carries the zxid of this write's own transaction. */
   get hasOwnZxid(): boolean {
-    return this.#hasFlag(flags.hasPosition);
+    return this.#hasFlag(flags.hasOwnZxid);
   }
 
-  /** True if the reply shows the tree as it was at its zxid. */
+  /**
+   * True if a server has accepted or rejected the request. After a timeout, a step is completed but not
+   * answered.
+   */
   get isAnswered(): boolean {
     return this.outcome === "ok" || this.outcome === "rejected";
   }
@@ -230,7 +236,7 @@ export class Step {
     return this.completedAt === neverCompleted ? undefined : this.reply;
   }
 
-  /** The completion, which must exist. */
+  /** Like `completion`, for callers that know that there is one. */
   get reply(): EventReference {
     return new EventReference(this.#events, this.completedAt);
   }

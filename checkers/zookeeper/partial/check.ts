@@ -60,6 +60,8 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   ];
   if (options.reportsSuspicions === true) {
     verdicts.push(checkBusyExpiries(history));
+    // A log shows whether somebody has deleted a znode, so `checkFacts` can then decide what this only
+    // suspects.
     if (logged.length === 0) verdicts.push(checkRollback(history, facts));
   }
   if (!hasOneClock && clockErrorMs !== undefined)
@@ -70,6 +72,8 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
 /** Checks each history by itself, and returns one verdict for each guarantee. */
 function checkOrderOfReplies(histories: readonly ZookeeperHistory[]): readonly Verdict[] {
   const byGuarantee = groupBy(histories.flatMap(analyzeOrderOfReplies), ({ name }) => name);
+  // `mergeVerdicts` picks the verdict of one server. The second spread replaces its findings with those of
+  // all.
   return [...byGuarantee.values()].map((parts) => ({ ...mergeVerdicts(parts), ...combinedFindings(parts) }));
 }
 
@@ -82,6 +86,7 @@ function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
     for (const step of completed.get(server) ?? []) lists.addCompleted(step);
     for (const step of steps) lists.addInvoked(step);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
+    // The builder itself becomes the history. A spread would lose its getter `floor`.
     return Object.assign(lists, {
       events,
       steps,
@@ -98,6 +103,7 @@ function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
 function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
+  // `tested` is empty only if the verdicts with that outcome are all vacuous.
   const first = tested[0] ?? verdicts[0]!;
   if (outcome !== "holds" || tested.length <= 1) return first;
   return { ...first, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };

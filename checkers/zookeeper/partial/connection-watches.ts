@@ -85,6 +85,7 @@ export class ConnectionWatches {
     const zxids = this.received.get(eventKey);
     if (zxids === undefined) this.received.set(eventKey, [zxid]);
     else zxids.push(zxid);
+    // An event without a zxid may be about any change, so it counts as late enough for all of them.
     this.#lastZxids.set(eventKey, zxid > 0 ? zxid : Infinity);
   }
 
@@ -105,6 +106,10 @@ export class ConnectionWatches {
     }
   }
 
+  /**
+   * `receive` removes the expectation of a watch that fires. So each one that is due and still here was
+   * missed.
+   */
   #settleOneShots(zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
     this.#firstExpected = Infinity;
     for (const [key, expected] of this.expected) {
@@ -118,7 +123,7 @@ export class ConnectionWatches {
   /** Removes the event of a change from `unmatched`. Returns false if the event was not received. */
   #consumeEvent({ path, change }: ExpectedEvent, unmatched: Map<string, Zxid[]>): boolean {
     const key = `${eventByChange[change.type]} ${path}`;
-    // If the change has no exact zxid, any event that is late enough counts.
+    // This change is only known to lie after the zxid `after`. Any later event of its type may be its report.
     if (change.after !== undefined) return (this.#lastZxids.get(key) ?? 0) > change.after;
     if (!unmatched.has(key)) unmatched.set(key, [...(this.received.get(key) ?? [])]);
     const zxids = unmatched.get(key)!;

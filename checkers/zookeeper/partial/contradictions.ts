@@ -143,6 +143,7 @@ function checkSightings(
     const skippedReport = findSkippedVersion(path, sighting);
     if (skippedReport !== undefined) report(skippedReport);
 
+    // A different czxid means that the path was created again, and the versions of two znodes are unrelated.
     if (previous?.stat.czxid === stat.czxid) {
       const conflict = compareSightings(path, previous, sighting);
       if (conflict !== undefined) report(conflict, previous.step.reply);
@@ -160,6 +161,8 @@ function findMissedChange(
 ): KnownChange | undefined {
   // The parts of a multi show states in the middle of their transaction.
   const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
+  // The Stat claims that nothing has changed since its mzxid and pzxid, and that its owner still lives. The
+  // first known change of each kind refutes that, if it is not newer than the response.
   const nextChanges = [
     changeAfter(changes, stat.mzxid),
     changeAfter(childChanges, stat.pzxid),
@@ -211,6 +214,7 @@ function dataOf({ op, data }: Step): string | null | undefined {
 /** Two consecutive lists have the same names if no change of the children can lie between them. */
 function checkLists(path: string, { lists }: PathFacts, guarantee: GuaranteeCheck): void {
   for (const { previous: before, current: step } of withPrevious(lists)) {
+    // pzxid is the last change of the children. If the earlier list is at least that new, it already had it.
     const isUnchangedByStat = step.stat !== undefined && step.stat.pzxid <= before.zxid;
     const mustBeEqual = before.zxid === step.zxid || isUnchangedByStat;
     if (!mustBeEqual || haveSameChildren(before, step)) continue;

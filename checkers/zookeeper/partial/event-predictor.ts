@@ -58,6 +58,7 @@ export class EventPredictor {
     const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undatedChanges("children")];
     const allChanges = [...facts.changes, ...facts.undatedChanges("data"), ...childChanges];
     const laterChanges = allChanges.filter((change) => isAfterWatch(change, step));
+    // Several responses may show the same change, but the watch reports it once.
     const distinct = new Map(laterChanges.map((change) => [`${change.zxid} ${change.type}`, change]));
 
     // Each znode that has held the path has its own ACL.
@@ -81,6 +82,8 @@ export class EventPredictor {
    */
   mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
     const { sightings } = this.#facts.byPath.get(path)!;
+    // `start` is the first Stat since both the znode and the watch exist. Its aversion counts changes of the
+    // ACL.
     const start = searchIndex(sightings, ({ step }) => step.zxid >= from && step.zxid > watch.zxid);
     const hasAclChanged = (sightings[start]?.stat.aversion ?? 0) > 0 || this.#facts.hasRestrictedAcl(path);
     if (hasAclChanged) return true;
@@ -93,6 +96,7 @@ export class EventPredictor {
   }
 }
 
+/** An undated change (one with `after`) counts only if its whole range lies after the watch was set. */
 function isAfterWatch({ after, zxid }: KnownChange, watch: Step): boolean {
   return after === undefined ? zxid > watch.zxid : after >= watch.zxid;
 }

@@ -39,7 +39,7 @@ export class HistoryFacts {
   /** The creations whose ACL is known to let everybody read, as "zxid path". */
   readonly #openlyCreated = new Set<string>();
   /** The paths for which `hasRestrictedAcl` is true. */
-  readonly #withNewAcl = new Set<string>();
+  readonly #restrictedPaths = new Set<string>();
   /** The zxids between which the log shows every change; undefined without a log. */
   #loggedRange: { readonly from: Zxid; readonly to: Zxid } | undefined;
 
@@ -48,6 +48,8 @@ export class HistoryFacts {
     { answered, open, watches, events }: ZookeeperHistory,
     loggedTransactions: readonly Transaction[],
   ) {
+    // The log must come first: `#addTransaction` trusts the first source of a zxid, and checks the others by
+    // it.
     for (const transaction of loggedTransactions) this.#addLogged(transaction);
     for (const step of answered) {
       if (hasZxid(step) && !isServerManaged(step.path)) this.#addStep(step);
@@ -82,7 +84,7 @@ export class HistoryFacts {
 
   /** True if a known transaction or an unanswered request restricts who may read the znode. */
   hasRestrictedAcl(path: string): boolean {
-    return this.#withNewAcl.has(path);
+    return this.#restrictedPaths.has(path);
   }
 
   /** True if that transaction is known, and did not make this change. */
@@ -123,6 +125,7 @@ export class HistoryFacts {
       // A write that the leader has rejected is a transaction that changes nothing.
       this.#fullyKnown.add(zxid);
     } else if (step.hasOwnZxid && op === "closeSession") {
+      // The response does not list the deleted znodes, so this transaction is not fully known.
       this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
     }
 
@@ -170,7 +173,7 @@ export class HistoryFacts {
     for (const { type, path, acl } of effects) {
       const isWorldReadable = acl === undefined || isPermitted(acl, permission.read, noIdentities);
       if (type === "created" && isWorldReadable) this.#openlyCreated.add(`${zxid} ${path}`);
-      if (type === "acl" && !isWorldReadable) this.#withNewAcl.add(path);
+      if (type === "acl" && !isWorldReadable) this.#restrictedPaths.add(path);
     }
   }
 
@@ -181,6 +184,8 @@ export class HistoryFacts {
     const last = list.at(-1);
     const isRepeated = last?.zxid === change.zxid && last.type === change.type;
     if (isRepeated) {
+      // Without `times`, this is only another sighting of the same change. With it, a transaction has made
+      // it.
       if (change.times === undefined) return;
       last.times = (last.times ?? 0) + change.times;
     } else {

@@ -43,7 +43,10 @@ class KnownWatches {
   readonly #predictor: EventPredictor;
   /** By session and server. */
   readonly #connections = new Map<string, ConnectionWatches>();
-  /** Before 3.9, a watch replaces one of another mode on its path. Only from 3.9 on do events have zxids. */
+  /**
+   * Before 3.9, a watch replaces one of another mode on its path. The history does not name the release, but
+   * only from 3.9 on do events have zxids. So one such event shows that the modes coexist.
+   */
   readonly #modesCoexist: boolean;
 
   constructor(history: ZookeeperHistory, facts: HistoryFacts) {
@@ -99,6 +102,8 @@ class KnownWatches {
     for (const { kinds, path } of watchesOf(step)) {
       const [kind] = kinds;
       if (kind !== "data" && kind !== "children") {
+        // A persistent watch is not counted. Once requested, it excuses events for the rest of the
+        // connection.
         persistentPaths.add(path);
         continue;
       }
@@ -118,6 +123,7 @@ class KnownWatches {
     // Without the handshake, the watch may have been set before the history began.
     const needsKnownWatch = connection.hasHandshake && keys.length > 0;
     if (needsKnownWatch && !isExplained) {
+      // A deletion ends a data watch and a child watch with one event. A second event gets a kind of its own.
       const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
       this.#guarantee.broken({
         kind: repeatsDeletion ? "wrong-child-watch" : "unexpected-watch-event",
@@ -142,6 +148,7 @@ class KnownWatches {
     if (op === "removeWatches") connection.forget(path);
     if (confirmsWatches(step)) this.#setWatches(connection, step);
     this.#countRequest(step, "answered");
+    // This comes last, because `#setWatches` looks there for events that have overtaken this response.
     if (hasZxid(step)) connection.received.clear();
   }
 
@@ -155,6 +162,8 @@ class KnownWatches {
         if (isOneShot) connection.persistentWatches.delete(watched);
         else connection.forget(watched);
       }
+      // Without a zxid, it is unknown which changes came after the watch. It excuses events, but demands
+      // none.
       if (!hasZxid(step)) continue;
 
       // An old server reports the changes that setWatches finds with the mode that the path had last. So
@@ -203,6 +212,7 @@ class KnownWatches {
   ): void {
     const facts = this.#facts.byPath.get(path);
     const key = `${kind} ${path}`;
+    // Setting a watch again does not add a second one, so an earlier expectation stays as it is.
     if (facts === undefined || connection.expected.has(key)) return;
     // setWatches reports a missed change at once, instead of setting the watch.
     const hasFiredAtOnce =

@@ -81,7 +81,8 @@ export class PathFacts {
     this.#lifetimeBounds ??= this.changes
       .filter((change) => change.type !== "data")
       .map((change) => change.zxid);
-    // A deletion is about the znode that existed just before it.
+    // A deletion is about the znode that existed just before it. An undated change is about the one that the
+    // first of its two responses saw.
     const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
     const next = firstAtLeast(this.#lifetimeBounds, aliveAt + 1);
     return {
@@ -95,6 +96,8 @@ export class PathFacts {
     if (this.#undatedCache !== undefined) return this.#undatedCache[kind];
     const { presences, lists } = this;
     const deletions = this.changes.filter(({ type }) => type === "deleted");
+    // Each difference between two responses is a candidate. It is dropped if a dated change already explains
+    // it.
     this.#undatedCache = {
       data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
       children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),

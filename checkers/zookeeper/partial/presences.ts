@@ -28,6 +28,7 @@ export function checkPresences(
   const allPresences = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
 
   for (const [index, now] of allPresences.entries()) {
+    // Rule 1: if a Stat at zxid 9 has czxid 3, the znode existed all the time from 3 to 9.
     const laterStat = firstSightingAfter(sightings, now.zxid);
     const mustExist = laterStat !== undefined && laterStat.stat.czxid <= now.zxid;
     if (mustExist && !now.exists) {
@@ -47,6 +48,7 @@ export function checkPresences(
       continue;
     }
 
+    // Rule 2: if two consecutive presences differ, a transaction between them must be able to explain that.
     const before = allPresences[index - 1];
     if (before === undefined || before.exists === now.exists) continue;
     const range = { after: before.zxid, upTo: now.zxid };
@@ -103,7 +105,7 @@ function hasKnownCause(changes: readonly KnownChange[], { after, upTo }: Range):
   return changes.slice(start, end).some(({ type }) => type !== "data");
 }
 
-/** True if a transaction that the history lacks can have done that. */
+/** True if a transaction that the history lacks can have created or deleted the znode within the range. */
 function mayHaveUnknownCause(
   parent: PathFacts | undefined,
   { after, upTo }: Range,
@@ -111,7 +113,8 @@ function mayHaveUnknownCause(
 ): boolean {
   if (after === upTo || facts.knowsAll(after, upTo)) return false;
 
-  // It would have raised the parent's pzxid. So a later Stat of the same parent can rule it out.
+  // Such a transaction would have raised the parent's pzxid. So a later Stat of the parent rules it out, if
+  // neither the parent nor its last change of children is newer than `after`.
   const parentStat = firstSightingAfter(parent?.sightings ?? [], upTo)?.stat;
   if (parentStat === undefined) return true;
   return parentStat.czxid > after || parentStat.pzxid > after;

@@ -26,6 +26,7 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
     "A session does not expire while it is being served.",
   );
   const { events, closings } = history;
+  // The sessions to skip: those that a client tried to close, and those whose expiry was already checked.
   const ended = new Set(closings.map(({ session }) => session));
   const timeouts = new Map<string, number>();
   // For each session: the index of the last event at which a server is known to have served it.
@@ -52,6 +53,8 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
     else if ("answered" in moment) {
       const { session, error, invokedAt } = moment.answered;
       if (error === "SessionExpired") checkExpiry(session, moment.index);
+      // The server served it some time after the invocation. Counting from there can only overstate the
+      // silence.
       else served.set(session, invokedAt);
     } else if ("sessionEvent" in moment) {
       if (moment.sessionEvent.f === "connect")
@@ -83,6 +86,7 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
 
     if (!step.createsSequential) continue;
     guarantee.checked();
+    // A restore shows as a new epoch, so only a name that a later epoch repeats is a sign of one.
     if (earlierStep === undefined || epochOf(earlierStep.zxid) >= epochOf(step.zxid)) continue;
     if (!mayBeRecreatedBetween(earlierStep, step, facts))
       guarantee.broken({

@@ -54,6 +54,7 @@ export class HistoryWindow {
 
     this.events = this.#selectRetained(operationsNewestFirst(old, newestEvents));
     this.#weight = sumBy(this.events, weightOf);
+    // They pass through `add` again, which drops the completions whose invocations were just evicted.
     for (const event of newestEvents) this.add(event);
   }
 
@@ -116,9 +117,11 @@ function* operationsNewestFirst(
   old: readonly Event[],
   newestEvents: readonly Event[],
 ): Generator<OldOperation> {
-  // The first of the newest events of each process. It may complete an old invocation.
+  // For each process, its first event among the newest ones, which may complete an old invocation. A Map
+  // keeps the last entry of a key, so the list is reversed.
   const later = new Map(newestEvents.toReversed().map((event) => [event.process, event]));
   const waitingEvents = waitingWatches(old);
+  // The walk goes backwards, so it meets each completion before its invocation.
   const completions = new Map<Event["process"], Event>();
   for (const event of old.toReversed()) {
     if (event.type !== "invoke") {
@@ -139,6 +142,7 @@ function isWorthRetaining({ invocation, completion, watch }: OldOperation, seenK
   const isLastOfItsKind = keys.some((key) => !seenKeys.has(key));
   for (const key of keys) seenKeys.add(key);
 
+  // A retained sync could end up directly before an unrelated read, which would then count as a synced one.
   if (invocation.f === "sync" || longLivedWatchOps.has(invocation.f)) return false;
   const isOpen = completion === undefined;
   return isOpen || isLastOfItsKind || watch === "waiting";

@@ -146,13 +146,14 @@ export class Replay {
 
   run(attempt: Attempt): AttemptResult {
     const { prefix } = attempt;
-    // The step at which this attempt leaves the previous one.
+    // The last choice of the prefix is the one that this attempt changes. `branchIndex` is the step at which
+    // it is made. It must be read now, because restoring a checkpoint discards the later choices.
     const branchIndex = this.#choices.points[prefix.length - 1]?.stepIndex;
     const from = this.#restoreCheckpoint(prefix);
     this.#attempt = attempt;
 
     this.#replaySteps(branchIndex);
-    // What remains was shown only by events after the last step.
+    // Watch events can show transactions that are newer than the last step. Those are still to be inserted.
     this.#choices.stepIndex = this.#stepIndex;
     while (!this.#implied.isDone && this.#stopOrAccept() === "continue")
       this.#insertImplied(this.#implied.take());
@@ -203,6 +204,7 @@ export class Replay {
     this.#stepIndex = last.stepIndex;
     this.#implied.position = last.impliedIndex;
     this.#state.restore(last.state);
+    // Shortening these lists drops what the previous attempt found after the checkpoint.
     this.#contradictions.length = last.contradictions;
     this.#unrequested.length = last.unrequested;
     this.#unexplainedPath = undefined;
@@ -245,6 +247,8 @@ export class Replay {
     if (this.#unexplainedPath === undefined && this.#state.outOfOrderPath === undefined) return "continue";
     const hasOpenChoices = this.#choices.points.length > this.#attempt.finalChoiceCount;
     if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
+
+    // The findings stay in their lists. Only the two markers that would stop the attempt are cleared.
     this.#unexplainedPath = undefined;
     this.#state.outOfOrderPath = undefined;
     return "continue";

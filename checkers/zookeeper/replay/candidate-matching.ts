@@ -41,6 +41,7 @@ function causes(request: SubRequest, session: string, change: ImpliedChange): bo
 function showsOwner(mode: string, session: string, { owner }: ImpliedChange): boolean {
   if (owner === undefined) return true;
   if (!mode.startsWith("ephemeral")) return owner === noOwner;
+  // If the history does not name the request's session, that may be any owner.
   return owner === session || (isUnknownSession(session) && owner !== noOwner);
 }
 
@@ -61,8 +62,10 @@ export const ranks = {
   speculative: 3,
 } as const;
 
+type Rank = (typeof ranks)[keyof typeof ranks];
+
 /** Ranks a write as the explanation of a change of `path` at or after the zxid `earliestZxid`. */
-export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, path: string): number {
+export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, path: string): Rank {
   // The next write of its session has already happened by then.
   if (candidate.nextWriteZxid <= earliestZxid) return ranks.outOfOrder;
   const isConditional = candidate.requests.some(
@@ -72,8 +75,9 @@ export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, pa
 }
 
 /**
- * The unanswered writes that alone can have written some data that was read, each with the zxid of that
- * change. A write happens at most once, so the replay must not spend these on other changes.
+ * If a read shows data that only one unanswered write has sent, that write must have made the change. This
+ * maps each such write to the zxid of its change. A write happens at most once, so the replay must not spend
+ * it on another change.
  */
 export function reservedCandidates(
   transactions: readonly ImpliedTransaction[],

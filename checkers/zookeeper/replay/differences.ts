@@ -49,6 +49,7 @@ export function matchesNode(node: Readonly<Znode>, seenStat: Stat): boolean {
     node.czxid === seenStat.czxid &&
     node.aversion === seenStat.aversion &&
     node.dataLength === seenStat.dataLength &&
+    // The tree encodes containers and TTLs in the owner, but a client sees no owner for them.
     (node.ephemeralOwner === seenStat.ephemeralOwner ||
       clientOwner(node.ephemeralOwner) === seenStat.ephemeralOwner)
   );
@@ -98,7 +99,8 @@ function fieldDifference(
 ): Mismatch | undefined {
   for (const field of fields) {
     if (replayed[field] === seenStat[field]) continue;
-    // The replay gives a write whose zxid is unknown a fractional one, which no response can match.
+    // An inferred write whose zxid is unknown gets a fractional one, such as 7.5. That only stands in for the
+    // real zxid in the response, so the difference does not count.
     if (typeof replayed[field] === "number" && !Number.isInteger(replayed[field])) continue;
     return fieldMismatch(field, replayed[field], seenStat[field]);
   }
@@ -112,6 +114,7 @@ export function listDifference(
   names: readonly string[],
 ): ReadDifference | undefined {
   const replayed = node.children;
+  // This is only a shortcut. A list in any other order is just as right, and is compared as a set below.
   if (replayed !== undefined && listsInOrder(replayed, names)) return undefined;
   const listed = new Set(names);
   if (listed.size < names.length)

@@ -24,7 +24,8 @@ export function canExpiryExplain(
   const possibleCreates = possibleWrites
     .flatMap(({ requests }) => requests)
     .filter(({ op }) => op === "create");
-  // A session that is older than the history may own nodes that no response has shown.
+  // A session is older than the history if one of its nodes is. It may then own further nodes that no
+  // response has shown, and that the tree therefore lacks.
   const isOldSession = [...ephemerals].some(
     (path) => (tree.node(path)?.czxid ?? Infinity) < unanswered.floor,
   );
@@ -38,6 +39,7 @@ export function canExpiryExplain(
     return possibleCreates.some((request) => createsPath(request, path));
   };
 
+  // A pzxid shows that some child has changed, but not which. So any child that the session may own will do.
   const mayOwnChild = (parent: string): boolean => {
     const node = tree.node(parent);
     if (isOldSession && (node === undefined || host.isPartial(parent))) return true;

@@ -48,8 +48,8 @@ export class ImpliedTransactions {
   readonly #floor: Zxid;
   readonly #changes = new Map<string, ImpliedChange>();
 
-  constructor(acknowledgedZxid: WritesByZxid, floor: Zxid) {
-    this.#acknowledged = acknowledgedZxid;
+  constructor(acknowledgedWrites: WritesByZxid, floor: Zxid) {
+    this.#acknowledged = acknowledgedWrites;
     this.#floor = floor;
   }
 
@@ -58,6 +58,7 @@ export class ImpliedTransactions {
 
   readonly #visitStat: StatVisitor = (path, stat, step) => {
     const { czxid, mzxid, pzxid } = stat;
+    // The common case: all three zxids belong to acknowledged writes, or are older than the history.
     if (this.#isExplained(mzxid) && this.#isExplained(pzxid) && this.#isExplained(czxid)) return;
 
     const seenAt = step.completedAt;
@@ -85,6 +86,8 @@ export class ImpliedTransactions {
 
   /** What is known about each transaction, by zxid. */
   sorted(): ImpliedTransaction[] {
+    // `insertImplied` tries the changes of a transaction in this order. "children" comes last, because it
+    // does not say which child has changed.
     const rank = { deleted: 0, created: 1, data: 2, children: 3 };
     const changes = [...this.#changes.values()].sort(
       (a, b) => a.zxid - b.zxid || rank[a.type] - rank[b.type],

@@ -55,9 +55,12 @@ interface Explanation {
  * effect, or the owner's session expired. If a later read still finds another node of that session, only
  * the delete remains.
  *
- * A *candidate* is an unanswered write, and a *hypothesis* says that it has made a change at a *place*: at an
- * exact zxid, or just before one. The `explain` methods only list options; nothing changes until one is
+ * A *candidate* is an unanswered write, and a *hypothesis* says that it has made a change at a *position*: at
+ * an exact zxid, or just before one. The `explain` methods only list options; nothing changes until one is
  * applied. Lasting changes go through the undo log, so that an attempt can return to a checkpoint.
+ *
+ * The methods are mutually recursive. An option may need other writes first, such as the create of a parent.
+ * Applying it then calls `create`, `setData` or `delete` again, at most `depthMax` levels deep.
  */
 export class InferredWrites {
   readonly pendingChildren: PendingChildren;
@@ -72,7 +75,7 @@ export class InferredWrites {
   readonly #placedZxids = new Set<Zxid>();
   /** The number of unanswered writes that are being inserted to make another one possible. */
   #depth = 0;
-  /** A multi for which other writes are being inserted. */
+  /** A multi for which other writes are being inserted. It must not be chosen as one of those itself. */
   #waitingMulti: UnansweredWrite | undefined;
 
   constructor(host: InferenceHost, sources: InferenceSources, choices: Choices, listener: InferenceListener) {
@@ -119,9 +122,12 @@ export class InferredWrites {
     return this.#applyChosen(path, this.#explainByWrites("setData", path, position, fits));
   }
 
-  /** Inserts `gap` changes of the data. */
+  /**
+   * Raises the node's version by inserting `gap` setDatas. Returns false if it cannot, or if there is no gap.
+   */
   fillVersions(path: string, gap: number, position: TransactionPosition): boolean {
     const openWrites = this.#sources.unanswered.find("setData", path, position.zxid, position.seenAt);
+    // Counting first avoids inserting some writes when there are too few to close the gap.
     if (gap > openWrites.filter((candidate) => !this.#usedCandidates.has(candidate)).length) return false;
     for (let filled = 0; filled < gap; filled++) if (!this.setData(path, position)) return false;
     return gap > 0;
@@ -148,8 +154,9 @@ export class InferredWrites {
   }
 
   /**
-   * If an unanswered delete or an expiry could have removed the node, but later responses still show what it
-   * would have removed: the paths that they show. Otherwise none.
+   * Says why a missing node could not be explained. An unanswered delete or an expiry may fit, except that
+   * later responses still show nodes which it would have removed. This returns the paths of those
+   * *survivors*. It changes nothing.
    */
   survivorsOfDeletion(path: string, position: TransactionPosition): readonly string[] {
     const { tree } = this.#host;
@@ -186,6 +193,7 @@ export class InferredWrites {
     if (zxid === undefined) return explainAt(position);
 
     const exactOptions = explainAt({ ...position, zxid, isZxidExact: true, guessed: true });
+    // A cause that fits the exact zxid is not offered a second time without it.
     const exactCauses = new Set(exactOptions.map(({ cause }) => cause));
     const otherOptions = explainAt(position)
       .filter(({ cause }) => !exactCauses.has(cause))
@@ -224,6 +232,7 @@ export class InferredWrites {
     return ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner);
   }
 
+  /** Returns true if an option was tried. One with prerequisites may still fail to insert its write. */
   #applyChosen(path: string, options: readonly Explanation[]): boolean {
     const ranked = options.toSorted((a, b) => a.rank - b.rank);
     const option = ranked[this.#choices.choose(ranked.length, path)];
@@ -256,12 +265,13 @@ export class InferredWrites {
       if (!fitsEvidence(hypothesis, this.#sources, this.#host.tree)) continue;
       const body = prepareCandidate(this.#host, hypothesis);
       if (body === undefined) {
+        // The leader would refuse this write on the current tree.
         options.push(...this.#explainWithPrerequisites(hypothesis));
         continue;
       }
 
-      // Writes that do only this one thing are interchangeable here, so only the first becomes an option. It
-      // can explain the fewest other changes, which leaves the more useful ones for later.
+      // Single setDatas or deletes are interchangeable here, so only the first becomes an option. By the
+      // order above, it is the most constrained one, which leaves the more flexible ones for later changes.
       if (kind !== "create" && candidate.requests.length === 1) {
         if (hasSingleWrite) continue;
         hasSingleWrite = true;
@@ -362,6 +372,8 @@ export class InferredWrites {
 
   /**
    * Explains a create as one that the parent's cversion already includes, so that it is not counted twice.
+   * For example, an acknowledged create got the number 7 when the tree had counted 6 creates. The replay then
+   * raised the count for one unknown create, which may be this candidate.
    */
   #explainAsPrecounted({ candidate, position, path }: Hypothesis, body: TransactionBody): Explanation[] {
     const parentName = parentPath(path);
@@ -386,6 +398,7 @@ export class InferredWrites {
     const isReservedForHere = position.isZxidExact && reservedZxid === position.zxid;
     if (reservedZxid !== undefined && !isReservedForHere) return false;
 
+    // `transaction` is set if responses show what happened at exactly this zxid.
     const { transaction } = position;
     if (transaction !== undefined) return transaction.changes.every((change) => explains(candidate, change));
     // An exact zxid is only a guess here, so it must come before the next write of the candidate's session.

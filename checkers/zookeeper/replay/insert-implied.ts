@@ -14,6 +14,9 @@ export function insertImplied(
 ): ImpliedChange | undefined {
   const { inference } = state;
   const { zxid, changes } = transaction;
+
+  // A change of children does not name the child, so its zxid is kept for a later create or delete. Missing
+  // versions are filled in now, because their writes must precede this transaction.
   for (const change of changes)
     if (change.type === "children") inference.pendingChildren.addChange(change.path, zxid);
   for (const change of changes) if (change.type === "data") fillVersionsBefore(state, change);
@@ -24,6 +27,7 @@ export function insertImplied(
     if (inference.isPlaced(zxid)) break;
     if (!explainChange(state, change, transaction)) unexplainedChange ??= change;
   }
+  // A transaction is only placed if it causes all these changes, so an earlier failure no longer counts then.
   return inference.isPlaced(zxid) ? undefined : unexplainedChange;
 }
 
@@ -49,6 +53,7 @@ function explainChange(state: ReplayState, change: ImpliedChange, transaction: I
 
   switch (type) {
     case "created":
+      // The path was created again, so the old znode must go first. If nothing can delete it, `create` fails.
       if (exists) inference.delete(path, beforeZxid);
       return inference.create(path, atZxid, data);
     case "data":
@@ -57,6 +62,7 @@ function explainChange(state: ReplayState, change: ImpliedChange, transaction: I
       if (state.mayPreexist(path)) return true;
       return inference.create(path, beforeZxid) && inference.setData(path, atZxid, data);
     case "deleted":
+      // The znode may have been created unseen, or before the history. The tree then has nothing to delete.
       return !exists || inference.delete(path, atZxid);
     case "children":
       // A pzxid does not name the child, so nothing is inserted until a response shows which one it was.

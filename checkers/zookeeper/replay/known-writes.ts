@@ -59,6 +59,7 @@ export class KnownWrites {
   }
 
   #addInferred({ candidate, position }: InferredWrite): void {
+    // The replay may have picked an exact zxid only because it fits. Such a guess must not prove a loss.
     const isZxidExact = position.isZxidExact && position.guessed !== true;
     const common = { step: candidate.step, zxid: position.zxid, isZxidExact, knownAt: position.seenAt };
     for (const request of candidate.requests) {
@@ -111,6 +112,8 @@ export class KnownWrites {
       knownWrites.push(write);
       return;
     }
+
+    // This is the first write of the path, so its name is also entered below its parent.
     this.#byPath.set(path, [write]);
     const parent = parentPath(path);
     const name = path.slice(childPath(parent, "").length);

@@ -80,8 +80,10 @@ export class LaterEvidence {
   mayChangeData(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     const stats = this.#stats.get(path);
     const next = stats && searchFirst(stats, ({ mzxid }) => mzxid >= zxid);
+    // If no later Stat shows this same znode, nothing restricts the change.
     if (next?.czxid !== node.czxid) return true;
-    // Either this change makes the next version that is seen, or it needs a free version before that.
+    // If the next Stat has this very zxid, the change must make exactly its version. Otherwise a later write
+    // makes that version, so there must be room for two writes.
     const changes = countFrom(node.version, next.version);
     return next.mzxid === zxid ? changes === 1 : changes > 1;
   }
@@ -90,7 +92,8 @@ export class LaterEvidence {
   mayDelete(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     const lastSeenZxid = this.#lastSeen.get(path)?.get(node.czxid) ?? initialZxid;
     if (lastSeenZxid >= zxid) return false;
-    // A list has only names. Any but a sequential name can belong to a node that was created again.
+    // A list shows only names, and an ordinary name may belong to a node that was deleted and created again.
+    // A sequential name is never reused, so a later list with it proves that this node still exists.
     return !isSequentialName(path) || !this.#isInNextList(path, zxid);
   }
 
@@ -105,6 +108,7 @@ export class LaterEvidence {
     const firstList = firstListFrom(lists, zxid);
     if (firstList === lists.length) return true;
 
+    // The node disappeared between the last list that has it and the first one that lacks it.
     let firstWithout = firstList;
     while (hasChild(lists[firstWithout], name)) firstWithout++;
     const lastListedZxid = lists[firstWithout - 1]?.zxid ?? initialZxid;

@@ -39,6 +39,7 @@ export function hasDoubtfulPermission(
   unansweredWrites: UnansweredWrites,
   request: WriteRequest,
 ): boolean {
+  // A closeSession or a reconfig names no znode.
   if (request.op !== "multi" && !("path" in request)) return false;
   const parts = request.op === "multi" ? request.operations : [request];
   const paths = parts.flatMap(({ path }) => [path, parentPath(path)]);
@@ -52,8 +53,9 @@ export function withAllPermissions({ identities }: Step): readonly AuthId[] {
 }
 
 /**
- * The request with ACLs that the znode model accepts, for a server that has accepted the real ones. Entries
- * of other schemes become entries for an address, which the history does not know either.
+ * A real server may accept ACL schemes that the znode model would refuse, such as sasl. This replaces each
+ * such entry with one of the scheme "ip". The model accepts that, and `hasDoubtfulAcl` still treats the
+ * znode's permissions as unknown.
  */
 export function withKnownSchemes<Request extends WriteRequest>(
   request: Request,

@@ -6,6 +6,9 @@ import type { UnansweredWrite } from "./unanswered-writes.ts";
  * Groups paths that an unseen transaction can connect: the paths of one multi, a node that may have been
  * created or deleted and its parent, and the ephemeral nodes of one session. Union-find (Tarjan, JACM 22(2),
  * 1975).
+ *
+ * The search uses it to prune: if a response about one path is unexplained, other choices can only help if
+ * they are about a path of the same group.
  */
 export class RelatedPaths {
   /** From each path towards the root of its group, which links to itself. */
@@ -17,6 +20,7 @@ export class RelatedPaths {
       for (const request of requests) {
         if (request.op === "create" || request.op === "delete")
           this.#union(request.path, parentPath(request.path));
+        // Joining every part with the first one puts all paths of a multi into one group.
         if (first !== undefined) this.#union(first.path, request.path);
       }
     }
@@ -43,8 +47,9 @@ export class RelatedPaths {
         if (first === undefined) firstOf.set(session, path);
         else this.#union(path, first);
       }
-      // A sequential node that nothing else affects belongs to its parent's group, and so does the requested
-      // path.
+      // A sequential create asks for /q/n- and gets /q/n-0000000007. Usually that path has no entry, and
+      // counts as part of its parent's group. If an unanswered write has given it one, it must be joined
+      // here.
       if (step.outcome === "ok" && this.#links.has(step.createdPath)) this.#union(path, step.createdPath);
     }
   }

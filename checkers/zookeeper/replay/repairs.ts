@@ -14,6 +14,7 @@ import type { ReplayState } from "./state.ts";
 import type { WriteDifference } from "./write-difference.ts";
 
 /*
+ * A response may differ from the replayed tree only because the history does not show everything. So a
  * difference need not be a violation. There are two kinds of *repair*:
  *
  * - *Learn* or *assume*: a node is older than the history, so the response is the first news of it. A node of
@@ -84,6 +85,7 @@ function deleteOneChild({ tree, inference }: ReplayState, { step, path, position
 function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   const { inference } = state;
   const { actual, path, position, version, currentVersion } = write;
+  // The request expects the tree's version. One unseen setData is enough to make that version wrong.
   if (actual === "BadVersion") return inference.setData(path, position);
   if (actual === "NodeExists") {
     const existing = createdPath(state, write);
@@ -98,6 +100,7 @@ function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   if (version === undefined) return false;
   // The write itself accounts for one version.
   const unseenVersions = countFrom(currentVersion, version) - 1;
+  // From 3.10 on, versions skip -1. `learnRelease` recognizes that gap, which needs no unseen write.
   return (
     state.learnRelease(currentVersion, version) || inference.fillVersions(path, unseenVersions, position)
   );
@@ -121,6 +124,7 @@ function versionBeforeWrite(
   { request, predicted, actual, version }: WriteDifference,
   assumed: number,
 ): number | undefined {
+  // The response shows the version after the write, which has raised it by one.
   if (version !== undefined) return (version - 1) | 0;
   if (!("version" in request)) return undefined;
   if (predicted === "BadVersion" && actual === undefined) return request.version;

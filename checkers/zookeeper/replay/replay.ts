@@ -40,7 +40,7 @@ export function replayHistory(history: ZookeeperHistory, options: ReplayOptions 
 
 /**
  * A depth-first search over the choices of the replay. If no combination gets past a response, the choices of
- * the furthest attempt become *settled*. The next round reports that response, and searches on from there.
+ * the furthest attempt become *final*. The next round reports that response, and searches on from there.
  *
  * An *attempt* is one run of the replay. Its *prefix* dictates its first choices: [0, 2] takes option 0 at
  * the first choice, option 2 at the second, and the most likely one from then on. If the budget ends while
@@ -64,13 +64,15 @@ class Search {
   }
 
   run(): AttemptResult {
-    let settled: readonly number[] = [];
+    let finalChoices: readonly number[] = [];
     let isDoubtful = false;
     for (;;) {
-      const found = this.#searchFrom(settled, isDoubtful);
+      const found = this.#searchFrom(finalChoices, isDoubtful);
       if (found.attempt !== undefined) return found.attempt;
       isDoubtful ||= found.hasUntried;
       if (this.#isBudgetSpent) {
+        // One last attempt repeats the best choices, and reports all that it cannot explain instead of
+        // stopping.
         return this.#replay.run({
           prefix: found.chosen,
           finalChoiceCount: found.chosen.length,
@@ -78,32 +80,35 @@ class Search {
           toTheEnd: true,
         });
       }
-      settled = found.chosen;
+      finalChoices = found.chosen;
     }
   }
 
   /**
-   * Tries the combinations that begin with the settled choices. Returns the attempt that reaches the end, or
+   * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or
    * the choices of the one that got furthest.
    */
-  #searchFrom(settled: readonly number[], isDoubtful: boolean): Furthest {
+  #searchFrom(finalChoices: readonly number[], isDoubtful: boolean): Furthest {
     const stack: Alternative[] = [];
-    let prefix = settled;
+    let prefix = finalChoices;
     let best: { readonly chosen: readonly number[]; readonly replayed: number } | undefined;
     for (;;) {
-      const attempt = this.#replay.run({ prefix, finalChoiceCount: settled.length, isDoubtful });
+      const attempt = this.#replay.run({ prefix, finalChoiceCount: finalChoices.length, isDoubtful });
       this.attempts++;
       this.#costInSteps += attempt.costInSteps;
       const { unexplainedPath, choices, explainedSteps } = attempt;
       if (unexplainedPath === undefined) return { attempt };
       if (best === undefined || explainedSteps > best.replayed)
         best = { chosen: choices.chosen, replayed: explainedSteps };
+
+      // The attempt is stuck. Only its choices about related paths can be the reason, so only those are
+      // varied.
       stack.push(...choices.alternatives(unexplainedPath, (path) => this.#areRelated(path, unexplainedPath)));
       const next = this.#isBudgetSpent ? undefined : stack.pop();
       if (next === undefined) break;
       prefix = prefixOf(next);
     }
-    return { attempt: undefined, chosen: best?.chosen ?? settled, hasUntried: stack.length > 0 };
+    return { attempt: undefined, chosen: best?.chosen ?? finalChoices, hasUntried: stack.length > 0 };
   }
 
   get #isBudgetSpent(): boolean {
@@ -125,7 +130,8 @@ type Furthest =
 function prepareInput(history: ZookeeperHistory): ReplayInput {
   const { answered, floor, writesWithZxid } = history;
   const acknowledged = new WritesByZxid(writesWithZxid);
-  // Below the floor, any number of transactions may have happened between two reads.
+  // The floor is the zxid of the first write. Before it, writes outside the history may have changed the tree
+  // between any two reads, so those reads are left out. A history without writes keeps all its reads.
   const steps = history.replayable
     .filter(({ zxid }) => zxid >= floor || writesWithZxid.length === 0)
     .sort(inReplayOrder);
@@ -145,7 +151,7 @@ function prepareInput(history: ZookeeperHistory): ReplayInput {
     unanswered,
     reservedZxids: reservedCandidates(impliedTransactions, unanswered),
     lives,
-    // Only needed for unseen transactions.
+    // These two indexes are built on first use, because only a history with unseen transactions needs them.
     get bounds() {
       return (bounds ??= new SequenceBounds(history));
     },

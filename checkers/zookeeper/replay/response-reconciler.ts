@@ -52,6 +52,7 @@ export class ResponseReconciler {
     const { path, error, stat } = step;
     const node = this.#state.tree.node(path);
     if (error !== undefined) {
+      // Of the errors, only NoNode is compared with the tree.
       if (error !== "NoNode" || node === undefined) return undefined;
       return { path, kind: "missing", expected: { nodeVersion: node.version }, found: { outcome: "NoNode" } };
     }
@@ -113,11 +114,13 @@ export class ResponseReconciler {
       if (isPartial) this.#state.learnChildren(path, children);
       const wrongList = listDifference(node, path, children);
       if (wrongList !== undefined) return wrongList;
+      // The tree has exactly the listed children, so no earlier change of them waits for an explanation.
       this.#state.inference.pendingChildren.clearChanges(path);
     }
 
     if (stat === undefined) return undefined;
     if (isPartial) {
+      // A node is complete only when one response gives both the names of its children and their counts.
       if (children !== undefined) this.#state.markComplete(path, stat);
       return undefined;
     }
@@ -137,6 +140,7 @@ export class ResponseReconciler {
     // Unseen transactions may explain the counts. If they can only be deletions, some counts are impossible.
     const impossible = this.#state.knowsCreates(path) ? countsDifference(node, stat) : undefined;
     if (impossible !== undefined) return { path, kind: "children", ...impossible };
+    // With a list, the children themselves have already matched. So it is safe to take over the counts.
     if (children !== undefined) this.#adoptCounts(path, stat);
     return undefined;
   }
@@ -159,6 +163,7 @@ export class ResponseReconciler {
       if (!isChangedOnce) return;
       const node = tree.node(path);
       if (node === undefined || matchesNode(node, stat)) return;
+      // The Stat gets the tree's own fields about children, so that those cannot differ.
       const { pzxid, cversion, numChildren } = statOf(node);
       this.#reconcileWrittenStat(step, path, { ...stat, pzxid, cversion, numChildren });
     });
@@ -174,6 +179,8 @@ export class ResponseReconciler {
     const difference = this.#reconcileNode(path, node, stat);
     const replayed = statOf(node);
     if (difference !== undefined) {
+      // If only the node's existence was known, this Stat is news and no contradiction. The tree adopts it in
+      // both cases, so that a wrong Stat is reported once.
       const isFirstStat = replayed.czxid === unknownStat.czxid;
       if (!isFirstStat) this.#reportWrongStat(step, { path, ...difference });
       tree.observe(path, stat, node.data);

@@ -84,7 +84,9 @@ export class ReplayState implements TreeListener {
   tree: ZnodeTree;
   /** Turns a request into a transaction on `tree`, as a leader does. */
   preparation: RequestPreparation;
-  /** Inserts unseen transactions. Those that it has inserted are in `inferredWrites` and `onExpiry`. */
+  /**
+   * Inserts unseen transactions. Those that it has inserted are in `inferredWrites` and `inferredExpiries`.
+   */
   readonly inference: InferredWrites;
   readonly undoLog: UndoLog = new UndoLog();
   readonly inferredWrites: InferredWrite[] = [];
@@ -148,9 +150,11 @@ export class ReplayState implements TreeListener {
   }
 
   restore({ tree, undoMark, changes }: SavedState): void {
+    // The saved tree is copied again, because several attempts may start from the same checkpoint.
     this.tree = tree.copy(this);
     this.preparation = createPreparation(this.tree, this.#features);
     this.undoLog.backTo(undoMark);
+    // Each path that is cut off here stands for one change, which is at the end of that path's list.
     for (const path of this.#keptChangePaths.splice(changes)) this.changes.get(path)?.pop();
     this.outOfOrderPath = undefined;
   }
@@ -182,6 +186,7 @@ export class ReplayState implements TreeListener {
   /** Takes a node from a response that shows it. Some of its children may be unknown. */
   observe(path: string, stat: Stat, data?: string | null): void {
     const isNew = this.tree.node(path) === undefined;
+    // `assumePreexisting` calls `observe` in turn. The recursion ends at the nearest ancestor in the tree.
     if (isNew) this.assumePreexisting(parentPath(path));
     this.tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
     this.undoLog.set(this.#isPartialByPath, path, true);
@@ -286,6 +291,7 @@ export class ReplayState implements TreeListener {
 
   /** True if all creates below the node are known. Some deletions may not be. */
   knowsCreates(path: string): boolean {
+    // Unlike `this.mayChangeChildren`, this ignores expiries, which only delete.
     return !this.#sources.unanswered.mayChangeChildren(path);
   }
 

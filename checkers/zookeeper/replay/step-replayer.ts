@@ -93,6 +93,7 @@ export class StepReplayer {
     if (this.#rejectIfSessionEnded(step) || !isPredictable(step)) return;
 
     const { unanswered } = this.#input;
+    // If the server has refused the ACL, the model must see the original one, so that it can refuse it, too.
     let request =
       step.error === "InvalidACL" ? step.writeRequest : withKnownSchemes(step.writeRequest, step.identities);
     // Unanswered setACLs are never inserted, so the version of this ACL is unknown.
@@ -107,6 +108,8 @@ export class StepReplayer {
   #applyWithRepairs(step: Step, header: TransactionHeader, request: WriteRequest): void {
     for (let repairs = 0; ; repairs++) {
       const body = this.#prepare(step, header, request);
+      // The server answered NoAuth, and the history cannot check that. A refused write leaves the tree as it
+      // is.
       if (body === undefined) return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
@@ -177,7 +180,8 @@ export class StepReplayer {
 
       this.#addContradiction(step, difference);
       this.#adoptRead(step, difference);
-      // A list can differ in several children, so it is compared again.
+      // A difference at the read's own path ends the comparison. One at a child does not, because a list can
+      // differ in several children. The loop still ends, because each round adopts one of them.
       if (difference.path === step.path) return;
     }
   }
@@ -200,6 +204,7 @@ export class StepReplayer {
     const formerOwner = node === undefined ? this.#state.formerOwner(path) : undefined;
     const owner =
       node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
+    // For a list, this is also true of a child that only the response has. `node` is undefined in that case.
     const isMissing = step.error === "NoNode" || (step.op === "getChildren" && path !== step.path);
 
     let kind: GuaranteeKind = step.isWrite ? "wrong-write-result" : "wrong-read";
@@ -235,6 +240,7 @@ export class StepReplayer {
 
 /** False if the response to a write depends on the servers' settings. */
 export function isPredictable({ error, mode }: Step): boolean {
+  // Whether a server supports TTL nodes is a setting. Only a create has a mode.
   if (error === "Unimplemented") return mode !== undefined && !mode.endsWith("ttl");
   return error !== "QuotaExceeded";
 }

@@ -93,8 +93,8 @@ export class UnansweredWrites {
 
   /**
    * The writes that may have changed the path: they were sent before the event with the index `seenAt`, and
-   * can have taken effect by `zxid`. This ignores `below`, so that a write that came too late can still be
-   * found.
+   * can have taken effect by `zxid`. This ignores `nextWriteZxid`, so that a write that took effect out of
+   * its session's order can still be found and reported.
    */
   find(kind: CandidateKind, path: string, zxid: Zxid, seenAt: number): UnansweredWrite[] {
     let candidates = this.#byPath[kind].get(path) ?? none;
@@ -166,6 +166,7 @@ function nextWrites(openSteps: readonly Step[], acknowledgedSteps: readonly Step
   const leastBySession = new Map(openSteps.map(({ session }) => [session, afterAllZxids]));
   const writes = acknowledgedSteps.filter(({ session }) => leastBySession.has(session));
   for (const step of openSteps.toReversed()) {
+    // `splice` cuts off the writes that were invoked after this step, so each write is visited only once.
     const laterWrites = writes.splice(searchIndex(writes, ({ invokedAt }) => invokedAt >= step.invokedAt));
     for (const { session, zxid } of laterWrites)
       leastBySession.set(session, Math.min(zxid, leastBySession.get(session)!));

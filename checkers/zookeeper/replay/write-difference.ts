@@ -37,6 +37,7 @@ export function writeDifference(
   if (request.op === "reconfig" || request.op === "closeSession") return undefined;
 
   const predicted = body.type === "error" ? body.error : undefined;
+  // `createdPath` is "" unless the step is a successful create.
   const created = step.createdPath || undefined;
   const write = { request, path: request.path, predicted, actual: step.error, created };
   if (predicted !== step.error)
@@ -67,6 +68,7 @@ function multiDifference(
       outcomeMismatch(predicted, actual) ?? pathMismatch(part, created) ?? versionMismatch(part, version);
     if (mismatch !== undefined) {
       const { op, path } = request;
+      // This replaces `mismatch.expected` below, so that the finding names the part of the multi.
       const expected = { op, path, result: mismatch.expected };
       return { request, path, predicted, actual, created, ...mismatch, expected };
     }
@@ -76,6 +78,7 @@ function multiDifference(
   return undefined;
 }
 
+/** In a failed multi, even the parts before the failing one have an error result, with the code "ok". */
 function errorOf(result: SubResult | undefined): ErrorCode | undefined {
   return result?.op === "error" && result.error !== "ok" ? result.error : undefined;
 }

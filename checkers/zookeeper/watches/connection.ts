@@ -66,6 +66,8 @@ export class Connection {
     if (!hasZxid(step) || step.op === "addAuth") return;
 
     this.#server.advanceToReply(step, step.completedAt);
+    // An event proves that the server had applied its zxid. A request sent after it cannot see an older
+    // state.
     const lastEvent = this.#server.delivered.lastEventBefore(step.invokedAt);
     if (lastEvent !== undefined && lastEvent.zxid > step.zxid)
       this.#context.violations.responseAfterEvent(step, lastEvent);
@@ -89,6 +91,8 @@ export class Connection {
     if (hasZxid(event)) return this.#matchByZxid(event);
     if (this.#sendsZxids) return this.#matchMissedChange(event);
 
+    // An old server sends no zxids, so only the order identifies an event. That works only if all changes of
+    // the path are known, and no ACL can hide their events.
     const { mayHide, changes } = this.#context;
     if (mayHide(event.path) || changes.isUncertain(event.path)) this.#matchUncertain(event);
     else this.#matchNextExpected(event);
@@ -121,6 +125,7 @@ export class Connection {
     const timesMade = changes.timesMade(type, path, zxid);
     if (timesMade === 0) return violations.withoutChange(event);
 
+    // A possible watch that fits becomes certain and fires, so that the event can now be consumed.
     for (const possible of this.#watches.matchingPossible(type, path)) {
       const isConfirmed = this.#watches.confirmIfSource(possible, event, zxid);
       if (isConfirmed && this.#watches.certain.consume(event) !== undefined) return;
@@ -143,6 +148,7 @@ export class Connection {
   /** A server that sends zxids reports missed changes without one when watches are set again. */
   #matchMissedChange(event: WatchStep): void {
     const { index, type, path } = event;
+    // The event may belong to a setWatches that is still queued. Requests are executed until one explains it.
     for (;;) {
       if (this.#server.consumeMissedChange(event)) return;
       this.#server.finishSetWatches(index);
@@ -216,6 +222,7 @@ export class Connection {
     }
 
     if (sources.length === 0) return this.#context.violations.noWatch(event);
+    // The event may be the one that these watches owe for a known change, so it must not be demanded again.
     for (const source of sources) {
       if (source.isOneShot) this.#watches.end(source);
       else if (source.expects(event.type, event.path) !== undefined) this.#watches.skip(source);

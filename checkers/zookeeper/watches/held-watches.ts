@@ -47,6 +47,7 @@ export class HeldWatches {
   /** Undefined until there is one. */
   #possible: WatchTable | undefined;
   readonly #options: HeldWatchesOptions;
+  /** True once a persistent or recursive watch was set. Until then, all watches have the same mode. */
   #hasPersistent = false;
 
   constructor(options: HeldWatchesOptions) {
@@ -100,6 +101,8 @@ export class HeldWatches {
   #replace(oldKind: WatchKind, newKind: WatchKind, path: string, certainty: Certainty): void {
     const watch = this.certain.get(oldKind, path);
     if (watch === undefined) return;
+    // If the new watch may not have been set, the old one may have stayed. If both are of one kind, such a
+    // watch exists either way, so it stays certain.
     if (certainty === "certain") this.certain.end(watch);
     else if (oldKind !== newKind) this.demote(watch);
   }
@@ -175,6 +178,7 @@ export class HeldWatches {
     // An earlier change of the same transaction would have used up a one-shot watch.
     if (possible.isOneShot && first !== triggeringChanges[0]) return false;
 
+    // The supposition fits, so the certain watches replace the possible ones.
     for (const watch of siblingWatches) this.end(watch);
     for (const watch of watches) this.certain.setLate(watch, zxid);
     return true;

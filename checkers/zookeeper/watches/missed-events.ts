@@ -53,6 +53,8 @@ export class ServerWatches extends WatchTable {
 
   /** The zxid of the next transaction that triggers a watch; Infinity if none is known. */
   get nextDue(): Zxid {
+    // `popUntil(limit)` removes one watch, if that is due by the limit. Here it drops ended ones from the
+    // top.
     while (this.#watchesByDue.peek?.isOver === true) this.#watchesByDue.popUntil(Infinity);
     return this.#watchesByDue.peek?.dueZxid ?? Infinity;
   }
@@ -71,6 +73,7 @@ export class ServerWatches extends WatchTable {
 
   /** Applies all transactions up to a zxid. The events of earlier ones must have been delivered. */
   advanceTo(zxid: Zxid, seenAt: number): void {
+    // Something newer has arrived, so the undelivered events of the last transaction are overdue.
     if (this.#firedAt < zxid) this.#reportMissed(seenAt);
     for (;;) {
       const watch = this.#watchesByDue.popUntil(zxid);
@@ -100,11 +103,13 @@ export class ServerWatches extends WatchTable {
   /** A reply with that zxid is delivered. All events up to it must have been delivered. */
   advanceToReply(zxid: Zxid, seenAt: number): void {
     this.advanceTo(zxid, seenAt);
+    // Unlike an event, a reply must also follow the events of its own zxid, which `advanceTo` has left open.
     if (this.#firedAt <= zxid) this.#reportMissed(seenAt);
   }
 
   /** Sets a watch that the last applied transaction, at `zxid`, still triggers. */
   setLate(watch: Registration, zxid: Zxid): void {
+    // This bypasses the heap. `#fire` puts the watch there if it has further changes to report.
     super.set(watch);
     this.#fire(watch, zxid);
     this.#sortUndelivered();

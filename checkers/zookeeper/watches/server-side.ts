@@ -69,6 +69,7 @@ export class ServerSide {
 
     this.#pending = [];
     this.#setWatches = undefined;
+    // The new server may lag behind the old one, so earlier messages no longer bound the zxids of later ones.
     this.delivered = new DeliveredMessages();
   }
 
@@ -116,14 +117,15 @@ export class ServerSide {
     if (setWatches !== undefined && setWatches.step.invokedAt <= step.invokedAt)
       this.finishSetWatches(seenAt);
 
-    // If the request was executed earlier, an event may since have used up its possible watch. But that event
-    // may have come from an older watch, so this one is registered again.
+    // A request without a zxid may have been executed here long before its response, and an event may since
+    // have ended its possible watch. That event may really have come from an older watch, so this one may
+    // still exist. It is therefore registered again.
     if (step.setsWatches && !hasReplyZxid(step)) this.#executeAtUnknownZxid(step);
   }
 
   /**
-   * Executes the next request, and answers it unless it sets watches again. All events before its zxid must
-   * have been sent.
+   * Executes the next request. All events up to its zxid must have been sent. A setWatches only begins here:
+   * it stays open for the events of its missed changes, until `finishSetWatches`.
    */
   executeNext(seenAt: number): void {
     this.finishSetWatches(seenAt);
@@ -162,6 +164,7 @@ export class ServerSide {
 
     for (const { kind, path, list } of singleWatchesOf(setWatches.step)) {
       const fate = list === undefined ? "set" : setWatches.fateOf(list, path);
+      // The server has reported a missed change for this watch instead of setting it.
       if (fate === "fired") continue;
       const certainty =
         fate === "unknown" ? "possible" : certaintyAfter(setWatches.doubtfulPaths, kind, path);

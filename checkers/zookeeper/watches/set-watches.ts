@@ -51,7 +51,8 @@ export class AnsweredSetWatches {
       if (!isPredictable(path)) continue;
       this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
     }
-    // Elsewhere each watch may report something, and has to if a known change is visible.
+    // For the other paths, any watch may report a change. It must do so only if a change is certain, and no
+    // ACL can hide it. An exists watch never must, because its znode may be gone again.
     for (const list of ["data", "exists", "children"] as const) {
       for (const path of pathsOf(step, list)) {
         if (isPredictable(path)) continue;
@@ -74,6 +75,8 @@ export class AnsweredSetWatches {
     const candidates = this.#reportsFor(path).filter(
       (change) => !change.isDelivered && mayReportAs(change, type),
     );
+    // A required report is matched first. If an optional one took the event, the required one would seem
+    // missed.
     const match = candidates.find(({ isRequired }) => isRequired) ?? candidates[0];
     if (match === undefined) return false;
     match.isDelivered = true;
@@ -99,6 +102,7 @@ export class AnsweredSetWatches {
     const missedReport = this.#reportsFor(path).find((change) => change.list === list);
     if (missedReport === undefined) return "set";
 
+    // A required report that never came is a finding already. Its watch counts as used up all the same.
     const hasFired = missedReport.isDelivered || missedReport.isRequired;
     if (hasFired) return this.#isOneOfSeveral(missedReport) ? "unknown" : "fired";
     // Its report was optional, but an event that was matched with another watch may have been that report.

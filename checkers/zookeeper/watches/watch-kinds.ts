@@ -3,9 +3,16 @@ import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { Step } from "../history/steps.ts";
 
 /**
- * The kind of a watch: the WatchManager that holds it, and its mode. Both managers hold a persistent watch.
- * On servers on which modes replace each other (before 3.9), both also hold a recursive one. Then the child
- * watch reports only deletions, and only if its mode among the data watches was replaced.
+ * The kind of a watch: the WatchManager that holds it, and its mode. A server has one manager for data and
+ * one for children:
+ *
+ *     mode         data manager   child manager
+ *     one-shot     data           children
+ *     persistent   persistent     persistent-children
+ *     recursive    recursive      recursive-children (only before 3.9)
+ *
+ * One addWatch sets both kinds of its row. "recursive-children" reports only deletions. It matters only after
+ * another mode has replaced "recursive" in the data manager, which can happen before 3.9.
  */
 export type WatchKind = "data" | "persistent" | "recursive" | ChildKind;
 type ChildKind = "children" | "persistent-children" | "recursive-children";
@@ -121,7 +128,9 @@ export function pathsOf(step: Step, list: WatchList): readonly string[] {
   return step.request[list] as readonly string[];
 }
 
-/** True if the response confirms that the watches are set. */
+/**
+ * True if the response confirms that the watches are set. An exists sets its watch even with NoNode.
+ */
 export function confirmsWatches(step: Step): boolean {
   return step.outcome === "ok" || (step.op === "exists" && step.error === "NoNode");
 }
@@ -130,6 +139,7 @@ export function confirmsWatches(step: Step): boolean {
 export function removedKinds(step: Step, modesCoexist: boolean): readonly WatchKind[] {
   const kind = step.request["kind"] as WatcherKind;
   if (kind === "any") return [...dataKinds, ...childKinds];
+  // Since 3.9, these two remove only the one-shot watch. An older server removes any mode from that manager.
   if (kind === "data") return modesCoexist ? byData : dataKinds;
   return modesCoexist ? byChildren : childKinds;
 }

@@ -73,6 +73,7 @@ export class WatchTable {
     this.#watches.set(kind, path, registration);
   }
 
+  /** Marks a watch as over, and removes it if this table has it. A newer one in its place stays. */
   end(registration: Registration | undefined): void {
     if (registration === undefined) return;
     registration.isOver = true;
@@ -89,6 +90,7 @@ export class WatchTable {
     const registrations: Registration[] = [];
     for (const kind of allKinds) {
       if (!this.#watches.has(kind)) continue;
+      // A recursive watch may be on any ancestor of the changed path.
       for (const watchedPath of kinds[kind].isRecursive ? pathsUpwards(path) : [path]) {
         const registration = this.#watches.get(kind, watchedPath);
         if (registration !== undefined && reports(kind, watchedPath, type, path))

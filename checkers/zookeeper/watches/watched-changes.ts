@@ -70,9 +70,9 @@ export class WatchedChanges {
   /**
    * Every change with a known zxid that such a watch reports, in order.
    *
-   * Changes with an unknown zxid are left out. If a watch was not triggered yet, it has to report the next
-   * known change, unless it has already done so. Deletions at the end of a session are also left out if
-   * unanswered writes may have deleted the nodes before.
+   * Changes with an unknown zxid are left out. That is safe: such a change can only fire a watch sooner, and
+   * a watch that is still there must report the next known change. Deletions at the end of a session are also
+   * left out if unanswered writes may have deleted the nodes before.
    */
   reportable(kind: WatchKind, path: string): readonly ZnodeChange[] {
     const cached = this.#reportable.get(kind, path);
@@ -139,7 +139,8 @@ export class WatchedChanges {
     forEachChange(step, (changedPath, changeType) => {
       if (changedPath === path && changeType === change) times++;
     });
-    // After a contradiction, the replay may lack changes that were acknowledged.
+    // After a contradiction, the replay may lack an acknowledged change. No watch then expects its event, so
+    // the count is given as unknown.
     return times > 0 && this.#timesReplayed(change, path, zxid) === 0 ? undefined : times;
   }
 
@@ -150,7 +151,10 @@ export class WatchedChanges {
     return ofTransaction.filter((change) => change.type === type).length;
   }
 
-  /** False if the history shows the creation of the znode, or of an ancestor if the znode never changed. */
+  /**
+   * True if the znode may be older than the history. It is not if its first change is its creation. A znode
+   * without changes is not if the history has created one of its ancestors.
+   */
   #mayBeOlder(path: string): boolean {
     if (path.startsWith("/zookeeper")) return true;
     const firstChange = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;

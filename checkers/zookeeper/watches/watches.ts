@@ -100,6 +100,7 @@ class WatchCheck {
       onWatchEvent: (watch) => this.#onWatchEvent(watch),
       connectionChanged: (session) => {
         this.#connectedSessions.add(session);
+        // Watches end with their connection. `#connectionFor` makes an empty one at the session's next step.
         this.#connections.delete(session);
       },
     });
@@ -153,6 +154,7 @@ class WatchCheck {
 /** The reason why it is not certain which connection has which watches; undefined if it is. */
 function findDoubt({ watching, open }: ZookeeperHistory): Doubt | undefined {
   const isUnknown = ({ session }: Step): boolean => isUnknownSession(session);
+  // An unanswered request matters too: it may have ended the connection of any session, and so its watches.
   const unknown = watching.find(isUnknown) ?? open.find(isUnknown);
   return unknown && { withoutSession: referTo(unknown) };
 }
