@@ -139,6 +139,7 @@ export class CaptureReader {
     if (!this.#claimBytes(segment)) return flow.skip(segment, "repeated");
 
     if (segment.payload === undefined) this.#counts.shortened++;
+    // The timestamps of packets can go backwards, but those of a history must not.
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
     flow.addSegment(segment);
   }
@@ -170,6 +171,7 @@ export class CaptureReader {
       if (capture !== file && isInRange(sequence, range)) return false;
     }
 
+    // Sequence numbers wrap around at 32 bits, so "later" needs `signedDistance`.
     const ownRange = ranges.get(file);
     if (ownRange === undefined) ranges.set(file, { from: sequence, to: sequence });
     else if (signedDistance(ownRange.to, sequence) > 0)
@@ -180,6 +182,7 @@ export class CaptureReader {
   /** A handshake that differs from the known one begins a new connection between the same ports. */
   #findOrOpenFlow(segment: Segment): Flow {
     const { from, to } = segment;
+    // Both directions of a connection get the same key.
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
     const old = this.#flows.get(key);
     const opening = synSequenceOf(segment);

@@ -173,17 +173,20 @@ export class ConnectionDecoder {
       });
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      // If the very first frame fails, the search may only have mistaken other bytes for a header.
       this.hasMalformed ||= stream.framesInARow > 0;
       this.end(missingPackets);
     }
   }
 
   #decodeRequest(frame: Buffer): void {
+    // A handshake has its protocol version, 0, where any other request has its xid.
     const isHandshake = this.#mayBeHandshake && new JuteReader(frame).i32("protocolVersion") === 0;
     this.#mayBeHandshake = false;
     if (isHandshake) {
       this.#handshake = readConnectRequest(new JuteReader(frame));
       this.hasHandshake = true;
+      // The server sends nothing before the handshake, so its next byte begins a frame.
       return this.#replies.align();
     }
     if (frame.length >= requestHeader.bytes && frame.readInt32BE(requestHeader.type) === saslOpCode) {
@@ -323,6 +326,7 @@ export class ConnectionDecoder {
     this.#record(
       znodeCompletion(process, request, outcome, { session: this.#session, server: this.#server }),
     );
+    // An unanswered operation may still take effect, so its process ends, and its number is never reused.
     if (outcome.outcome === "answered") this.#recording.releaseProcess(process);
   }
 }

@@ -70,7 +70,8 @@ export class Flow {
     if (segment.payload === undefined) this.skip(segment, "shortened or damaged");
     else this.#streamedBytes += segment.length;
     source.stream.addSegment(segment);
-    // After a client's FIN, the server may still answer.
+    // After a client's FIN, the server may still answer, so the flow stays open. An end counts as the client
+    // if its decoder has understood something.
     const isFromClient = (source.decoder?.decodedBytes ?? 0) > 0;
     if (segment.isEnd && !isFromClient) this.#close("the connection was closed");
   }
@@ -136,6 +137,8 @@ export class Flow {
     if (source.head.length < headBytes)
       source.head += bytes.toString("latin1", 0, headBytes - source.head.length);
 
+    // The bytes are first tried as replies. Once that has worked, the sender is the server, and the decoder
+    // that took it for the client is dropped.
     destination.decoder?.fromServer(bytes);
     const isSenderServer = destination.decoder?.hasReplies === true;
     if (isSenderServer) {

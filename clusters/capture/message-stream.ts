@@ -51,7 +51,10 @@ export function beginsHandshake(head: Buffer): boolean {
   return protocolVersion === 0 && (afterPassword === 0 || afterPassword === 1);
 }
 
-/** True if the bytes begin like a request. A type without a path, a fixed xid or a fixed length is missed. */
+/**
+ * True if the bytes begin like a request. It is recognized by its path, its special xid, or its fixed length.
+ * A request with none of these is missed, and the search continues with the next one.
+ */
 export function beginsRequest(head: Buffer): boolean {
   const length = intAt(head, offsets.length);
   const xid = intAt(head, offsets.xid);
@@ -126,7 +129,7 @@ export class MessageStream {
     if (rest === undefined) return;
     this.align();
     this.#frames!.push(rest);
-    // `onFrame` may reset the stream.
+    // `onFrame` may call `reset`, which clears `#frames`. So the field is read again for each frame.
     for (let frame = this.#frames?.next(); frame !== undefined; frame = this.#frames?.next()) {
       onFrame(frame);
       this.framesInARow++;
@@ -144,6 +147,7 @@ export class MessageStream {
       if (this.#begins(candidate, isFirst)) return bytes.subarray(start);
     }
 
+    // Nothing was found. The tail is copied, so that it does not keep the whole chunk in memory.
     this.#hasSkipped ||= bytes.length > headBytes;
     this.#tail = Buffer.from(bytes.subarray(-headBytes));
     return undefined;

@@ -88,6 +88,7 @@ export class PacketReader {
   }
 
   #readRecord(bytes: Buffer): ReadResult {
+    // No record of either format is shorter, and these bytes include the field with its length.
     if (bytes.length < blockBytesMin) return "incomplete";
     if (this.#format === "pcap") return this.#readPcapRecord(bytes);
     if (this.#format === "pcapng") return this.#readBlock(bytes);
@@ -131,7 +132,8 @@ export class PacketReader {
 
   #readBlock(bytes: Buffer): ReadResult {
     this.#format = "pcapng";
-    // Each section has its own byte order and its own interfaces.
+    // Each section has its own byte order and its own interfaces. Its magic number reads the same in both
+    // orders, so it can be tested first.
     if (bytes.readUInt32BE() === magic.section) {
       this.#isLittleEndian = bytes.readUInt32LE(blockHeader.bytes) === magic.byteOrder;
       this.#interfaces = [];

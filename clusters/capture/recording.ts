@@ -52,7 +52,10 @@ export class Recording {
     return this.options.processes?.first ?? 0;
   }
 
-  /** A process that has no operation in flight. */
+  /**
+   * A process that has no operation in flight. New ones are numbered first, first + step, and so on, so that
+   * recordings which share a history never use the same number.
+   */
   takeProcess(): number {
     const { first = 0, step = 1 } = this.options.processes ?? {};
     return this.#idleProcesses.pop() ?? first + step * this.#processCount++;
@@ -76,6 +79,8 @@ export class Recording {
 
   #disguiseText(field: string, text: string): string {
     const { disguise, isEmbedded } = this.options;
+    // A password is never recorded. The embedded ensemble's history gets a substitute, so that its ACLs can
+    // still be checked.
     if (field === "auth") return isEmbedded ? disguisedAuth(text, this.disguiseId) : "";
     if (field === "data") return disguise?.(text) ?? text;
     return field === "path" || field === "prefix" ? this.#disguisePath(text) : text;

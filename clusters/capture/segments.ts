@@ -129,6 +129,7 @@ function parseIpv6(ip: Buffer): Segment | undefined {
   let headerType = ip.readUInt8(ipv6Field.nextHeader);
   let start = ipv6HeaderBytes;
   while (ipv6Extensions.has(headerType)) {
+    // An extension begins with the type of the next header, and then its own length.
     const [nextType, units] = ip.subarray(start);
     if (nextType === undefined || units === undefined) return undefined;
     headerType = nextType;
@@ -137,6 +138,7 @@ function parseIpv6(ip: Buffer): Segment | undefined {
   if (headerType !== tcp) return undefined;
 
   const payloadBytes = ip.readUInt16BE(ipv6Field.payloadLength);
+  // As in IPv4, a length of 0 means that the packet reaches to the end of the frame.
   const end = payloadBytes === 0 ? ip.length : ipv6HeaderBytes + payloadBytes;
   const addresses = ip.subarray(ipv6Field.addresses, ipv6HeaderBytes);
   return parseTcp({ bytes: ip.subarray(start, end), wireBytes: end - start, addresses });
@@ -175,6 +177,7 @@ function verifyChecksum(segment: Buffer, addresses: Buffer): Segment["checksum"]
   const pseudoHeaderSum = onesComplementSum(addresses, tcp + segment.length);
   const checksum = segment.readUInt16BE(tcpField.checksum);
   if (checksum === pseudoHeaderSum || checksum === 0) return "none";
+  // The checksum is the complement of the sum of everything else. So a sum that includes it has all bits set.
   return onesComplementSum(segment, pseudoHeaderSum) === 0xffff ? "right" : "wrong";
 }
 

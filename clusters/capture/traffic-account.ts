@@ -63,6 +63,8 @@ export class TrafficAccount {
   addConnection(ends: readonly string[], tally: ByteTally): void {
     const ports = ends.map(portOf);
     const known = ports.find((port) => this.#serverPorts.has(port));
+    // If neither port is known as a server's yet, the bytes are booked under both. `total` later counts only
+    // the ports that have turned out to be servers'.
     for (const port of known === undefined ? new Set(ports) : [known]) {
       if (!this.#byPort.has(port)) this.#byPort.set(port, new ByteTally());
       this.#byPort.get(port)!.add(tally);
@@ -77,6 +79,7 @@ export class TrafficAccount {
     const number = ++this.unansweredHandshakes;
     const key = `${refusal.server} ${refusal.lastZxidSeen}`;
     if (!this.#refusals.has(key)) this.#refusals.set(key, { ...refusal, number });
+    // A Map keeps the order of insertion, so this drops the oldest refusal.
     if (this.#refusals.size > refusalsMax) this.#refusals.delete(this.#refusals.keys().next().value!);
   }
 
@@ -84,6 +87,8 @@ export class TrafficAccount {
   get clientsAhead(): readonly (Refusal & { readonly serverZxid: Zxid })[] {
     return [...this.#refusals.values()].flatMap(({ number, ...refusal }) => {
       const last = this.#lastReplies.get(refusal.server);
+      // A server that is not serving refuses everybody. Only a reply after the refusal shows that it did
+      // serve.
       const servedLater = last !== undefined && last.refusalsBefore >= number;
       return servedLater && last.zxid < refusal.lastZxidSeen ? [{ ...refusal, serverZxid: last.zxid }] : [];
     });
