@@ -157,6 +157,7 @@ export class ConnectedCluster implements Cluster {
     this.#dialect = oldest === undefined ? await this.#tryDialects() : dialectOf(oldest);
   }
 
+  /** The client sees the run's folder as its root: paths are translated in requests, responses and events. */
   async connect(options: ConnectOptions): Promise<ConnectResult> {
     const { onEvent } = options;
     const result = await this.#dial({
@@ -224,7 +225,7 @@ export class ConnectedCluster implements Cluster {
   async #removeFolder(keeper: Keeper): Promise<void> {
     const client = await keeper.client();
     await remove(client, this.folder);
-    // Refused while other runs exist.
+    // The server refuses this while the folders of other runs exist, so the response is ignored.
     await client.request({ op: "delete", path: runsRoot, version: -1 });
     await keeper.close();
   }
@@ -274,6 +275,7 @@ export class ConnectedCluster implements Cluster {
 
   /** Undefined if the server does not answer four-letter words. */
   async #status(server: ServerName): Promise<ReturnType<typeof parseServerStatus> | undefined> {
+    // `askServer` speaks only plain TCP.
     if (this.#options.tls !== undefined) return undefined;
     const reply = await askServer("srvr", this.#endpoint(server));
     return reply.answered ? parseServerStatus(reply.text) : undefined;
