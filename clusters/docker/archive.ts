@@ -51,6 +51,7 @@ function charge(budget: UnpackingBudget, path: string, size: number): void {
   budget.entries -= 1;
   budget.bytes -= Math.max(0, size) + blockBytes * path.split("/").length;
   if (budget.entries < 0) throw new RangeError("it has too many entries");
+  // A damaged header can make the size NaN, which would pass every later comparison.
   if (budget.bytes < 0 || Number.isNaN(budget.bytes)) {
     throw new RangeError("it needs more than half of the free space, or 8 GiB");
   }
@@ -79,6 +80,7 @@ export async function extractFiles(
         await pipeline(entry, createWriteStream(join(folder, inside)));
       } else {
         if (type !== "directory") budget.skipped.push(name);
+        // The reader only continues with the next entry after this one has been drained.
         entry.resume();
       }
     }
@@ -123,6 +125,7 @@ export async function filesOf(
       next(new RangeError(`${name} has ${header.size} bytes, more than ${fileBytesMax}`));
       return;
     }
+    // An unwanted entry must be read too, or the archive would stall there.
     stream.on("data", (chunk: unknown) => {
       if (keep) chunks.push(chunk as Buffer);
     });

@@ -26,11 +26,13 @@ export async function withAllSettings(
   const drawn = configuration === undefined ? options.drawn : undefined;
   const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };
   const { inForce, overridden } = ensembleSettings(configuration, settings);
+  // A user's image may contain its key stores. Without one, they can only come from this machine.
   if (options.image === undefined) refuseMissingKeyStores(inForce);
 
   if (overridden.length > 0)
     options.progress?.(`zabcheck must override these settings: ${overridden.join("; ")}`);
   if (drawn !== undefined) {
+    // The values come from `settings`, so that one which the user has replaced is shown as it is in force.
     const assignments = Object.keys(drawn.settings).map((name) => `${name}=${settings?.[name]}`);
     options.progress?.(`drawn settings: ${[...assignments, ...drawn.jvmFlags].join(" ") || "none"}`);
   }

@@ -74,7 +74,7 @@ export function ensembleSettings(
   const defaults = zooCfg === undefined ? testDefaults : {};
   const kept = Object.fromEntries(Object.entries(requested).filter(([name]) => !ofOtherHosts.test(name)));
   return {
-    // Files are preallocated by only 64 KiB, so that a run's data can be kept.
+    // Later sources win. Files are preallocated by only 64 KiB, so that a run's data can be kept.
     inForce: { preAllocSize: 64, ...defaults, ...kept, ...forced },
     overridden: describeOverrides(requested, forced),
   };
@@ -120,6 +120,7 @@ export function parseSettings(text: string, where: string): Settings {
     // As in any Java properties file, "#" and "!" begin comments, and ":" can stand for "=".
     if (/^\s*([#!].*)?$/.test(line)) return [];
     const [, name, value] = /^\s*([\w.-]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
+    // A backslash at the end would continue the value on the next line, which this reader does not support.
     if (name === undefined || value!.endsWith("\\"))
       throw new InputError(`${where}:${index + 1}: expected name=value on one line`, "is this a zoo.cfg?");
     return [[name, value!] as const];
@@ -191,6 +192,7 @@ export function dynamicConfigurationOf(
   settings: Settings,
   peerType: PeerType = "participant",
 ): Record<string, string> {
+  // The client port is left out here, because each line of the members file has it.
   const { clientPort: _, ...fixed } = settings;
   const lines = textOf({
     ...fixed,
@@ -221,5 +223,6 @@ const jvmFlags: readonly string[] = [
  */
 export function jvmFlagsWith(given: readonly string[]): readonly string[] {
   const isCollector = (flag: string): boolean => /^-XX:\+Use\w+GC$/.test(flag);
-  return [...jvmFlags.filter((flag) => !isCollector(flag) || !given.some(isCollector)), ...given];
+  const ownFlags = given.some(isCollector) ? jvmFlags.filter((flag) => !isCollector(flag)) : jvmFlags;
+  return [...ownFlags, ...given];
 }

@@ -142,6 +142,7 @@ export class DockerCluster implements Cluster {
       engine,
       await withAllSettings(engine, options, images.servers[0]!),
       images,
+      // These are the user's rules alone. `withAllSettings` adds those of breakpoints to its own copy.
       options.bytemanRules,
     );
   }
@@ -174,6 +175,7 @@ export class DockerCluster implements Cluster {
   get version(): string {
     const { system } = this.#options;
     if (system !== undefined) return `${system.name} ${system.version}`;
+    // An upgraded server has run several images. Before the start, there is only the planned one.
     const images = this.servers.map((_, i) => this.#members[i]?.images ?? [this.#images.servers[i]!]);
     return ensembleVersion(images.map((each) => each.map((image) => this.#releases.get(image) ?? image)));
   }
@@ -219,6 +221,7 @@ export class DockerCluster implements Cluster {
     const environment = await (this.#probeEnvironment ??= this.#createProbeEnvironment());
     const whyUnsupported = entry.whyUnsupported?.(environment);
     if (whyUnsupported !== undefined) return { supported: false, reason: whyUnsupported };
+    // The key is the function itself, so faults that share a probe also share its result.
     if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(environment));
     const reason = await this.#probes.get(entry.probe);
     if (reason !== undefined) return { supported: false, reason, isMachineLimit: true };
@@ -289,8 +292,8 @@ export class DockerCluster implements Cluster {
       this.#progress(`servers started after ${seconds()} s`);
       const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
       await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, { isStarting: true });
-      // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a
-      // minute.
+      // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310), so an early power cut would lose it. The
+      // operating system would write it only after half a minute, so the disks are flushed now.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
       for (const release of new Set(this.#releases.values())) {
@@ -348,6 +351,7 @@ export class DockerCluster implements Cluster {
     }
 
     const name = `zabcheck-${this.run}`;
+    // Set before the network exists, so that `stop` removes it even if a later part of this step fails.
     this.#network = name;
     const names = [...this.servers, ...this.spares];
     const network = await this.#createNetworkAndDisks(name, labels, names);
@@ -452,6 +456,7 @@ export class DockerCluster implements Cluster {
     try {
       await this.#awaitQuorum(timeoutMs, { isStarting: false });
     } catch (error) {
+      // If the machine or a leftover of a fault has hindered the servers, that is the better error to report.
       throw (await hindranceIn(this.servers, this.#faultView)) ?? error;
     }
   }

@@ -144,14 +144,16 @@ export class DockerServer {
   async #watchDisk(): Promise<void> {
     if (this.diskWatch === undefined || this.#tracers.size > 0) return;
     await this.diskWatch.begin().catch(async (error: unknown) => {
+      // A server that has already exited cannot be traced, and that is no error of the watch.
       if ((await this.state()).running) throw error;
     });
   }
 
   /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
-    // A thread with such a call dies only when its trace ends. Without the pause, it could make the call
-    // before the signal comes.
+    // A thread whose system call is being delayed dies only when its trace ends, so the kill and the end of
+    // the traces run together. The server is frozen first, or the released thread could make its call before
+    // the signal arrives.
     if (this.#tracers.size > 0) await this.pauseServer();
     await Promise.all([
       this.#changeState("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
@@ -186,7 +188,9 @@ export class DockerServer {
       this.#formerContainers.push(former);
       this.images.push(image);
       this.#server = await this.#engine.createContainer(serverOptions(this.plan, image));
-      // The volume outlives the container. Key stores and Byteman's agent do not.
+      // The files in /data are on a volume, which outlives the container. Others, such as key stores, must be
+      // written again. The old container's zoo.cfg comes last and wins, because a reconfig may have changed
+      // it.
       const given = Object.entries(this.#initialFiles).filter(([path]) => !path.startsWith("data/"));
       await this.files.write({ ...Object.fromEntries(given), ...(await files) });
     } catch (error) {
@@ -282,6 +286,7 @@ export class DockerServer {
 
   /** See `Tracers.start`. */
   async trace(name: string, words: readonly string[]): Promise<void> {
+    // The reservation comes first, so that `#watchDisk` does not begin again while this call waits.
     this.#tracers.reserve(name);
     await this.diskWatch?.end();
     await this.#tracers.start(name, words);
@@ -318,8 +323,10 @@ export class DockerServer {
    * ensemble lists only the others, and therefore exits as soon as it starts.
    */
   async namesItself(): Promise<boolean> {
+    // Without that file, the ensemble's members never change.
     if (!(membersFile in this.#initialFiles)) return true;
     const files = await this.files.read("/conf", isConfiguration);
+    // After a reconfig, zoo.cfg may name another file with the members than the initial one.
     const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
     const members = files[path] ?? (await this.files.read(`/${path}`, (name) => name === path))[path];
     return new RegExp(`^server\\.${this.plan.id}=`, "m").test(String(members));

@@ -31,6 +31,7 @@ const contextSchema = z.object({
 export function findEngine(environment: NodeJS.ProcessEnv = process.env): EngineAddress {
   const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CONFIG, DOCKER_CERT_PATH, DOCKER_TLS_VERIFY, DOCKER_TLS } =
     environment;
+  // `||` is intended here and below: an empty variable counts as unset.
   const folder = DOCKER_CONFIG || join(environment["HOME"] ?? environment["USERPROFILE"] ?? "/", ".docker");
   if (DOCKER_HOST) {
     const tls = { folder: DOCKER_CERT_PATH || folder, verifies: Boolean(DOCKER_TLS_VERIFY) };
@@ -72,6 +73,7 @@ function readContext(name: string, contexts: string): EngineAddress {
     source,
   ).Endpoints.docker;
   const tls = { folder: join(contexts, "tls", id, "docker"), verifies: !SkipTLSVerify };
+  // A context has no switch for TLS. It uses TLS if it has certificates, or says not to verify them.
   return { url: Host, source, tls: SkipTLSVerify || existsSync(tls.folder) ? tls : undefined };
 }
 
@@ -96,6 +98,7 @@ export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & {
   const agent = new Agent({ keepAlive: false });
   if (socketPath !== undefined) return { socketPath, agent };
   const { protocol, hostname: host, port } = new URL(url.includes("://") ? url : `tcp://${url}`);
+  // The agent makes the connection itself, so the host and the port are only placeholders.
   if (protocol === "ssh:") return { protocol: "http", host, port: 80, agent: sshAgent(url) };
   if (tls === undefined) return { protocol: "http", host, port: port || 2375, agent };
   const [ca, cert, key] = ["ca.pem", "cert.pem", "key.pem"]

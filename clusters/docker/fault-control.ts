@@ -23,6 +23,10 @@ interface Active {
 /**
  * The faults of one ensemble. Each fault and its undo steps are written to the journal before anything is
  * done. Faults are applied and undone one at a time, and each is undone once.
+ *
+ * A fault has two parts, and either may be empty. Its *mechanisms* keep a state, such as a packet filter:
+ * `#reconcile` makes that state fit all faults in force. Its *steps*, `inject` and `revert`, are longer
+ * procedures, such as a reconfig. They run outside `inTurn`, so that they can call it themselves.
  */
 export class FaultControl {
   readonly #journal: UndoJournal;
@@ -31,6 +35,7 @@ export class FaultControl {
   readonly #inForce = new Set<Active>();
   /** Includes faults that are being undone. */
   readonly #unfinished = new Set<Active>();
+  /** The end of the queue of `inTurn`. It never rejects, so one failure does not block later work. */
   #last: Promise<unknown> = Promise.resolve();
   #stopped = false;
 
@@ -86,9 +91,10 @@ export class FaultControl {
         "heal the faults first",
       );
     }
-    const active: Active = { fault, number: this.#journal.intend(fault, this.#undoOf(fault)) };
+    const active: Active = { fault, number: this.#journal.intend(fault, this.#undoStepsOf(fault)) };
     this.#inForce.add(active);
     this.#unfinished.add(active);
+    // The error is stored and not thrown, because `apply` needs `active` to undo what was partly done.
     await this.#reconcile(fault).catch((error: unknown) => {
       active.failure = error;
     });
@@ -111,6 +117,7 @@ export class FaultControl {
     this.#unfinished.clear();
   }
 
+  /** Like `#undo`, but concurrent and repeated calls share one attempt. */
   async #end(active: Active): Promise<void> {
     active.ending ??= this.#undo(active);
     try {
@@ -125,6 +132,7 @@ export class FaultControl {
   async #undo(active: Active): Promise<void> {
     if (this.#stopped) return;
     await this.inTurn(async () => {
+      // An earlier attempt may have got past this part, and failed in `revert`.
       if (!this.#inForce.delete(active)) return;
       try {
         await this.#reconcile(active.fault);
@@ -154,8 +162,11 @@ export class FaultControl {
     });
   }
 
-  /** A fault with several steps may leave a server dead between two of them. */
-  #undoOf(fault: Fault): readonly UndoStep[] {
+  /**
+   * The undo steps for the journal. A fault without mechanisms may leave a server dead between two of its
+   * steps, so it gets those of `lifecycle`, which start the server.
+   */
+  #undoStepsOf(fault: Fault): readonly UndoStep[] {
     const { mechanisms } = faultEntries[fault.kind];
     const undone = mechanisms.length === 0 ? [lifecycle] : mechanisms;
     return serversOf(fault).flatMap((server) =>

@@ -33,8 +33,8 @@ export interface DockerClusterOptions {
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
   /**
-   * Settings and options that apply only if neither `configuration` nor `image` has a zoo.cfg. The given ones
-   * come first.
+   * Settings and JVM options that were drawn at random. They apply only if neither `configuration` nor
+   * `image` has a zoo.cfg. `settings` and `jvmFlags` win over them.
    */
   readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
   /** The text of Byteman rules that change what the servers do. */
@@ -72,6 +72,9 @@ export function validate(options: DockerClusterOptions): void {
       "use either --release 3.9.5 or --image IMAGE",
     );
   }
+
+  // "object" means a list here. Releases are assigned in turn, so their list may be shorter than that of
+  // images.
   if (typeof image === "object" && image.length !== all) {
     throw new InputError(
       `${image.length} images for ${all} servers`,

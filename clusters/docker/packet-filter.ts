@@ -43,6 +43,7 @@ export function filterOf(
       }
     }
   }
+  // The lists are sorted, so that equal filters give equal tables, and an unchanged one is not set again.
   return {
     dropFrom: [...dropFrom].toSorted(),
     resetFrom: [...resetFrom].toSorted(),
@@ -117,6 +118,7 @@ export const filterPrograms: readonly string[] = [
  * or kernel support is missing.
  */
 export async function findPacketFilter(shell: Shell): Promise<string | undefined> {
+  // The trial sets a real rule and removes it again. Its address is reserved for documentation (RFC 5737).
   const attempt = tableOf({ ...openFilter, dropFrom: ["192.0.2.255"] });
   for (const program of filterPrograms) {
     const { code } = await shell.run(program, attempt);

@@ -126,11 +126,13 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   const peers = peersKnownTo(id, request);
   const { type } = peers.find((peer) => peer.id === id)!;
 
+  // A spare exists only for reconfig, which needs the members in a file of their own.
   const files = preparations.has("spare")
     ? dynamicConfigurationOf(peers, settings, type)
     : { "conf/zoo.cfg": configurationOf(peers, settings, type) };
   if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
   if (options.bytemanRules !== undefined)
+    // With failpoints, `bytemanRules` is at least "", so the server's own rules are always written.
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
 }

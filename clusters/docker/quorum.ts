@@ -64,6 +64,7 @@ export async function awaitQuorum(
     const statuses = await statusesOf(view);
     if (view.needsLeader) refuseStandalone(view, statuses);
     if (isQuorum(statuses, new Set(view.voters()), view.faulty())) return statuses;
+    // Inspecting the containers costs calls of the Engine, so it is not done in every round.
     if ((round + 1) % pollsPerLivenessCheck === 0) await assertAlive(view, isFirstStart);
     if (performance.now() > deadline) throw await noQuorum(view, timeoutMs, statuses, isFirstStart);
     await sleep(pollMs);
@@ -81,6 +82,7 @@ function isQuorum(
 ): boolean {
   const roles = [...statuses].map(([server, status]) => ({ server, role: status?.role ?? "none" }));
   const leaders = roles.filter(({ role }) => role === "leader");
+  // The leader counts among the serving voters. Observers do not.
   const serving = roles.filter(({ server, role }) => role !== "none" && voters.has(server));
   const isLed = leaders.length === 1 || serving.every(({ role }) => role === "standalone");
   const hasMajority = 2 * serving.length > voters.size;
@@ -140,6 +142,7 @@ async function noQuorum(
   const roles = [...statuses].map(([server, status]) => `${server} ${status?.role ?? "silent"}`).join(", ");
   const allSilent = [...statuses.values()].every((status) => status === undefined);
   const members = view.members();
+  // The error quotes one log: that of the first server which does not serve.
   const member = members.find(({ name }) => (statuses.get(name)?.role ?? "none") === "none") ?? members[0]!;
   const reason = await quoteLog(member, isFirstStart);
   const hint = isFirstStart

@@ -28,6 +28,7 @@ const namelessMsMax = 60_000;
 export function scratchRoot(): string {
   const root = join(tmpdir(), `zabcheck-${process.getuid?.() ?? "user"}`);
   mkdirSync(root, { recursive: true, mode: 0o700 });
+  // Anybody could have created this path first. `lstatSync` does not follow links, so a link is refused, too.
   const found = lstatSync(root);
   if (!found.isDirectory() || (process.getuid !== undefined && found.uid !== process.getuid())) {
     throw new OperationError(
@@ -53,6 +54,7 @@ export function removeScratch(folder: string): void {
   const inside = readdirSync(folder, { withFileTypes: true });
   for (const entry of inside) {
     const path = join(folder, entry.name);
+    // Another device means that something is mounted here. The whole folder then stays.
     if (entry.isDirectory() && lstatSync(path).dev !== device) return;
   }
   rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
@@ -102,8 +104,8 @@ export async function whileLocked<T>(
 ): Promise<T> {
   const lock = join(scratchRoot(), `lock-${name.replaceAll(/[^\w.-]/g, "_")}`);
   const deadline = Date.now() + waitMsMax;
-  for (let waits = false; !takeLock(lock); waits = true) {
-    if (!waits) onWait();
+  for (let hasWaited = false; !takeLock(lock); hasWaited = true) {
+    if (!hasWaited) onWait();
     if (Date.now() > deadline) {
       throw new OperationError(
         "locked",
@@ -142,5 +144,6 @@ function takeLock(lock: string): boolean {
       // Another process did.
     }
   }
+  // Even after a dead holder's lock was moved away, the caller has to try again.
   return false;
 }

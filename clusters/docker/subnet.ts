@@ -6,6 +6,7 @@ import { type Engine, engineFailure, reasonOf } from "./engine.ts";
 
 /** A range of IPv4 addresses: its first address as a number, and the number of fixed leading bits. */
 export interface Subnet {
+  /** A signed 32-bit integer, as bitwise operators produce it. So it is negative from 128.0.0.0 on. */
   readonly firstAddress: number;
   readonly prefixBits: number;
 }
@@ -29,12 +30,14 @@ export function showSubnet(subnet: Subnet): string {
   return `${addressIn(subnet, 0)}/${subnet.prefixBits}`;
 }
 
+/** Two subnets overlap only if one contains the other, so it is enough to compare the shorter prefix. */
 export function overlap(a: Subnet, b: Subnet): boolean {
   const mask = maskOf(Math.min(a.prefixBits, b.prefixBits));
   return ((a.firstAddress ^ b.firstAddress) & mask) === 0;
 }
 
 function maskOf(prefixBits: number): number {
+  // JavaScript takes a shift count modulo 32, so a shift by 32 would leave all bits set.
   return prefixBits === 0 ? 0 : -1 << (32 - prefixBits);
 }
 
@@ -97,6 +100,7 @@ export function parseRoutes(table: string): readonly Subnet[] {
       const mask = parseAddress(fields[column.mask]!);
       return {
         firstAddress: parseAddress(fields[column.destination]!) & mask,
+        // The number of leading ones in the mask.
         prefixBits: Math.clz32(~mask),
       };
     });
@@ -130,8 +134,9 @@ export async function createNetwork(
       return { id: await create(engine, options, subnet), subnet };
     } catch (error) {
       attempts += 1;
-      // Another process took it in the meantime.
-      if (!/overlap|already in use|address space/i.test(reasonOf(error)) || attempts === attemptsMax) {
+      // If another process has taken this subnet in the meantime, the next one is tried.
+      const isTaken = /overlap|already in use|address space/i.test(reasonOf(error));
+      if (!isTaken || attempts === attemptsMax) {
         throw engineFailure("make the run's network", error);
       }
     }

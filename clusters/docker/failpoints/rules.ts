@@ -101,6 +101,7 @@ function isSampled(site: FailpointSite, siteName: string): string {
   // Several calls in a row are picked, because a handshake uses the same site several times.
   const key = timerKey.ofSiteAndThread(siteName);
   const beginsWindow = atMostOnceIn(burstSampling.windowMs, key);
+  // With `true` as its second argument, `readCounter` also sets the counter to 0.
   const resetCounter = alwaysTrue(`readCounter(${key}, true)`);
   const isEarlyInWindow = `incrementCounter(${key}) < ${burstSampling.calls}`;
   return `((${beginsWindow} && ${resetCounter}) || ${isEarlyInWindow})`;
@@ -108,6 +109,7 @@ function isSampled(site: FailpointSite, siteName: string): string {
 
 /** A condition that is true the first time for each key, and then at most once in `ms`. */
 function atMostOnceIn(ms: number, key: string): string {
+  // `createTimer` returns false if the key already has a timer.
   const isNewTimer = `createTimer(${key})`;
   const hasExpired = `getElapsedTimeFromTimer(${key}) > ${ms}`;
   const restartTimer = alwaysTrue(`resetTimer(${key})`);

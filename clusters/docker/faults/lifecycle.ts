@@ -24,15 +24,16 @@ export const lifecycle: Mechanism = {
       if (member.isKilled) return;
       if (hits(member.name, inForce, "power-cut").length > 0) await cutPower(member, ensemble);
       await member.killServer();
+      // This does nothing unless the power was cut.
       await replaceDisk(member, ensemble);
       return;
     }
     // A server that exited by itself stays dead, because that is a finding and not a fault.
     if (member.isKilled) await start(member, ensemble);
     const state = await member.state();
-    const frozen = hits(member.name, inForce, "pause").length > 0;
-    if (!state.running || state.paused === frozen) return;
-    await (frozen ? member.pauseServer() : member.unpauseServer());
+    const shouldBePaused = hits(member.name, inForce, "pause").length > 0;
+    if (!state.running || state.paused === shouldBePaused) return;
+    await (shouldBePaused ? member.pauseServer() : member.unpauseServer());
   },
   async findLeftover(member) {
     if (member.isKilled) return "was stopped by a fault and could not be started again";
@@ -80,6 +81,7 @@ async function cutPower(member: DockerServer, { disks }: DockerEnsemble): Promis
 /** A server on a disk without power would see errors, and would be blamed for its reaction. */
 async function replaceDisk(member: DockerServer, { disks }: DockerEnsemble): Promise<void> {
   if (disks === undefined || !unpoweredServers.has(member)) return;
+  // The new disk has a file with this name. If the container does not see it, it still has the old disk.
   const mark = await disks.replace(member.name);
   if (!(await member.files.has(`/data/${mark}`))) {
     throw new OperationError(

@@ -25,6 +25,7 @@ export const logWrites: Mechanism = {
     if (before === undefined && words.length === 0) return;
     const { running, startedAt } = await member.state();
     const alive = running && !heldDead(member.name, inForce);
+    // A trace ends with its process. So after a restart, even the same arguments need a new trace.
     const isUnchanged = before?.startedAt === startedAt && before.words === words.join(" ");
     if (alive && isUnchanged) return;
     if (before !== undefined) {
@@ -67,6 +68,7 @@ function traceArguments(server: ServerName, inForce: readonly Fault[]): readonly
     if (fault.kind === "disk-error") fails.add(fault.operation);
     if (fault.kind === "slow-disk") delayMs += fault.delayMs;
   }
+  // strace takes the delay in microseconds.
   const delay = delayMs > 0 ? [`delay_enter=${Math.round(delayMs * 1000)}`] : [];
   const errorIf = (operation: DiskOperation): string[] => (fails.has(operation) ? ["error=EIO"] : []);
   const injections = [

@@ -39,6 +39,7 @@ export const reconfig: FaultEntry = {
   },
   async revert(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
+    // Servers join before others leave, as in `inject`, so the ensemble is never smaller than necessary.
     for (const server of fault.leaving) await join(server, ensemble);
     for (const server of fault.joining) {
       await removeFromEnsemble(server, ensemble);
@@ -82,7 +83,9 @@ async function change(
   let last = "no server answered";
   while (performance.now() < deadline) {
     const members = await membersNow(server, ensemble);
-    if (members?.has(id) === isJoining) return;
+    // Both requests go to other servers than this one. If none answers, `members` is undefined.
+    const isDone = members !== undefined && members.has(id) === isJoining;
+    if (isDone) return;
     const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
     const response = await ensemble.requestAsAdmin(request, [server], askMs);
     if (response !== undefined) last = response.error ?? "it was granted";

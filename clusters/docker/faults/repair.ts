@@ -68,6 +68,7 @@ const lastRestarts = new WeakMap<DockerEnsemble, Promise<unknown>>();
 async function withRestartLock<T>(ensemble: DockerEnsemble, work: () => Promise<T>): Promise<T> {
   const previous = lastRestarts.get(ensemble) ?? Promise.resolve();
   const result = previous.then(work);
+  // The next restart waits for this one, but must not inherit its failure.
   lastRestarts.set(
     ensemble,
     result.catch(() => undefined),
@@ -91,7 +92,7 @@ async function restartUntilServing(
 export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
     await withRestartLock(ensemble, async () => {
-      // Only waits for them: the server must restart in any case.
+      // The result is ignored: the server must restart even if the others never serve.
       await awaitOthersServing(server, ensemble);
       const whileDown = (member: DockerServer): Promise<void> => wipeIfRecordsLost(member, ensemble);
       await restartUntilServing(server, ensemble, { revive: true, whileDown });
@@ -121,7 +122,8 @@ export async function rollingRestarts(
         throw new OperationError("restart", problem, "the log of each server is in the run's folder");
       }
       isDone = await withRestartLock(ensemble, async () => {
-        // Another restart may have had its turn first.
+        // Another restart may have held the lock since the check above, and left a server down. Then the loop
+        // waits again, without the lock.
         if ((await silentServers(ensemble, 0)).length > 0) return false;
         await restartUntilServing(server, ensemble, whileDown === undefined ? {} : { whileDown });
         return true;
@@ -209,6 +211,7 @@ export async function repairIfStartRefused(server: ServerName, ensemble: DockerE
     return;
   }
   const refusal = knownRefusal(await member.log(logTailLines));
+  // A server that has exited for an unknown reason is not repaired, and stays dead.
   if (refusal === undefined) return;
   const isWipeSafe = await awaitOthersServing(server, ensemble);
   const emptied = isWipeSafe && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));

@@ -41,8 +41,10 @@ export async function makeServerImage(engine: Engine, options: ImageOptions): Pr
   const progress = options.progress ?? (() => {});
   const release = releaseWanted(options);
   const tag = options.tag ?? ownImageTag(release);
+  // The build moves the tag. The old image is looked up first, so that it can be removed afterwards.
   const before = await findImage(engine, tag);
   await ensureImage(engine, { tag, progress, reuse: options.reuse === true }, async (scratch) => {
+    // Both sources of jars put them into scratch/lib.
     await gatherJars(options.jars, release, scratch, progress);
     const base = options.base ?? (await stageImage(engine, "java", progress));
     await requireImage(engine, base, progress);
