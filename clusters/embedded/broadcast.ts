@@ -78,6 +78,7 @@ export class Broadcast {
   submit(request: LeaderRequest): void {
     if (this.#waiting.length >= waitingMax || this.#isOver) return;
     if (request.kind === "sync") {
+      // The sync waits for every earlier request, including those that have not reached the disk yet.
       const position = this.#server.zab.history.length + this.#logging.length + this.#waiting.length;
       this.#syncs.push({ position, request });
       return this.answerSyncs();
@@ -93,10 +94,10 @@ export class Broadcast {
 
     this.#logging = this.#waiting;
     this.#waiting = [];
-    if (this.#server.skipsSync) return this.#onSynced();
+    if (this.#server.skipsSync) return this.#onWriteDone();
     this.#server.fsync(() => {
       // If the term has ended meanwhile, `end` has decided what reached the disk.
-      if (!this.#isOver) this.#onSynced();
+      if (!this.#isOver) this.#onWriteDone();
     });
   }
 
@@ -107,6 +108,7 @@ export class Broadcast {
     for (const transaction of transactions) {
       const position = this.#epochBase + counterOf(transaction.zxid);
       acknowledge(zab, learner, position);
+      // Transactions commit strictly in order, so only the one right after `lastCommitted` can be next.
       if (position === zab.lastCommitted + 1 && this.#hasQuorum(position)) {
         zab.lastCommitted = position;
         committed.push(transaction);
@@ -213,7 +215,7 @@ export class Broadcast {
     }
   }
 
-  #onSynced(): void {
+  #onWriteDone(): void {
     const batch = this.#logging;
     this.#endWrite(batch.length);
     if (this.#server.variant === "commit-without-quorum") this.#commitUnproposed(batch);
@@ -226,6 +228,7 @@ export class Broadcast {
   }
 
   #propose(transactions: readonly HistoryEntry[]): void {
+    // `ackeRecv` has the learners that have acknowledged this leader's epoch.
     this.#leader.send(this.#server.zab.ackeRecv, { type: "PROPOSE", transactions });
   }
 
@@ -268,7 +271,8 @@ export class Broadcast {
 
   #hasQuorum(position: number): boolean {
     const { zab, id } = this.#server;
-    // The leader has logged whatever it proposed.
+    // The leader counts itself, because it has logged whatever it proposed. The loop skips it, so that it
+    // does not count twice.
     let acknowledged = 1;
     for (const [learner, index] of zab.ackIndex) {
       if (learner !== id && index >= position) acknowledged++;

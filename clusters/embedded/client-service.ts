@@ -119,6 +119,7 @@ export class ClientService implements Clients {
 
   /** The leader has returned a sync and everything before it is applied, or it has refused the sync. */
   onSynced(pendingRequest: PendingRequest, error?: "SessionExpired" | "SessionMoved"): void {
+    // `beforeApply` may have answered this sync already. The leader's late response is then ignored.
     if (!pendingRequest.connection.pending.includes(pendingRequest) || pendingRequest.request.op !== "sync")
       return;
     const zxid = this.#server.tree.tree.lastProcessedZxid;
@@ -191,8 +192,10 @@ export class ClientService implements Clients {
       return this.#refuse(connection, "refused", reason);
     }
     if (resume.password !== this.#server.passwordOf(resume.session)) {
+      // Like ZooKeeper, this answers a wrong password as if the session had expired.
       return this.#refuse(connection, "expired", "the password is not the session's");
     }
+    // Only the token's identity matters: it links the leader's answer to this connection.
     const token = {};
     this.#revalidations.set(token, { connection, credentials: resume });
     this.#server.revalidate(resume.session, token);
@@ -263,6 +266,7 @@ export class ClientService implements Clients {
     connection.toClient.send({ type: "reply", xid: done.xid, response });
     for (let next = pending[0]; next !== undefined; next = pending[0]) {
       const { request, xid } = next;
+      // This request waits for the leader, and all later ones wait for it.
       if (request.op === "createSession" || request.op === "sync" || isWrite(request)) return;
       pending.shift();
       this.#respond(connection, xid, request);
@@ -272,6 +276,7 @@ export class ClientService implements Clients {
   #end(connection: ClientConnection, reason: string): void {
     connection.close(reason);
     this.#connections.delete(connection);
+    // The session may belong to another connection by now, whose entry must stay.
     if (this.#bySession.get(connection.session) === connection) this.#bySession.delete(connection.session);
     this.#server.tree.disconnect(connection);
   }

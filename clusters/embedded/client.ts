@@ -32,6 +32,7 @@ export function connectEmbedded(
   options: ConnectOptions,
 ): Promise<ConnectResult> {
   return clock.waitFor((settle) => {
+    // The constructor schedules the handshake, whose end passes the client to `settle`.
     new EmbeddedClient(clock, server, latency, options, settle);
   });
 }
@@ -59,11 +60,11 @@ class EmbeddedClient implements ClusterClient {
   #lastZxidSeen: number;
   #xid = 0;
   #closeReason: string | undefined;
-  #closing = false;
+  #hasRequestedClose = false;
   #lastSentNs = 0;
   #lastReceivedNs = 0;
   /** Timers cannot be cancelled. Only the one for this time counts. */
-  #wakeAt = Infinity;
+  #wakeAtNs = Infinity;
 
   constructor(
     clock: VirtualClock,
@@ -94,6 +95,7 @@ class EmbeddedClient implements ClusterClient {
       },
     });
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
+    // This timer always fires. After the handshake has ended, `#failHandshake` does nothing.
     clock.schedule(timeoutMs * 1e6, {
       fire: () => this.#failHandshake("timeout", `no session within ${timeoutMs} ms`),
     });
@@ -116,8 +118,8 @@ class EmbeddedClient implements ClusterClient {
 
   request(request: ClientRequest): Promise<RequestOutcome> {
     if (this.#closeReason !== undefined) return unsent(`not connected: ${this.#closeReason}`);
-    if (this.#closing) return unsent("the session is being closed");
-    if (request.op === "closeSession") this.#closing = true;
+    if (this.#hasRequestedClose) return unsent("the session is being closed");
+    if (request.op === "closeSession") this.#hasRequestedClose = true;
     return this.#clock.waitFor((settle) => {
       const now = this.#clock.now();
       const deadline = now + this.#requestTimeoutNs;
@@ -125,12 +127,12 @@ class EmbeddedClient implements ClusterClient {
       (xid === authXid ? this.#openAuth : this.#open).push({ xid, request, deadline, settle });
       this.#lastSentNs = now;
       this.#toServer.send({ type: "request", xid, request });
-      if (deadline < this.#wakeAt) this.#setTimer(deadline);
+      if (deadline < this.#wakeAtNs) this.#setTimer(deadline);
     });
   }
 
   async close(): Promise<void> {
-    if (this.connected && !this.#closing) await this.request({ op: "closeSession" });
+    if (this.connected && !this.#hasRequestedClose) await this.request({ op: "closeSession" });
     this.#closeConnection("closed by the client");
   }
 
@@ -196,13 +198,13 @@ class EmbeddedClient implements ClusterClient {
 
   /** Sets the timer. It replaces the previous one. */
   #setTimer(time: number): void {
-    this.#wakeAt = time;
+    this.#wakeAtNs = time;
     this.#clock.scheduleAt(time, { fire: () => this.#wake(time) });
   }
 
   /** Enforces the timeouts, and pings after a third of the session's timeout without a request. */
   #wake(time: number): void {
-    const isReplaced = time !== this.#wakeAt;
+    const isReplaced = time !== this.#wakeAtNs;
     if (this.#closeReason !== undefined || isReplaced) return;
     const now = this.#clock.now();
 
@@ -229,6 +231,7 @@ class EmbeddedClient implements ClusterClient {
     const nextPing = this.#lastSentNs + pingIntervalNs;
     const silenceExceeded = this.#lastReceivedNs + silenceMaxNs + 1;
     const nextDue = Math.min(nextPing, silenceExceeded, ...oldestRequests.map(({ deadline }) => deadline));
+    // The timer is at least 1 ns ahead, so that it cannot fire again and again while time stands still.
     this.#setTimer(Math.max(now + 1, nextDue));
   }
 

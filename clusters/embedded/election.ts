@@ -93,6 +93,7 @@ export class FastLeaderElection {
 
   receive(notification: Notification): void {
     if (this.#server.zab.role !== "LOOKING") {
+      // This server has already decided. It tells the outcome to whoever is still looking.
       if (notification.role === "LOOKING") this.#send(notification.from);
       return;
     }
@@ -138,6 +139,7 @@ export class FastLeaderElection {
     if (!this.#server.isVoter(from)) return;
     if (round === this.#round) this.#record(from, vote);
     this.#outOfElection.set(from, notification);
+    // The supporters may be of any round. The leader is one of them, but this server is not.
     const supporters = [...this.#outOfElection.values()].filter((other) => other.vote.leader === vote.leader);
     const hasLeaderConfirmed = this.#outOfElection.get(vote.leader)?.role === "LEADING";
     if (!hasLeaderConfirmed || !this.#server.isQuorum(supporters.length)) return;
@@ -152,6 +154,7 @@ export class FastLeaderElection {
   /** If its vote has a quorum, a server waits briefly for a better one. */
   #decideSoon(): void {
     const { leader, epoch, zxid } = this.#vote;
+    // A voter's own vote counts towards the quorum. It is recorded again here, because it may have changed.
     this.#record(this.#server.id, this.#vote);
     const sameVotes = [...this.#received.values()].filter(
       (vote) => vote.leader === leader && vote.epoch === epoch && vote.zxid === zxid,
@@ -161,6 +164,8 @@ export class FastLeaderElection {
     const attempt = this.#attempt;
     const vote = this.#vote;
     this.#server.after(this.#server.timing.finalizeWaitMs, () => {
+      // Timers cannot be cancelled. This one is void if the election has ended, or the vote has changed
+      // since.
       const isUnchallenged = attempt === this.#attempt && this.#finalizing && vote === this.#vote;
       if (isUnchallenged) this.#decide(vote);
     });

@@ -80,6 +80,7 @@ export class EmbeddedCluster implements Cluster {
 
   watchMessages(see: (event: MessageEvent) => void): void {
     this.ensemble.onMessage = (from, to, message, action) => {
+      // A simulated message can stand for several real packets, or for none. The event names the last one.
       const type = wireTypesOf(message).at(-1);
       if (type === undefined) return;
       const timeMs = this.clock.now() / 1e6;
@@ -145,15 +146,15 @@ export class EmbeddedCluster implements Cluster {
    * serves.
    */
   expireSession(session: string): void {
-    const leader = this.ensemble.servers.find(({ role }) => role === "leader" || role === "standalone");
-    if (leader?.leader === undefined) {
+    const server = this.ensemble.servers.find(({ role }) => role === "leader" || role === "standalone");
+    if (server?.leader === undefined) {
       throw new OperationError(
         "no-quorum",
         "no leader serves, so no session can expire",
         "heal the faults first",
       );
     }
-    leader.leader.expire(session);
+    server.leader.expire(session);
   }
 
   async heal(): Promise<void> {
@@ -200,6 +201,7 @@ export class EmbeddedCluster implements Cluster {
     const touched = this.#faults.affectedServers();
     const roles = this.ensemble.servers.map(({ name, role }) => ({ name, role }));
     const leaders = roles.filter(({ role }) => role === "leader" || role === "standalone");
+    // A deposed leader keeps its role until it notices, so for a while there can be two.
     return leaders.length === 1 && roles.every(({ name, role }) => role !== "none" || touched.has(name));
   }
 }

@@ -60,6 +60,7 @@ export class EmbeddedFaults {
   async apply(wantedFault: Fault): Promise<AppliedFault> {
     // A copy, so that two equal faults are undone separately.
     const fault: Fault = { ...wantedFault };
+    // The refusal looks at the faults in force, so it must come before this one is added.
     if (fault.kind === "corrupt-log") this.#refuseDamage(fault);
     this.#inForce.add(fault);
     if (fault.kind === "corrupt-log") this.#damage(fault);
@@ -68,6 +69,7 @@ export class EmbeddedFaults {
     return {
       fault,
       undo: async () => {
+        // After `heal` or an earlier undo, the fault is no longer in the set, and nothing is left to do.
         if (this.#inForce.delete(fault)) this.#cleanUpAfter(fault);
       },
     };
@@ -117,6 +119,7 @@ export class EmbeddedFaults {
       const server = this.#server(name);
       if (!server.isUp || server.host.paused) continue;
       server.crash();
+      // No fault keeps the server dead, so this boots it again.
       this.#enforce();
       const deadline = clock.now() + servingMsMax * 1e6;
       while (server.role === "none" && clock.now() < deadline && this.#inForce.has(fault)) {

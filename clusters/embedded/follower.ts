@@ -96,7 +96,9 @@ export class Follower extends Learner {
   #acceptEpoch(epoch: number): void {
     const { zab } = this.server;
     if (epoch < zab.acceptedEpoch) return this.shutdown(`epoch ${epoch} is older than ${zab.acceptedEpoch}`);
-    // Two leaders can propose one epoch, and only the first may count this server.
+    // Two leaders can propose the same epoch. This server answers both, but its answer is a *promise* only
+    // for the one that has raised its accepted epoch. Only promises count for a quorum, so at most one of
+    // them gets one.
     const isPromise = epoch > zab.acceptedEpoch || this.server.variant === "reused-epoch";
     zab.acceptedEpoch = epoch;
     zab.zabState = "SYNCHRONIZATION";
@@ -166,6 +168,7 @@ export class Follower extends Learner {
   #deliver(transactions: readonly HistoryEntry[]): void {
     const { zab, id } = this.server;
     for (const { zxid } of transactions) {
+      // `lastCommitted` is a count, so it is also the index of the first transaction that is not committed.
       if (zab.history[zab.lastCommitted]?.zxid !== zxid) {
         // Without a seeded bug, this can only be a mistake in the simulation.
         if (this.server.variant === undefined) throw new Error(`${this.server.name}: commit out of order`);

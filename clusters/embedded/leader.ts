@@ -59,7 +59,7 @@ export class Leader {
   /** The connection with a learner was reset. */
   resetFrom(link: LearnerLink): void {
     if (this.#observers.get(link.learner.id) === link) this.#removeObserver(link);
-    else this.#removeLearner(link, "its connection was reset");
+    else this.#removeFollower(link, "its connection was reset");
   }
 
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
@@ -82,7 +82,7 @@ export class Leader {
   accept(link: LearnerLink): void {
     const { learner } = link;
     const old = this.#followers.get(learner.id);
-    if (old !== undefined) this.#removeLearner(old, "it has connected again");
+    if (old !== undefined) this.#removeFollower(old, "it has connected again");
     this.#followers.set(learner.id, link);
     this.#server.traceStep("Follow", learner.id, this.#server.id);
   }
@@ -142,7 +142,7 @@ export class Leader {
     const { timing } = this.#server;
     const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
     for (const link of this.#followers.values()) {
-      if (++link.silentTicks > limit) this.#removeLearner(link, "no word from it");
+      if (++link.silentTicks > limit) this.#removeFollower(link, "no word from it");
     }
     for (const link of this.#observers.values()) {
       if (++link.silentTicks > limit) this.#removeObserver(link);
@@ -210,7 +210,7 @@ export class Leader {
         return this.#observe(link, message.history);
       case "CLOSE":
         if (this.#observers.get(link.learner.id) === link) return this.#removeObserver(link);
-        return this.#removeLearner(link, "it closed the connection");
+        return this.#removeFollower(link, "it closed the connection");
       default:
         throw new Error(`${this.#server.name} leads and received ${message.type}`);
     }
@@ -273,6 +273,7 @@ export class Leader {
 
   /** The latest epoch, then the longest log. */
   #initialHistory(): HistoryPrefix {
+    // `#promised` includes the leader, so its own history competes, and the list is never empty.
     const candidates = [...this.#promised].map((id) => this.#server.zab.ackeRecv.get(id)!);
     const best = candidates.reduce((one, other) => {
       if (one.peerLastEpoch !== other.peerLastEpoch)
@@ -326,6 +327,7 @@ export class Leader {
     zab.zabState = "BROADCAST";
     this.#server.applyCommitted();
     this.#broadcast = new Broadcast(this.#server, this);
+    // From now on the limit is syncLimit instead of initLimit, so earlier silence must not count against it.
     for (const link of this.#followers.values()) link.silentTicks = 0;
     this.#server.note(`leads in epoch ${zab.currentEpoch}, ${zab.history.length} transactions`);
     this.#server.count("election");
@@ -361,26 +363,29 @@ export class Leader {
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void {
     for (const [learner, { connected }] of recipients) {
+      // The tables include the leader itself. It has no link in `#followers`, so it is skipped.
       if (connected) this.#followers.get(learner)?.toLearner.send(message);
     }
   }
 
   // ---- learners
 
-  /** The connection is closed and removed from the leader's tables. */
-  #removeLearner(link: LearnerLink, reason: string): void {
+  /** Closes a follower's connection. It does nothing if a newer connection has replaced this one. */
+  #removeFollower(link: LearnerLink, reason: string): void {
     const { zab, id } = this.#server;
     const learner = link.learner.id;
     if (this.#followers.get(learner) !== link) return;
     link.closeByLeader();
     this.#followers.delete(learner);
     this.#joining.delete(link);
+    // The entries stay: what the follower has acknowledged remains true, and still counts for these quorums.
     for (const table of [zab.cepochRecv, zab.ackeRecv, zab.ackldRecv]) {
       const entry = table.get(learner);
       if (entry !== undefined) entry.connected = false;
     }
     this.#server.note(`loses ${link.learner.name}: ${reason}`);
     this.#server.traceStep("disconnects", id, learner);
+    // New requests may have been waiting only for this follower to join.
     if (this.#joining.size === 0) this.#broadcast?.writeWaiting();
   }
 

@@ -50,6 +50,7 @@ export class Route {
   setConditions(conditions: LinkConditions): void {
     const { status, heldTypes } = this.#conditions;
     this.#conditions = conditions;
+    // Only the status and the held types stall packets. So a change of loss or delay releases none.
     const isSame = conditions.status === status && conditions.heldTypes.join() === heldTypes.join();
     if (isSame || conditions.status === "cut") return;
 
@@ -73,6 +74,8 @@ export class Route {
   extraNs(): number {
     const { loss } = this.#conditions;
     let ns = this.#delayNs();
+    // Each loss costs one retransmission timeout. Without loss nothing is drawn, so no random number is used
+    // up.
     for (let i = 0; i < retransmissionsMax && loss > 0 && this.#random.chance(loss); i++) {
       ns += retransmissionMs * 2 ** i * 1e6 + this.#delayNs();
     }
@@ -176,6 +179,7 @@ export class Pipe<M> implements Task {
       if (route.resets) this.#options.reset?.();
       return;
     }
+    // The call can be early: after a stall, or if `clear` has dropped the message for which it was scheduled.
     if (dueNs > clock.now()) return this.#scheduleAt(dueNs);
     if (route?.holds(this.#options.typesOf?.(message) ?? []) === true) {
       this.#waitFor(route);

@@ -184,6 +184,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   setConditions(conditions: ServerConditions): void {
+    // The clock is read at its old rate first, so that a new rate does not make it jump.
     this.#monotonicClock = { ns: this.localNs(), sinceNs: this.now() };
     this.#conditions = conditions;
     if (conditions.disk === "well" && this.#bootFailure === "disk") this.#bootFailure = undefined;
@@ -395,8 +396,10 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   /** Adopts another history. The transactions that were applied must be a prefix of it. */
   adopt(history: HistoryEntry[]): void {
     if (history === this.zab.history) return;
-    const last = this.#appliedCount === 0 ? undefined : this.zab.history[this.#appliedCount - 1];
-    if (last !== undefined && history[this.#appliedCount - 1] !== last) this.#discardTree();
+    // Servers share their entries as objects. If the last applied one is in its place, so are those before
+    // it.
+    const lastApplied = this.#appliedCount === 0 ? undefined : this.zab.history[this.#appliedCount - 1];
+    if (lastApplied !== undefined && history[this.#appliedCount - 1] !== lastApplied) this.#discardTree();
     this.zab.history = history;
     this.zab.lastCommitted = Math.min(this.zab.lastCommitted, history.length);
     this.#durableCount = history.length;
@@ -419,6 +422,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
       const response = this.#tree.apply(header, body);
       this.#leader?.onApplied(transaction);
       if (origin !== undefined && origin.server === this.id) this.service.onApplied(origin.request, response);
+      // This ends the session's connection, so it must come after the reply to closeSession.
       if (body.type === "closeSession") this.service.onSessionClosed(header.session);
     }
     if (this.#appliedCount - (this.#snapshot?.applied ?? 0) >= snapshotEvery) this.#takeSnapshot();
@@ -467,6 +471,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   #restoreSnapshot(): void {
+    // If the log has lost its end, the snapshot may be ahead of it. The tree is then rebuilt from the log.
     if (this.#snapshot === undefined || this.#snapshot.applied > this.zab.history.length) return;
     this.#tree.restore(this.#snapshot.server.tree);
     this.#appliedCount = this.#snapshot.applied;

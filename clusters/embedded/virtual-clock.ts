@@ -43,7 +43,8 @@ export class VirtualClock implements Clock {
   #hasWokenUserCode = false;
   /** True while `#pump` runs, or is scheduled to. */
   #isPumping = false;
-  #lastTurn = 0;
+  /** When the event loop last had a turn, in real time. */
+  #lastTurnMs = 0;
   #real: RealTime | undefined;
   /** Called after each event, for tests that compare states. */
   afterEvent: (() => void) | undefined;
@@ -151,7 +152,7 @@ export class VirtualClock implements Clock {
   #wake(): void {
     if (this.#isPumping) return;
     this.#isPumping = true;
-    this.#lastTurn = performance.now();
+    this.#lastTurnMs = performance.now();
     queueMicrotask(this.#afterMicrotasks);
   }
 
@@ -169,7 +170,7 @@ export class VirtualClock implements Clock {
       this.#hasWokenUserCode = false;
       this.#step();
       const checksTime = this.#hasWokenUserCode || events % eventsPerTimeCheck === 0;
-      if (checksTime && performance.now() - this.#lastTurn >= turnMs) return this.#yieldToEventLoop();
+      if (checksTime && performance.now() - this.#lastTurnMs >= turnMs) return this.#yieldToEventLoop();
       if (this.#hasWokenUserCode) return queueMicrotask(this.#afterMicrotasks);
     }
     this.#isPumping = false;
@@ -177,12 +178,15 @@ export class VirtualClock implements Clock {
   };
 
   #hasWork(): boolean {
+    // Servers always have timers pending. So virtual time runs only while user code waits, or it would never
+    // stop.
     if (this.#real === undefined) return this.#pendingPromises > 0;
     return this.#events.nextTime <= this.#realNs() + earlinessNsMax;
   }
 
   /** External input has reached the simulation, so its clock advances to the present. */
   #catchUp(): void {
+    // It must not pass the next event, because time would then go backwards when that one runs.
     this.#now = Math.max(this.#now, Math.min(this.#realNs(), this.#events.nextTime));
   }
 
@@ -191,6 +195,7 @@ export class VirtualClock implements Clock {
     const real = this.#real;
     if (real === undefined) return 0;
     const nowMs = performance.now();
+    // Whatever exceeds `stallMsMax` since the last reading is taken out of the clock, by moving its zero.
     const stallMs = Math.max(0, nowMs - real.lastReadMs - stallMsMax);
     real.zeroMs += stallMs;
     real.lastReadMs = nowMs;
@@ -207,7 +212,7 @@ export class VirtualClock implements Clock {
 
   #yieldToEventLoop(): void {
     setImmediate(() => {
-      this.#lastTurn = performance.now();
+      this.#lastTurnMs = performance.now();
       this.#pump();
     });
   }
@@ -216,6 +221,7 @@ export class VirtualClock implements Clock {
     const event = this.#events.pop();
     if (event === undefined) throw new Error("the simulation has no events left, but code is waiting");
     const { host, task, time, incarnation } = event;
+    // The queue reuses the event's object, so its fields had to be read first.
     this.#events.release(event);
     this.#now = time;
     if (host !== undefined) {
