@@ -27,6 +27,8 @@ const fileHeaderBytes = 16;
 /**
  * A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one
  * byte at its end.
+ * `length` and `zxid` are the offsets of those fields, and `head` is the size up to the end of the zxid.
+ * `frame` counts the bytes that the length leaves out: the checksum, the length itself, and the last byte.
  */
 const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
 
@@ -56,6 +58,7 @@ export class DiskEventReader {
 
   #events(call: string, file: string, data: string, count: number): readonly string[] {
     if (file.endsWith("Epoch.tmp")) {
+      // A server writes an epoch to a temporary file, and renames that. Only the rename makes it count.
       if (call === "write") this.#epochs.set(file, data);
       if (!call.startsWith("rename")) return [];
       return [`epoch ${file.slice(0, -".tmp".length)} ${this.#epochs.get(file) ?? "?"}`];
@@ -67,7 +70,8 @@ export class DiskEventReader {
         : Buffer.from(data);
       return this.#zxids(file, bytes.subarray(0, count), count).map((zxid) => `logged ${file} ${zxid}`);
     }
-    // The next write begins with a record.
+    // After any other call, such as a sync, the next write begins with a record. So the position is
+    // forgotten.
     this.#logs.delete(file);
     if (call === "ftruncate") return [`truncated ${file}`];
     return call.endsWith("sync") ? [`synced ${file}`] : [];
@@ -90,6 +94,8 @@ export class DiskEventReader {
       zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));
       at += record.frame + bytes.readUInt32BE(at + record.length);
     }
+    // `at` is where the next record begins. If that is within these bytes, its head is incomplete, and is
+    // kept. If it is beyond this write, the next write begins with the rest of the current record.
     this.#logs.set(file, { begun: bytes.subarray(at), left: Math.max(0, at - begun.length - count) });
     return zxids;
   }

@@ -94,6 +94,8 @@ export class Relay {
       const from = this.#options.peers[peer.remoteAddress ?? ""] ?? 0;
       // This goes from the server's own address to itself, so iptables does not redirect it.
       const server = connect({ ...options, host: this.#options.address, port: serverPort });
+      // If the server is down, the peer gets a reset. Errors are ignored, because a "close" follows each of
+      // them.
       const refuse = (): void => void peer.resetAndDestroy();
       for (const socket of [peer, server]) socket.on("error", () => {});
       server.once("close", refuse);
@@ -221,6 +223,7 @@ export class Relay {
       if (flow.read !== undefined) return flow.read(flow.buffer);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      // The part below has no `next` reader, so the rest of this flow passes undecoded, too.
       this.#report(flow, "undecoded");
     }
     return { length: flow.buffer.length };
@@ -253,6 +256,7 @@ export class Relay {
   /** Ends a connection. A reset reaches both ends even if a packet filter swallows an orderly close. */
   #end(flow: Flow, reason: "close" | "cut"): void {
     if (!this.#flows.has(flow)) return;
+    // Both directions of the connection have the same link, and end together.
     for (const each of this.#flows) if (each.link === flow.link) this.#flows.delete(each);
     this.#report(flow, reason);
     for (const socket of [flow.source, flow.target]) socket.resetAndDestroy();
