@@ -179,6 +179,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #nextXid(): number {
+    // An xid is a Java int, and negative ones have special meanings. So it wraps around to 1.
     this.#xid = this.#xid === 0x7fff_ffff ? 1 : this.#xid + 1;
     return this.#xid;
   }
@@ -196,6 +197,8 @@ export class ServerConnection implements ClusterClient {
   }
 
   #flush(): void {
+    // While the socket is full, requests stay in our buffer, where they still count as unsent. "drain"
+    // retries.
     if (this.#sendBuffer.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
       return;
     for (const openRequest of this.#bufferedRequests) openRequest.isSent = true;
@@ -228,6 +231,7 @@ export class ServerConnection implements ClusterClient {
     this.#repliesPending = false;
     this.#socket.resume();
     this.#endOnProtocolError(() => this.#handleFrames());
+    // `#handleFrames` may have deferred again at another event. The close then waits for the next `#resume`.
     if (!this.#deferred && this.#closeAfterFrames !== undefined) this.#end(this.#closeAfterFrames);
   }
 
@@ -309,6 +313,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #wake(): void {
+    // While frames are deferred, an overdue reply may already be among them. So no timeout is reported now.
     if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
     const now = performance.now();
     const lateRequest = this.#overdueRequest(now);
@@ -356,6 +361,7 @@ export class ServerConnection implements ClusterClient {
     this.#closeReason = reason;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
+    // Without a listener, a late error of the socket would end the process.
     this.#socket.on("error", () => {});
     this.#socket.destroy();
     const unansweredRequests = [...this.#open.drain()];
@@ -381,6 +387,10 @@ function requestAnsweredBy(queue: RequestQueue<OpenRequest>, { xid, zxid }: Repl
   return first;
 }
 
+/**
+ * A reply to a later open request means that the server has skipped one. Any other error is a malformed
+ * reply.
+ */
 function breachOf(error: ProtocolError, unansweredRequests: readonly OpenRequest[]): ProtocolBreach {
   return error instanceof UnexpectedXid && unansweredRequests.some(({ xid }) => xid === error.found)
     ? { kind: "skipped", skippedXid: error.expected, answeredXid: error.found, zxid: error.zxid }

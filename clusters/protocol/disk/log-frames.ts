@@ -40,6 +40,7 @@ export function findHeaderProblem(source: ByteSource): string | undefined {
   const header = source.read(0, logHeaderBytes);
   if (isAllZeros(header)) return "the file begins with zeros in place of a header";
 
+  // The file may be shorter than the magic number, so only the bytes that it has are compared.
   const magic = header.subarray(0, magicBytes.length);
   if (!magic.equals(magicBytes.subarray(0, magic.length))) {
     throw new ProtocolError(
@@ -61,6 +62,7 @@ export function frameAt(source: ByteSource, offset: number, recordBytesMax: numb
   const checksumHigh = header.readUInt32BE(recordHeader.zeros);
   const expected = header.readUInt32BE(recordHeader.checksum);
   const length = header.readInt32BE(recordHeader.length);
+  // A length of 0 is the beginning of the preallocated zeros.
   if (length === 0) return { kind: "end" };
   const torn = (reason: string): Frame => ({ kind: "torn", reason, length });
   if (length < 0 || length > recordBytesMax) {
@@ -68,6 +70,7 @@ export function frameAt(source: ByteSource, offset: number, recordBytesMax: numb
   }
 
   const payloadOffset = offset + recordHeader.bytes;
+  // The one extra byte is the end marker.
   const body = source.read(payloadOffset, length + 1);
   const lastByte = body[length];
   if (lastByte === undefined) return torn(`the file ends ${body.length} bytes into a payload of ${length}`);

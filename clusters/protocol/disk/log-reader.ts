@@ -143,6 +143,7 @@ function* readRecords<Record>(
     }
     const record = read(payload, offset);
     if (record instanceof ProtocolError) {
+      // The record may be fine, and only beyond zabcheck's limit. So the log must not count as damaged.
       if (isEpochLimit(record)) return { kind: "unread", offset, reason: epochLimitReason };
       return { kind: "damaged", offset, reason: record.message, ...salvageRecords(source, next, options) };
     }
@@ -166,6 +167,8 @@ function decode(
     // Servers may log the parts of a failed multi differently. None of the parts has an effect, so only the
     // header is compared.
     const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
+    // `key` covers all bytes, and serves the cache. `content` leaves out the digest, which is checked
+    // separately.
     const keyWithoutDigest =
       contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
     const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : keyWithoutDigest;
@@ -202,7 +205,7 @@ function salvageRecords(
   options: LogReaderOptions,
 ): { salvaged?: SalvagedRecords } {
   const recordBytesMax = options.recordBytesMax ?? recordBytesMaxDefault;
-  const behindMax = options.salvagedMax ?? salvagedMaxDefault;
+  const salvagedMax = options.salvagedMax ?? salvagedMaxDefault;
   const records: LoggedTransaction[] = [];
   let budgetBytes = 4 * (source.size - start) + 1024 * 1024;
   let searchOffset = start;
@@ -211,7 +214,8 @@ function salvageRecords(
     if (candidate === undefined)
       return records.length > 0 ? { salvaged: { records, isIncomplete: false } } : {};
     budgetBytes -= candidate.length;
-    if (budgetBytes < 0 || records.length === behindMax) return { salvaged: { records, isIncomplete: true } };
+    if (budgetBytes < 0 || records.length === salvagedMax)
+      return { salvaged: { records, isIncomplete: true } };
 
     // If the candidate is not a record, the search continues at its second byte.
     searchOffset = candidate.offset + 1;

@@ -134,6 +134,8 @@ function readConfigurations(
 ): Pick<ServerDisk, "configurations" | "dynamicConfiguration"> {
   const configurations = files.filter((path) => configurationName.test(basename(path))).flatMap(tryReadText);
   if (configurations.length === 0) return {};
+  // zoo.cfg has the path on the server's machine. The files may have been copied since, so only names are
+  // compared.
   const [, dynamicPath = ""] = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n")) ?? [];
   const [dynamicConfiguration] = files
     .filter((path) => basename(path) === basename(dynamicPath))
@@ -152,7 +154,8 @@ function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxi
   const { recordsMax } = options;
   if (recordsMax === undefined) return { skimmed: [], kept: logs };
   const allLogs = logs.map(({ path, zxid }) => skimLogFile(path, zxid, options));
-  // Zxids that a number cannot hold exactly would look like holes.
+  // Above 2^53, zxids are rounded, and their runs would seem to have holes. Such a disk is not skimmed at
+  // all.
   if (!logs.every(({ zxid }) => Number.isSafeInteger(zxid))) return { skimmed: [], kept: logs };
 
   let firstKept = allLogs.length;
@@ -193,6 +196,8 @@ function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions):
     const log = { path, firstZxid, records, end };
     return oversized.length === 0 ? log : { ...log, oversized };
   } catch (error) {
+    // A ProtocolError means that the file is no log. Any other failure is ours, so the records so far are
+    // kept.
     if (error instanceof ProtocolError) return { path, reason: error.message };
     const end = { kind: "unread", offset: records.at(-1)?.offset ?? 0, reason: messageOf(error) } as const;
     return { path, firstZxid, records, end };
@@ -225,6 +230,7 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     if (snapshot.nodes > (options.nodesMax ?? Infinity)) return snapshot;
     return {
       ...snapshot,
+      // These read the file again on each call, so that no tree stays in memory.
       readTree: () => readSnapshotTree(read(), zxid),
       readAcls: () => readSnapshotAcls(read()),
     };
