@@ -94,6 +94,7 @@ export class StepReplayer {
     if (this.#rejectIfSessionEnded(step) || !isPredictable(step)) return;
 
     const { unanswered } = this.#input;
+    // If the server has refused the ACL, the model must see the original one, so that it can refuse it, too.
     let request =
       step.error === "InvalidACL" ? step.writeRequest : withKnownSchemes(step.writeRequest, step.identities);
     // Unanswered setACLs are never inserted, so the version of this ACL is unknown.
@@ -108,6 +109,8 @@ export class StepReplayer {
   #applyWithRepairs(step: Step, header: TransactionHeader, request: WriteRequest): void {
     for (let repairs = 0; ; repairs++) {
       const body = this.#prepare(step, header, request);
+      // The server answered NoAuth, and the history cannot check that. A refused write leaves the tree as it
+      // is.
       if (body === undefined) return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
@@ -178,7 +181,8 @@ export class StepReplayer {
 
       this.#addContradiction(step, difference);
       this.#adoptRead(step, difference);
-      // A list can differ in several children, so it is compared again.
+      // A difference at the read's own path ends the comparison. One at a child does not, because a list can
+      // differ in several children. The loop still ends, because each round adopts one of them.
       if (difference.path === step.path) return;
     }
   }
@@ -201,6 +205,7 @@ export class StepReplayer {
     const formerOwner = node === undefined ? this.#state.formerOwner(path) : undefined;
     const owner =
       node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
+    // For a list, this is also true of a child that only the response has. `node` is undefined in that case.
     const isMissing = step.error === "NoNode" || (step.op === "getChildren" && path !== step.path);
 
     let kind: GuaranteeKind = step.isWrite ? "wrong-write-result" : "wrong-read";
@@ -242,6 +247,7 @@ export function isPredictable(step: Step): boolean {
     const parts = step.op === "multi" ? step.operations : [step.writeRequest];
     return !parts.some((part) => "acl" in part && namesAddressBlock(part.acl ?? []));
   }
+  // Whether a server supports TTL nodes is a setting. Only a create has a mode.
   if (error === "Unimplemented") return mode !== undefined && !mode.endsWith("ttl");
   return error !== "QuotaExceeded";
 }
