@@ -20,8 +20,8 @@ const noPassword = "00".repeat(16);
  * that cannot be sent.
  */
 export async function connectToServer(options: ConnectionOptions): Promise<ConnectResult> {
-  const first = new JuteWriter();
-  first.frame((writer) =>
+  const request = new JuteWriter();
+  request.frame((writer) =>
     writeConnectRequest(writer, {
       protocolVersion: 0,
       lastZxidSeen: options.resume?.lastZxidSeen ?? 0,
@@ -32,7 +32,7 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
     }),
   );
   return new Promise((resolve) => {
-    new Handshake(options, first.take(), resolve);
+    new Handshake(options, request.take(), resolve);
   });
 }
 
@@ -49,9 +49,9 @@ class Handshake {
   /** The server's first reply. It is kept while the SASL exchange lasts. */
   #response: ConnectResponse | undefined;
   /** True once the socket has connected. An error before that counts as a refusal. */
-  #dialled = false;
+  #hasConnected = false;
   /** True once there is a result. A failing socket reports both "error" and "close". */
-  #settled = false;
+  #hasResult = false;
 
   constructor(options: ConnectionOptions, request: Buffer, resolve: (result: ConnectResult) => void) {
     this.#options = options;
@@ -66,11 +66,11 @@ class Handshake {
     const servername = isIP(host) === 0 ? host : "";
     this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
-      this.#dialled = true;
+      this.#hasConnected = true;
       this.#socket.write(request);
     });
     this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
-    this.#socket.on("error", (error) => this.#fail(this.#dialled ? "closed" : "refused", error.message));
+    this.#socket.on("error", (error) => this.#fail(this.#hasConnected ? "closed" : "refused", error.message));
     this.#socket.on("close", () =>
       this.#fail("closed", "the server closed the connection without a response"),
     );
@@ -79,6 +79,7 @@ class Handshake {
   #receive(chunk: Buffer): void {
     try {
       this.#frames.push(chunk);
+      // One frame is enough, because each reply answers a request that is sent only after the previous reply.
       const frame = this.#frames.next();
       if (frame !== undefined) this.#handleReply(new JuteReader(frame));
     } catch (error) {
@@ -92,7 +93,8 @@ class Handshake {
 
   /** The first reply is the ConnectResponse. With SASL, those of its exchange follow. */
   #handleReply(reply: JuteReader): void {
-    const response = (this.#response ??= readConnectResponse(reply));
+    this.#response ??= readConnectResponse(reply);
+    const response = this.#response;
     if (response.timeoutMs < 0) {
       throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
     }
@@ -100,22 +102,25 @@ class Handshake {
       this.#fail("expired", "the session is unknown or has expired");
       return;
     }
+    // The exchange is a generator that takes a reply and yields the next request. The first call only starts
+    // it, so it never sees the ConnectResponse.
     const saslStep = this.#sasl?.next(reply);
     if (saslStep === undefined || saslStep.done === true) this.#succeed(response);
     else this.#socket.write(saslStep.value);
   }
 
   #succeed(response: ConnectResponse): void {
-    this.#settled = true;
+    this.#hasResult = true;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
+    // The connection takes over the frame reader too, which may hold bytes that came after the last reply.
     const client = new ServerConnection(this.#options, this.#socket, this.#frames, response);
     this.#resolve({ connected: true, client });
   }
 
   #fail(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
-    if (this.#settled) return;
-    this.#settled = true;
+    if (this.#hasResult) return;
+    this.#hasResult = true;
     clearTimeout(this.#timer);
     this.#socket.destroy();
     this.#resolve({ connected: false, failure, reason });

@@ -101,6 +101,8 @@ export class JuteReader {
     const start = this.offset;
     this.offset = start + length;
     const text = this.bytes.toString("utf8", start, this.offset);
+    // Decoding replaces invalid bytes with U+FFFD. Valid text may contain that character too, so it only
+    // tells us when the bytes need checking.
     if (text.includes("\ufffd") && !isUtf8(this.bytes.subarray(start, this.offset))) {
       throw this.#error(field, "UTF-8 text", `bytes ${this.#hex(start, Math.min(length, 16))}`, start);
     }
@@ -161,6 +163,7 @@ export class JuteReader {
     }
   }
 
+  /** Advances by this many bytes, and returns the offset at which they begin. */
   #consume(bytes: number, field: string): number {
     const at = this.offset;
     if (bytes > this.end - at) {

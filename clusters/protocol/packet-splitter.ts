@@ -43,8 +43,9 @@ export interface Piece {
 
 /** Cuts the two streams of a client's connection into whole packets, without changing a byte. */
 export class PacketSplitter {
+  /** For each sender: the beginning of a frame whose end has not arrived yet. */
   readonly #rest: { client: Buffer; server: Buffer } = { client: Buffer.alloc(0), server: Buffer.alloc(0) };
-  readonly #frames = { client: 0, server: 0 };
+  readonly #frameCounts = { client: 0, server: 0 };
   /** The operations without a reply, by xid. */
   readonly #openOperations = new Map<number, string>();
   /** True after an impossible length, as with TLS. From then on, all bytes pass as they come. */
@@ -54,6 +55,7 @@ export class PacketSplitter {
     return this.#openOperations.size > 0;
   }
 
+  /** Takes the next bytes of one stream, and returns the pieces that they complete. */
   split(from: "client" | "server", chunk: Buffer): readonly Piece[] {
     const pieces: Piece[] = [];
     let rest = Buffer.concat([this.#rest[from], chunk]);
@@ -73,7 +75,7 @@ export class PacketSplitter {
   }
 
   #piece(from: "client" | "server", bytes: Buffer): Piece {
-    const isHandshake = this.#frames[from]++ === 0;
+    const isHandshake = this.#frameCounts[from]++ === 0;
     if (isHandshake) return { bytes };
     return { bytes, packet: from === "client" ? this.#request(bytes) : this.#reply(bytes) };
   }
@@ -88,6 +90,7 @@ export class PacketSplitter {
   #reply(bytes: Buffer): ClientPacket | undefined {
     const xid = bytes.readInt32BE(xidOffset);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
+    // The xid is unknown if this answers a request that `#request` skipped, such as a ping.
     const op = this.#openOperations.get(xid);
     this.#openOperations.delete(xid);
     return op === undefined ? undefined : { kind: "reply", op };

@@ -85,7 +85,10 @@ function readDetails(type: MessageType, data: JuteReader): QuorumMessage["detail
   return undefined;
 }
 
-/** A snapshot has no length. Bytes that may be the beginning of its signature stay unread. */
+/**
+ * A snapshot is sent without its length, so only the signature shows where it ends. The signature may be
+ * split between two chunks. The last bytes therefore stay unread, and are searched again with the next chunk.
+ */
 function readSnapshotBytes(bytes: Buffer): StreamPart | undefined {
   const end = bytes.indexOf(snapshotEnd);
   if (end >= 0) return { length: end + snapshotEnd.length, next: readPacket };
@@ -100,6 +103,7 @@ function readSnapshotBytes(bytes: Buffer): StreamPart | undefined {
 export function readGreeting(bytes: Buffer): StreamPart | undefined {
   if (bytes.length < 8) return undefined;
   const reader = new JuteReader(bytes);
+  // The first number is the server's id if it is not negative, and otherwise the protocol's version.
   let server = reader.bigint("version");
   if (server < 0) {
     if (reader.remaining < 8) return undefined;
@@ -120,6 +124,7 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   if (vote === undefined) return undefined;
   if (vote.remaining === 0) throw new ProtocolError("notification: expected a vote, found nothing");
   const part = { length: reader.offset, next: readNotification };
+  // A vote that is too short for the fields below still counts as a message, but has no details.
   if (vote.remaining < bytesMin.vote) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
   const state = vote.i32("state");
   const leader = vote.bigint("leader");

@@ -89,7 +89,8 @@ function readMultiResponse(reader: JuteReader, request: ClientRequest, header: R
   const zxid = header.zxid;
   const errors = results.flatMap((result) => (result.op === "error" ? [result.error] : []));
   if (errors.length === 0) return { error: null, zxid, result: request.op === "multi" ? { results } : {} };
-  // The parts before the failed one have "ok", and those after it RuntimeInconsistency.
+  // If one part fails, every part gets an error result: "ok" before the failed part, and RuntimeInconsistency
+  // after it. So RuntimeInconsistency is the multi's error only if no part has another one.
   const isRealError = (error: ErrorCode | "ok"): error is ErrorCode => error !== "ok";
   const culprit =
     errors.filter(isRealError).find((error) => error !== "RuntimeInconsistency") ?? errors.find(isRealError);
@@ -138,6 +139,7 @@ export function writeResponse(
   const { zxid } = response;
   const results = response.error === null ? response.result.results : response.results;
   if (type === opCode.multi && results !== undefined) {
+    // Even a failed multi has no error in its header. The errors are in its results.
     writeReplyHeader(writer, { xid, zxid, error: 0 });
     writeSubResults(writer, results, partTypes);
   } else if (response.error === null) {
@@ -147,7 +149,7 @@ export function writeResponse(
 }
 
 function writeResult(writer: JuteWriter, type: number, result: ZnodeResult): void {
-  const part = <Name extends keyof ZnodeResult>(name: Name): NonNullable<ZnodeResult[Name]> => {
+  const required = <Name extends keyof ZnodeResult>(name: Name): NonNullable<ZnodeResult[Name]> => {
     const value = result[name];
     if (value === undefined || value === null)
       throw new TypeError(`a response of type ${type} needs "${name}"`);
@@ -156,28 +158,28 @@ function writeResult(writer: JuteWriter, type: number, result: ZnodeResult): voi
   switch (type) {
     case opCode.create:
     case opCode.sync:
-      return writer.string(part("path"));
+      return writer.string(required("path"));
     case opCode.create2:
     case opCode.createContainer:
     case opCode.createTTL:
-      writer.string(part("path"));
-      return writeStat(writer, part("stat"));
+      writer.string(required("path"));
+      return writeStat(writer, required("stat"));
     case opCode.exists:
     case opCode.setData:
     case opCode.setACL:
-      return writeStat(writer, part("stat"));
+      return writeStat(writer, required("stat"));
     case opCode.getData:
     case opCode.reconfig:
       writer.data(result.data ?? null);
-      return writeStat(writer, part("stat"));
+      return writeStat(writer, required("stat"));
     case opCode.getChildren:
-      return writeStrings(writer, part("children"));
+      return writeStrings(writer, required("children"));
     case opCode.getChildren2:
-      writeStrings(writer, part("children"));
-      return writeStat(writer, part("stat"));
+      writeStrings(writer, required("children"));
+      return writeStat(writer, required("stat"));
     case opCode.getACL:
-      writeAcl(writer, part("acl"));
-      return writeStat(writer, part("stat"));
+      writeAcl(writer, required("acl"));
+      return writeStat(writer, required("stat"));
     case opCode.addWatch:
       return writer.i32(0);
     case opCode.multi:
@@ -199,6 +201,7 @@ function writeSubResults(
     const result: SubResult = isOldest ? { op: "create", path: given.path } : given;
     const error = result.op === "error" && result.error !== "ok" ? errorNumbers[result.error] : 0;
     writeMultiHeader(writer, subResultType(result), error);
+    // An error code is sent twice: in the part's header, and as its body.
     if (result.op === "error") writer.i32(error);
     if (result.op === "create") writer.string(result.path);
     if (result.op === "create" && result.stat !== undefined) writeStat(writer, result.stat);

@@ -27,6 +27,7 @@ export const openAcl: readonly Acl[] = [{ permissions: 31, scheme: "world", id: 
 
 /** The reason why a dialect does not support a request; undefined if it does. */
 export function whyUnsupported(request: ClientRequest, dialect: Dialect): string | undefined {
+  // "3.6" is the newest dialect, and has every request.
   if (dialect === "3.6") return undefined;
   const lacks = (what: string): string => `ZooKeeper ${dialect} has no ${what}`;
   switch (request.op) {
@@ -137,10 +138,12 @@ function writeRequestRecord(writer: JuteWriter, request: ClientRequest, dialect:
       writeStrings(writer, request.data);
       writeStrings(writer, request.exists);
       writeStrings(writer, request.children);
+      // Only setWatches2 has the two lists of persistent watches.
       if (requestType(request, dialect) === opCode.setWatches) return;
       writeStrings(writer, request.persistent);
       return writeStrings(writer, request.persistentRecursive);
     case "addAuth":
+      // AuthPacket begins with the field `type`, which servers ignore.
       writer.i32(0);
       writer.string(request.scheme);
       return writer.string(request.auth);
@@ -175,12 +178,11 @@ function writeSubRequest(writer: JuteWriter, request: SubRequest): void {
 }
 
 function writeMulti(writer: JuteWriter, operations: readonly SubRequest[], dialect: Dialect): void {
+  // The header of a part has a field for an error code, which only replies use.
+  const unusedError = -1;
   for (const operation of operations) {
-    writeMultiHeader(
-      writer,
-      operation.op === "create" ? createType(operation, dialect) : opCode[operation.op],
-      -1,
-    );
+    const type = operation.op === "create" ? createType(operation, dialect) : opCode[operation.op];
+    writeMultiHeader(writer, type, unusedError);
     writeSubRequest(writer, operation);
   }
   writeMultiEnd(writer);
@@ -209,6 +211,10 @@ export function readRequest(reader: JuteReader): ReceivedRequest {
   return { xid, type, request, partTypes };
 }
 
+/**
+ * Reads what follows the header. For a multi, it appends the type of each part to `partTypes`. The fields of
+ * each object below must stay in the order in which they are sent.
+ */
 function readRequestRecord(reader: JuteReader, type: number, partTypes: number[]): ZnodeRequest {
   switch (type) {
     case opCode.exists:

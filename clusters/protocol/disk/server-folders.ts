@@ -2,6 +2,12 @@ import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { InputError, messageOf } from "../../../model/index.ts";
 
+/*
+ * Finds out which files belong to which server. A server's files may lie in several folders, such as
+ * "zk1/data" and "zk1/datalog". Both have the same "place", which is the path without its generic words. The
+ * files of one place are one server's.
+ */
+
 /** "snapshot.1000000a2" or "snapshot.1000000a2.gz". The groups are the zxid and the compression. */
 export const snapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/;
 /** "log.100000001", with the same groups. */
@@ -25,7 +31,10 @@ export interface ServerFolder {
   readonly files: readonly string[];
 }
 
-/** Words in a folder's name that describe its content, and do not identify a server. */
+/**
+ * Words in a folder's name that describe its content, and do not identify a server. Digits after such a word
+ * are not matched, so "data1" and "log1" both become "1".
+ */
 const genericWords =
   /^(data|datadir|datalog|datalogdir|log|logs|txn|txnlog|txnlogs|txlog|snap|snapshot|snapshots|conf|config|etc|var|lib|opt|dir)(?=\d*$)/i;
 
@@ -53,10 +62,10 @@ export function placeOfServer(folder: string): string {
 const depthMax = 10;
 
 /**
- * Every entry below a directory but the folders, in order. A folder with the name of a disk's file counts.
- * Throws InputError.
+ * The files below a directory, in order. A folder that is named like a disk's file is listed as a file.
+ * `ancestors` has the real paths of the folders that the recursion is in. Throws InputError.
  */
-export function filesBelow(directory: string, above: readonly string[] = []): readonly string[] {
+export function filesBelow(directory: string, ancestors: readonly string[] = []): readonly string[] {
   let names: readonly string[];
   try {
     names = readdirSync(directory).sort();
@@ -68,8 +77,8 @@ export function filesBelow(directory: string, above: readonly string[] = []): re
     );
   }
   const real = realpathSync(directory);
-  // A link leads back to a folder above.
-  if (above.includes(real)) return [];
+  // A symbolic link has led back to an ancestor, whose files are already being listed.
+  if (ancestors.includes(real)) return [];
   return names.flatMap((name) => {
     const path = resolve(directory, name);
     const found = statSync(path, { throwIfNoEntry: false });
@@ -78,7 +87,7 @@ export function filesBelow(directory: string, above: readonly string[] = []): re
     if (isRead && found !== undefined && !found.isFile() && !found.isDirectory())
       throw new InputError(`${path}: is not a regular file`, "remove it, or copy the real file there");
     if (isDiskFile(path) || found?.isDirectory() !== true) return [path];
-    return above.length + 1 < depthMax ? filesBelow(path, [...above, real]) : [];
+    return ancestors.length + 1 < depthMax ? filesBelow(path, [...ancestors, real]) : [];
   });
 }
 
@@ -132,7 +141,7 @@ function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
   return [...byPlace].map(([place, files], index) => ({
     name: names[index]!,
     place,
-    // A configuration above several servers is that of each.
+    // A configuration belongs to every server at or below its place: "a/zoo.cfg" to "a/s1" and "a/s2".
     files: [
       ...files,
       ...configurations.filter((path) => `${place}/`.startsWith(`${placeOfServer(dirname(path))}/`)),
@@ -140,7 +149,7 @@ function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
   }));
 }
 
-/** "s1", or "a/s1" and "b/s1". */
+/** Shortens all paths to the fewest last parts that tell them apart: "s1" and "s2", or "a/s1" and "b/s1". */
 export function distinctNames(places: readonly string[]): readonly string[] {
   for (let count = 1; count < 32; count += 1) {
     const names = places.map((place) => place.split("/").slice(-count).join("/") || "server");

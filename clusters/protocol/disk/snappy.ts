@@ -74,7 +74,8 @@ interface Cursor {
 /** Decompresses one raw Snappy block. Throws ProtocolError. */
 export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer {
   const { value: size, next } = readVarint(bytes);
-  // Three bytes of input give at most 64 bytes of output.
+  // No element unpacks to more than 64 bytes for each byte of its own. A larger size is therefore corrupt,
+  // and is rejected before the output is allocated.
   if (size > outputBytesMax || size > bytes.length * 64) {
     throw new ProtocolError(`expected at most ${outputBytesMax} unpacked bytes, found ${size}`);
   }
@@ -92,6 +93,7 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
 function unpackLiteral(cursor: Cursor, tag: number): void {
   const { input, output, inputOffset, outputOffset } = cursor;
   const inlineLength = tag >> 2;
+  // L = 60 means that the real L follows in 1 byte, and L = 63 that it follows in 4.
   const lengthBytes = Math.max(0, inlineLength - inlineLengthMax);
   requireInput(input, inputOffset, 1 + lengthBytes);
   const length = (lengthBytes === 0 ? inlineLength : input.readUIntLE(inputOffset + 1, lengthBytes)) + 1;

@@ -35,7 +35,7 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
     newestZxid: 0,
     treeDigest: 0,
   };
-  for (const [path, node] of readNodes(reader)) {
+  for (const [path, node] of readNodes(reader, readAclTable(reader))) {
     content.nodes += 1;
     content.newestZxid = Math.max(content.newestZxid, node.czxid, node.mzxid, node.pzxid);
     content.treeDigest += nodeDigest(path, node);
@@ -43,6 +43,7 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
   }
   const seals = new Seals(reader);
   seals.check();
+  // A snapshot without a digest ends after the first seal.
   if (reader.remaining === 0) return content;
   const digest = {
     zxid: reader.zxid("digest zxid"),
@@ -51,14 +52,15 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
   };
   seals.check();
   try {
-    // A server takes a shorter rest for the end of an older snapshot, and does not look at what follows the
-    // last seal.
+    // The last zxid takes 8 bytes. If fewer are left, a server assumes an older snapshot without it. A server
+    // also ignores whatever follows the last seal.
     if (reader.remaining >= 8) {
       reader.hex64("lastProcessedZxid");
       seals.check();
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
+    // Releases before 3.9 never read this part, so damage here is reported and not thrown.
     content.invalidLastPart = error.message;
   }
   return digest.zxid > 0 ? { ...content, digest } : content;
@@ -78,7 +80,8 @@ export function readSnapshotTree(bytes: Buffer, zxid: Zxid): ZnodeTree {
 export function readSentTree(bytes: Buffer, zxid: Zxid): ZnodeTree {
   const reader = new JuteReader(bytes);
   const sessions = readSessions(reader);
-  return ZnodeTree.restore(readNodes(reader), sessions, zxid);
+  const acls = readAclTable(reader);
+  return ZnodeTree.restore(readNodes(reader, acls), sessions, zxid);
 }
 
 /** The ACLs in a snapshot's uncompressed bytes. Throws ProtocolError like readSnapshot. */
@@ -104,21 +107,27 @@ function afterHeader(bytes: Buffer): JuteReader {
   return reader;
 }
 
-/** With their timeouts in ms. */
+/** A session, like an entry of the ACL table, begins with an id of 8 bytes and a number of 4. */
+const entryBytesMin = 12;
+
+/** The timeout of each session, in ms. */
 function readSessions(reader: JuteReader): ReadonlyMap<string, number> {
-  return new Map(reader.vector("sessions", 12, () => [reader.hex64("id"), reader.i32("timeout")] as const));
+  return new Map(
+    reader.vector("sessions", entryBytesMin, () => [reader.hex64("id"), reader.i32("timeout")] as const),
+  );
 }
 
 function readAclTable(reader: JuteReader): SnapshotAcls["table"] {
-  return new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
+  return new Map(reader.vector("acls", entryBytesMin, () => [reader.i64("id"), readAcl(reader)] as const));
 }
 
 /** In a snapshot, the root has the path "", the path "/" ends the list, and the ACL id -1 is the open ACL. */
 function* readNodes(
   reader: JuteReader,
-  acls = readAclTable(reader),
+  acls: SnapshotAcls["table"],
 ): Generator<readonly [path: string, node: PersistedZnode, aclId: number]> {
-  // A server writes the tree depth first, so only the ancestors of the last znode have to be kept.
+  // Every znode must come after its parent. A server writes the tree depth first, so the parent is the
+  // previous znode or one of its ancestors, and only those have to be kept.
   const ancestors: string[] = [];
   for (let path = reader.string("path"); path !== "/"; path = reader.string("path")) {
     const slash = path.lastIndexOf("/");
@@ -155,6 +164,7 @@ function readNode(reader: JuteReader, data: Buffer | null, acl: readonly Acl[]):
 /** Each seal is the checksum of everything before it, including earlier seals. */
 class Seals {
   readonly #reader: JuteReader;
+  /** The checksum of the first `#summedBytes` bytes. Adler-32 starts at 1. */
   #sum = 1;
   #summedBytes = 0;
 

@@ -20,6 +20,7 @@ export interface DecodedTransaction {
   readonly digest?: TreeDigest;
   /** The position at which the transaction ends and the digest begins. */
   readonly contentEnd: number;
+  /** True if some data in the transaction is not valid UTF-8. */
   readonly binary: boolean;
 }
 
@@ -82,7 +83,7 @@ class BodyReader {
           version: reader.i32("version"),
         };
       case opCode.multi:
-        return { type: "multi", transactions: reader.vector("txns", 8, () => this.#part()) };
+        return { type: "multi", transactions: reader.vector("txns", 8, () => this.#multiPart()) };
       case opCode.reconfig:
         return {
           type: "reconfig",
@@ -91,7 +92,7 @@ class BodyReader {
           version: reader.i32("version"),
         };
       default:
-        return this.#sub(reader, type);
+        return this.#subTransaction(reader, type);
     }
   }
 
@@ -100,25 +101,28 @@ class BodyReader {
     const reader = this.#reader;
     const left = reader.remaining;
     if (left === 0) return null;
+    // Twelve bytes that begin with 2 could also be a list of two empty paths. No path is empty, so they are
+    // a digest.
     if (left === digestBytes && reader.bytes.readInt32BE(reader.offset) === digestVersion) return null;
     return readStrings(reader, "paths2Delete");
   }
 
   /** Txn {type, data}: a transaction in a multi. */
-  #part(): SubTransactionBody {
+  #multiPart(): SubTransactionBody {
     const type = this.#reader.i32("type");
     const bytes = this.#reader.buffer("data");
     if (bytes === null) throw new ProtocolError("data: expected a transaction inside the multi, found null");
     const reader = new JuteReader(bytes);
     // When a multi fails, the server changes its parts to errors in memory while it writes the log. So a part
-    // may still have its original data.
+    // may have the type of an error, but still its original data instead of the 4 bytes of an error code.
     if (type === opCode.error && bytes.length !== 4) return { type: "error", error: "RuntimeInconsistency" };
-    const body = this.#sub(reader, type);
+    const body = this.#subTransaction(reader, type);
     reader.expectEnd("a transaction inside the multi");
     return body;
   }
 
-  #sub(reader: JuteReader, type: number): SubTransactionBody {
+  /** Reads the types that occur both alone and as a part of a multi. */
+  #subTransaction(reader: JuteReader, type: number): SubTransactionBody {
     switch (type) {
       case opCode.create:
       case opCode.create2: {
