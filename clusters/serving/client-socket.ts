@@ -75,7 +75,7 @@ export class ClientSocket {
       clock,
       host: undefined,
       latency,
-      receive: (message) => this.#send(message),
+      receive: (message) => this.#sendToClient(message),
     });
     this.#connection = server.acceptClient(toClient);
   }
@@ -131,7 +131,8 @@ export class ClientSocket {
   #handleFrame(frame: Buffer): void {
     this.received++;
     if (this.#state === "new") return this.#connect(frame);
-    if (this.#earlyRequests.length === 0 && this.#state === "connected") this.#request(frame);
+    // A request must not overtake those that still wait for the session.
+    if (this.#earlyRequests.length === 0 && this.#state === "connected") this.#submitRequest(frame);
     else if (this.#state !== "ended") this.#earlyRequests.push(frame);
     if (this.#outstanding >= openMax) this.#socket.pause();
   }
@@ -152,17 +153,19 @@ export class ClientSocket {
     this.#toServer.send({ type: "connect", timeoutMs, resume });
   }
 
-  #request(frame: Buffer): void {
+  #submitRequest(frame: Buffer): void {
     const received = readRequest(new JuteReader(frame));
     if (received.request === undefined) return this.#toServer.send({ type: "ping" });
-    // The log shows the client's xid, as a real server's does.
+    // The server gets the client's own xid if possible, so that its log shows it as a real server's does. But
+    // `#open` needs unique keys, and clients reuse negative xids, such as that of addAuth. Substitutes count
+    // down from -1, so they never collide with an xid that was kept.
     const isXidUnique = received.xid >= 0 && !this.#open.has(received.xid);
     const xid = isXidUnique ? received.xid : --this.#lastSubstituteXid;
     this.#open.set(xid, received);
     this.#toServer.send({ type: "request", xid, request: received.request });
   }
 
-  #send(message: ToClient): void {
+  #sendToClient(message: ToClient): void {
     if (this.#state === "ended") return;
     if (this.#losesReply && this.#confirmsWrite(message)) return this.end();
     this.sent++;
@@ -179,6 +182,7 @@ export class ClientSocket {
         break;
       case "reply":
         this.#writeReply(message);
+        // Resuming only at half the limit avoids a pause after every single request.
         if (this.#socket.isPaused() && this.#outstanding < openMax / 2) this.#socket.resume();
         break;
       case "event":
@@ -218,7 +222,7 @@ export class ClientSocket {
   #submitEarlyRequests(): void {
     try {
       while (this.#earlyRequests.length > 0 && this.#state === "connected")
-        this.#request(this.#earlyRequests.shift()!);
+        this.#submitRequest(this.#earlyRequests.shift()!);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end();
