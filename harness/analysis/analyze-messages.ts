@@ -94,6 +94,8 @@ const repairReason = "a server was repaired after a fault of its disk";
 function endByWipedDisk(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
   const position = positionOf(server);
   const sent = messages.filter(({ from }) => from === position);
+  // A new server reports zxid 0 too, so the search begins after its first epoch. A follower shows that epoch
+  // with ACKEPOCH, and a leader with LEADERINFO. If there is neither, all its messages are searched.
   const firstEpochIndex = sent.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
   const empty = sent.slice(firstEpochIndex + 1).find(reportsEmptyDisk);
   return empty === undefined ? [] : [{ timeMs: empty.timeMs, reason: `${server} was given an empty disk` }];
@@ -119,7 +121,7 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
   const ends: RecordEnd[] = [];
   for (const { id, action, fault, repair, time } of faultEvents(events)) {
     const timeMs = zeroMs + time / 1e6;
-    // These restart their servers while they are applied.
+    // These faults restart their servers while they are applied, so their first event counts as their undo.
     const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
     if ((action === "undo" || restarts) && !undoTimesMs.has(id)) undoTimesMs.set(id, timeMs);
 
@@ -130,6 +132,8 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
       for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
 
     if (action === "finding") {
+      // Take the earlier of two undos: that of the fault that reports the repair, and that of the last fault
+      // that could harm this disk. An end that is too early only leaves messages unchecked.
       const diskFaultId = (repair && lastDiskFaults.get(repair.server)) ?? id;
       const repairMs = Math.min(undoTimesMs.get(id) ?? timeMs, undoTimesMs.get(diskFaultId) ?? timeMs);
       ends.push({ timeMs: repairMs, reason: repairReason });

@@ -80,7 +80,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const { progress = noProgress } = options;
   const run = await readRun(directory, options.events);
   const { manifest, events, schedule, stoppedNs } = run;
-  const { workload, problem } = await findWorkload(run, options.workload);
+  const { workload, problem: whyNoWorkload } = await findWorkload(run, options.workload);
   const operations = countOperations(events);
 
   progress.stage("comparing the servers' disks");
@@ -92,7 +92,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   progress.stage(`checking ${operations} operations`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
   const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
-  const oldVerdicts = problem === undefined ? [] : keptVerdicts(manifest, newVerdicts, problem);
+  const oldVerdicts = whyNoWorkload === undefined ? [] : keptVerdicts(manifest, newVerdicts, whyNoWorkload);
 
   // Known defects are blamed only now, because a finding of one check can explain those of another.
   const causes = {
@@ -106,13 +106,16 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
 
   const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
   const observations = evidence.application && observe(readEvents(events), election?.election);
+  // `evidence` above was the input of the checks. The result's field of that name is something else: it
+  // counts what the run has exercised.
   const exercised = logs && runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
     ...omitUndefined({ observations, evidence: exercised }),
-    warnings: problem === undefined ? [] : [`the workload's own checks did not run again: ${problem}`],
+    warnings:
+      whyNoWorkload === undefined ? [] : [`the workload's own checks did not run again: ${whyNoWorkload}`],
   };
 }
 
@@ -151,6 +154,7 @@ export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): vo
 async function readRun(directory: string, preloaded: readonly Event[] | undefined): Promise<StoredRun> {
   const manifest = readRunManifest(directory);
   const events = preloaded ?? (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
+  // A run that was killed has not stored when its workload ended, so its last event stands in.
   const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
   return { directory, manifest, events, schedule: scheduleOfRun(manifest, directory), stoppedNs };
 }
@@ -161,6 +165,7 @@ async function findWorkload(
   preloaded: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
   if (preloaded !== undefined) return { workload: preloaded };
+  // The directory may come from a stranger, so we never load a module only because its manifest names it.
   if (isModule(spec.workload)) {
     return {
       problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
@@ -206,8 +211,8 @@ function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
 
 /** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
 function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck): readonly Verdict[] {
-  // A workload with opaque writes and an application have no checks of their own: they test ZooKeeper's
-  // responses.
+  // An application has no checks of its own. Neither has a workload with opaque writes, whose effect only a
+  // transaction log shows. Both test ZooKeeper's responses, by the servers' log if there is one.
   if (evidence.opaqueWrites !== undefined || evidence.application !== undefined) {
     const name = present(evidence.commonLog) === undefined ? "zookeeper" : "responses";
     return [...byCheck].filter(([check]) => check.name === name).flatMap(([, verdicts]) => verdicts);
@@ -219,6 +224,7 @@ function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck):
 function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
   const { manifest, events, schedule, stoppedNs } = run;
   const { clients, requestedFaults, machineLimits, durationMs } = manifest;
+  // A long outage counts against a run only if clients wrote all the time and no step directed the ensemble.
   const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
   return checkRunCoverage({
     events,
@@ -230,6 +236,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     search: manifest.search,
     isViolated: allVerdicts(byCheck).some(({ verdict }) => verdict === "violated"),
     workedMs: stoppedNs / nsPerMs,
+    // Only a run that has reached its end has a verdict on recovery.
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
     workloadVerdicts: primaryVerdicts(evidence, byCheck),

@@ -91,6 +91,8 @@ export function evidenceInHistory(
   if (isOfPrograms) return base;
   if (workload?.needsLogs !== true) return { ...base, requests: true, inferableWrites: true };
 
+  // This workload needs a transaction log, which a history lacks. For a run, `commonLogOf` may still find
+  // one.
   const commonLog = new Missing("The servers' transaction logs were not given.");
   if (workload.isForeign === true) return { ...base, requests: true, application: true, commonLog };
   return { ...base, requests: true, opaqueWrites: true, commonLog };
@@ -156,6 +158,7 @@ export function evidenceInRun(
     allFaults: isControlled,
     steadyWrites: isControlled && !workload?.isScripted ? steadyWrites(run) : undefined,
     recovery: manifest.recovery ?? neverEnded(manifest),
+    // The manifest of an unfinished run lacks the repairs. Then only those in the history are known.
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
@@ -173,7 +176,8 @@ function commonLogOf(
   disks: AvailableEvidence["disks"],
 ): AvailableEvidence["commonLog"] {
   if (disks === undefined || history.requests === undefined) return history.commonLog;
-  // Embedded servers are made of the znode model, so a comparison with it tells little.
+  // Real servers are always compared with the znode model. Embedded servers are built from that model, so
+  // they are compared only if the workload needs the log, which `evidenceInHistory` has marked as `Missing`.
   const hasRealServers = evidenceByCluster[cluster.kind].isControlled;
   const workloadNeedsLog = history.commonLog !== undefined;
   if (!hasRealServers && !workloadNeedsLog) return undefined;
@@ -226,7 +230,8 @@ function recordedMessages(
 
 /** The releases that the servers have logged, as far as the model of ZooKeeper describes them. */
 function modeledReleases({ build }: RunManifest, logs: readonly ReadServerLog[]): readonly string[] {
-  // The model lacks this switch. It can be a setting or a flag of the JVM, so the whole build is searched.
+  // With forceSnapshotSync, a leader sends SNAP where the model expects DIFF or TRUNC, so no release applies.
+  // The switch can be a setting or a flag of the JVM, so the whole build is searched.
   const forcesSnap = JSON.stringify(build ?? {}).includes("forceSnapshotSync");
   if (forcesSnap) return [];
 

@@ -80,6 +80,8 @@ export function faultEvidence(
 function windowsOf(intervals: readonly FaultInterval[]): ReadonlyMap<number, Window> {
   const windows = new Map<number, Window>();
   for (const interval of intervals) {
+    // Only a fault that begins after this one has ended cuts the window short. Faults that overlap share
+    // their effects.
     const laterStartsNs = intervals
       .map(({ startNs }) => startNs)
       .filter((startNs) => startNs >= interval.endNs);
@@ -142,10 +144,12 @@ function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readon
   if (windows.size === 0) return;
 
   const baselineLatencies: number[] = [];
+  // Each copy shares its `effects` with the window, so the last loop writes to the windows.
   const samples = [...windows.values()].map((window) => ({ ...window, latencies: [] as number[] }));
   for (const { process, invocation, completion } of pairOperations(events)) {
+    const isRequest = typeof process === "number";
     const isAnswered = completion !== undefined && completion.type !== "info";
-    if (typeof process !== "number" || !isAnswered) continue;
+    if (!isRequest || !isAnswered) continue;
 
     const latencyNs = completion.time - invocation.time;
     const overlapping = samples.filter(
@@ -165,6 +169,7 @@ function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readon
   }
 }
 
+/** The latency at `slowQuantile`; undefined if there are no values. */
 function tailLatency(values: readonly number[]): number | undefined {
   const sorted = Float64Array.from(values).sort();
   return sorted[Math.floor(slowQuantile * (sorted.length - 1))];

@@ -59,7 +59,7 @@ export function pictureOfLogs(
   const allColumns = splitIntoColumns(disks, events);
   const [violation] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
   const firstLost = allColumns.find(hasLoss);
-  const violating = allColumns.find((column) => contains(column, Number(violation?.zxid)));
+  const violating = violation && allColumns.find((column) => contains(column, Number(violation.zxid)));
 
   const columns = columnsAround(allColumns, firstLost ?? violating);
   const isCut = columns.length < allColumns.length;
@@ -150,7 +150,10 @@ function hasSkipped(server: StoredZxids, zxid: Zxid): boolean {
 
   const laterStarts = starts.filter((start) => start > zxid);
   const gapEnd = minBy(laterStarts, (start) => start);
+  // A server that has logged nothing later is only behind.
   if (gapEnd === undefined) return false;
+  // A server that catches up by SNAP gets a snapshot instead of the transactions, which leaves a harmless
+  // gap. A snapshot from after the gap proves nothing, because the server may have taken it without them.
   return !server.snapshots.some((snapshot) => zxid <= snapshot && snapshot < gapEnd);
 }
 
@@ -167,11 +170,14 @@ function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]
     logged: runsOf(disk).flatMap(({ runs }) => runs),
     snapshots: disk.snapshots.map(({ zxid }) => zxid),
   }));
+  // Servers may rightly drop a proposal that was never committed. So only a write that a client has seen can
+  // count as lost.
   const known = new Set(events.flatMap(writesKnownBy));
   const lost = new Set([...known].filter((zxid) => servers.some((server) => hasSkipped(server, zxid))));
 
   const columns: Column[] = [];
   for (const { previous: from, current: nextBoundary } of withPrevious(columnBoundaries(servers, lost))) {
+    // No state changes between two boundaries, so the first zxid stands for the whole range.
     const states = servers.map((server): ColumnState => {
       if (hasLogged(server, from)) return "on disk";
       return lost.has(from) && hasSkipped(server, from) ? "lost" : "absent";

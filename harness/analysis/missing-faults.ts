@@ -73,8 +73,8 @@ function missingSteps(steps: readonly StepEntry[], timed: readonly TimedEntry[])
 }
 
 /**
- * Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is
- * sent.
+ * True for a plain `hold`, which keeps some messages from arriving. If no such message is sent, the step
+ * never fires, but it has still done its job. That is accepted if the run has applied some other fault.
  */
 function isBarrier(step: ScheduleStep): boolean {
   return step.do === "hold" && step.instead === undefined;
@@ -88,6 +88,7 @@ function missingFamilies(
 ): readonly string[] {
   const { requestedFaults, interrupted } = run;
   const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
+  // This function runs only if `missingSteps` found nothing, so the steps count as applied.
   if (run.schedule.steps.length > 0) appliedFamilies.add(stepFamily);
 
   const wanted = requestedFaults === "any" ? [] : requestedFaults;
@@ -95,6 +96,7 @@ function missingFamilies(
   const isSatisfied = requestedFaults === "any" ? appliedFamilies.size > 0 : missing.length === 0;
   if (isSatisfied) return [];
 
+  // Something is missing. The explanations go from the most general to the most specific.
   const hasBegun = appliedFamilies.size > 0 || hasReachedFault;
   if (interrupted && !hasBegun) return ["The run was interrupted before its first fault: repeat it."];
   if (timed.length === 0) return [explainEmptySchedule(run, wanted)];
@@ -118,7 +120,7 @@ function explainEmptySchedule(
   return `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`;
 }
 
-/** A schedule may hold only because no thread came to one of its failpoints. */
+/** Every single failpoint must take effect. Otherwise the run may pass only because no thread reached one. */
 function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
   const failpoints = timed.filter(({ family }) => family === failpointFamily.name);
   const missedEntries = failpoints.filter((entry) => !isApplied(entry));

@@ -57,6 +57,7 @@ class PendingWatches {
     if (invocation.f === "closeSession" && completion.type === "ok") this.#bySession.delete(session);
 
     if (watch !== true || typeof path !== "string") return;
+    // A read that fails sets no watch, except that `exists` watches a missing znode for its creation.
     const isSet = completion.type === "ok" || (invocation.f === "exists" && completion.error === "NoNode");
     if (!isSet) return;
     const kind = invocation.f === "getChildren" ? "children" : "data";
@@ -67,6 +68,7 @@ class PendingWatches {
     const fired = parseWatchEvent(event);
     if (fired !== undefined) {
       const paths = this.#bySession.get(fired.session);
+      // A deletion triggers both kinds of watch on its path. Every other event triggers one kind.
       if (fired.type !== "NodeChildrenChanged") paths?.delete(`data ${fired.path}`);
       if (fired.type === "NodeChildrenChanged" || fired.type === "NodeDeleted")
         paths?.delete(`children ${fired.path}`);

@@ -56,24 +56,25 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
 
   const invoked = total(operations, "invoked");
   const answered = total(operations, "answered");
-  const named = {
+  const verdictBase = {
     name: "run-coverage",
     meaning: "The run exercised the requested workload and faults.",
     coverage: { examined: invoked, skipped: run.machineLimits?.length ?? 0 },
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   const limits = describeMachineLimits([run]);
+  // A search stops at its first violation, so what it has left untried is not a shortcoming.
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
   if (reasons.length > 0 && !hasSearchFoundViolation)
-    return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
+    return { ...verdictBase, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
   if (run.search !== undefined)
-    return { ...named, verdict: "holds", detail: describeSearch(run.search), counts };
+    return { ...verdictBase, verdict: "holds", detail: describeSearch(run.search), counts };
 
   const verb = invoked === 1 ? "was" : "were";
   let detail = `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${verb} answered`;
   if (planned.length > 0) detail += `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
   if (limits.length > 0) detail += `. ${limits.join(" ")}`;
-  return { ...named, verdict: "holds", detail, counts };
+  return { ...verdictBase, verdict: "holds", detail, counts };
 }
 
 /**
@@ -126,6 +127,7 @@ export const outage: { readonly shareMax: number; readonly fromRunMs: number } =
 
 function missingWork({ longestOutage, durationMs, workedMs = 0 }: RunCoverageInput): readonly string[] {
   if (longestOutage === undefined || durationMs < outage.fromRunMs) return [];
+  // A run can last longer than planned, so the outage is compared with the latest end that we know of.
   const ranMs = Math.max(durationMs, workedMs, longestOutage.fromMs + longestOutage.ms);
   if (longestOutage.ms <= outage.shareMax * ranMs) return [];
   const share = `${duration(longestOutage.ms)} of ${duration(ranMs)}`;
@@ -146,6 +148,7 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
     : [];
 }
 
+/** A check holds vacuously if nothing has exercised it. At least one check of the workload must do more. */
 function missingOwnProperties({ workloadVerdicts }: RunCoverageInput): readonly string[] {
   const isUnexercised = ({ verdict, vacuous }: Verdict): boolean => verdict === "holds" && vacuous === true;
   if (workloadVerdicts.length === 0 || !workloadVerdicts.every(isUnexercised)) return [];

@@ -63,7 +63,7 @@ function milestonesIn(logs: readonly ReadServerLog[]): RunEvidence["milestones"]
   return [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
 }
 
-/** A log that is this far off comes from a changed clock, and its times are ignored. */
+/** An event that is logged this long before or after the run comes from a changed clock, and is ignored. */
 const clockSkewMaxMs = 600_000;
 
 function onHistoryClock(
@@ -85,6 +85,7 @@ function countSessions(
   const lastServer = new Map<string, string>();
   let disconnections = 0;
   let movedSessions = 0;
+  // A set, so that a session counts once even if several events report its expiry.
   const expired = new Set<string>();
   for (const event of events) {
     const session = parseSessionEvent(event);
