@@ -6,6 +6,7 @@ import type { ClientRequest, WatchEvent, ZnodeResponse, ZnodeRequest, Zxid } fro
 export class ClientWatches {
   readonly #paths = {
     data: new Set<string>(),
+    // Watches on znodes that were missing. An `exists` on a znode that is there sets a data watch.
     exists: new Set<string>(),
     children: new Set<string>(),
     persistent: new Set<string>(),
@@ -29,11 +30,16 @@ export class ClientWatches {
   /** Removes the one-shot watches that an event has triggered. */
   onWatchEvent({ type, path }: WatchEvent): void {
     const { data, exists, children } = this.#paths;
+    // A deletion triggers all three kinds of watch on its path.
     if (type !== "NodeChildrenChanged") for (const paths of [data, exists]) paths.delete(path);
     if (type === "NodeChildrenChanged" || type === "NodeDeleted") children.delete(path);
   }
 
-  /** The request that sets them again; undefined if there are none. */
+  /**
+   * The request that sets the watches again; undefined if there are none. `relativeZxid` is the last zxid
+   * that the client has seen. The server at once triggers the one-shot watches whose znodes have changed
+   * since.
+   */
   setWatches(relativeZxid: Zxid): ZnodeRequest | undefined {
     if (Object.values(this.#paths).every(({ size }) => size === 0)) return undefined;
     const { data, exists, children, persistent, persistentRecursive } = this.#paths;

@@ -56,7 +56,10 @@ export class OutageMeter {
   #longest: Period = { fromNs: 0, untilNs: 0 };
   /** The ids of the faults that have taken effect and were not undone yet. */
   readonly #activeFaults = new Set<number>();
-  /** The time since a fault was last undone; undefined if another fault has begun after that. */
+  /**
+   * When the last fault was undone, and the longest outage since then. Undefined if another fault has begun
+   * after that.
+   */
   #recovery: { readonly healedNs: number; longestNs: number } | undefined;
 
   /** Clients give up at the end of the workload, so later events say nothing about outages. */
@@ -65,11 +68,13 @@ export class OutageMeter {
   }
 
   add(event: Event): void {
+    // Faults are followed even after the stop, because the last of them may be undone only then.
     this.#addFaultEvent(event);
     if (event.time > this.#stoppedNs) return;
 
     const { process, f, type, time } = event;
-    if (typeof process !== "number" || !writes.has(f)) this.#addSessionEvent(event);
+    const isWriteRequest = typeof process === "number" && writes.has(f);
+    if (!isWriteRequest) this.#addSessionEvent(event);
     else if (type === "invoke") this.#beginWrite(process, time);
     else this.#endWrite(process, event);
   }
@@ -118,6 +123,7 @@ export class OutageMeter {
       return;
     }
     this.#measureUntil(event.time);
+    // This write has ended the outage. If another client still waits, the next outage begins right now.
     const isAnotherWriteOpen = this.#writingProcesses.size > 0;
     this.#state = isAnotherWriteOpen ? { kind: "waiting", sinceNs: event.time } : { kind: "none" };
   }
@@ -129,6 +135,7 @@ export class OutageMeter {
   }
 
   #connect(timeNs: number): void {
+    // While a write is open, its client still waits, so a reconnection ends nothing.
     if (this.#state.kind !== "waiting" || this.#writingProcesses.size > 0) return;
     this.#state = { ...this.#state, kind: "reconnected", reconnectedNs: timeNs };
   }
@@ -156,6 +163,7 @@ export class OutageMeter {
     if (state.kind === "retrying") this.#record({ fromNs: state.retriedNs, untilNs: nowNs });
   }
 
+  /** Keeps only maxima, so it does no harm to record the same outage again. */
   #record({ fromNs, untilNs }: Period): void {
     if (untilNs - fromNs > this.#longest.untilNs - this.#longest.fromNs) this.#longest = { fromNs, untilNs };
 

@@ -161,6 +161,9 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#recordClaim();
   }
 
+  /**
+   * Records a new session, and the beginning or the end of a claim. Writes nothing if neither has changed.
+   */
   #recordClaim(): void {
     if (this.#options.claimIn === undefined) return;
     const { context, number } = this.#worker;
@@ -190,6 +193,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     }
 
     if (flight.hasExpired) return this.#dispatch({ type: "expired" });
+    // Nothing was sent, so the recipe learns nothing. `#request` stays set, and `run` tries it again.
     if (performed.type === "none") return;
     const response = responseOf(performed);
     if (response !== undefined) return this.#dispatch({ type: "response", request, response });
@@ -212,8 +216,9 @@ export class RecipeClient<State extends Value, Command extends string> {
   }
 
   /**
-   * Delivers the next watch event, unless a request is open. `#dispatch` calls back here for the one after
-   * it.
+   * Delivers the waiting watch events until one makes the recipe ask for a request. This method and
+   * `#dispatch` call each other, once for each event. The rest waits for the request's outcome, because
+   * another decision would overwrite `#request`.
    */
   #deliverWatchEvents(): void {
     if (this.#request !== null || this.#flight !== undefined) return;

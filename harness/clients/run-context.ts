@@ -27,9 +27,19 @@ export interface RunContextOptions {
 export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
 
 /**
- * Shared by everything in a run: the ensemble, its clock, the history, the seed, and the run's phase. Clients
- * work until `stop`, and may finish what they began between `settle` and `settled`. `close` ends the history.
+ * What the clients of a run may do. All times are in ns since the run's start, like those of events.
+ *
+ *     working --stop()--> stopped --settle()--> settling --settled()--> stopped
+ *
+ * Clients stop while the faults are undone. Then they get a limited time to finish what they have begun, such
+ * as releasing a lock. So `stopping` becomes true, false, and true again.
  */
+type Phase =
+  | { readonly kind: "working" }
+  | { readonly kind: "stopped"; readonly stoppedNs: number }
+  | { readonly kind: "settling"; readonly stoppedNs: number; readonly deadlineNs: number };
+
+/** Shared by everything in a run: the ensemble, its clock, the history, the seed, and the run's phase. */
 export class RunContext {
   readonly cluster: Cluster;
   readonly recorder: HistoryRecorder;
@@ -41,11 +51,9 @@ export class RunContext {
   readonly startNs: number;
   /** The same moment on the clocks that the servers' logs and messages use. */
   readonly startedAt: ClockReading;
-  #stopping = false;
-  #isClosed = false;
-  #stoppedNs = Infinity;
-  /** In the final phase, clients may begin operations until this time. */
-  #settlingUntilNs = -Infinity;
+  #phase: Phase = { kind: "working" };
+  /** Independent of the phase: the final reads are still recorded after the clients have stopped. */
+  #isHistoryClosed = false;
   #operations = 0;
   /** For each open connection of our clients: the function that ends it. */
   readonly connections: Set<() => void> = new Set();
@@ -63,29 +71,33 @@ export class RunContext {
 
   /** True when no new operation should begin. */
   get stopping(): boolean {
-    return this.#stopping && this.cluster.clock.now() >= this.#settlingUntilNs;
+    const phase = this.#phase;
+    if (phase.kind === "settling") return this.now() >= phase.deadlineNs;
+    return phase.kind === "stopped";
   }
 
+  /** Ends the workload. Only the first call counts, so a later one does not cut the settling short. */
   stop(): void {
-    if (!this.#stopping) this.#stoppedNs = this.now();
-    this.tally.outages.stopAt(this.#stoppedNs);
-    this.#stopping = true;
+    if (this.#phase.kind !== "working") return;
+    const stoppedNs = this.now();
+    this.#phase = { kind: "stopped", stoppedNs };
+    this.tally.outages.stopAt(stoppedNs);
   }
 
-  /** The end of the workload, in ns since the run's start. */
+  /** The end of the workload, in ns since the run's start; Infinity before `stop`. */
   get stoppedNs(): number {
-    return this.#stoppedNs;
+    return this.#phase.kind === "working" ? Infinity : this.#phase.stoppedNs;
   }
 
-  /** Lets clients finish after faults were undone, until `settled` is called or `forMs` has elapsed. */
+  /** Begins the settling, which lasts until `settled` is called or `forMs` has elapsed. Call `stop` first. */
   settle(forMs: number): void {
-    this.#settlingUntilNs = this.cluster.clock.now() + forMs * 1e6;
+    this.#phase = { kind: "settling", stoppedNs: this.stoppedNs, deadlineNs: this.now() + forMs * 1e6 };
     this.record(settlingDraft("settling"));
   }
 
-  /** Ends the phase that `settle` began. `hindrance` says what may have kept clients from finishing. */
+  /** Ends the settling. `hindrance` says what may have kept clients from finishing. */
   settled(hindrance?: string): void {
-    this.#settlingUntilNs = -Infinity;
+    this.#phase = { kind: "stopped", stoppedNs: this.stoppedNs };
     this.record(settlingDraft("settled", hindrance));
   }
 
@@ -94,7 +106,7 @@ export class RunContext {
     try {
       for (const end of this.connections) end();
     } finally {
-      this.#isClosed = true;
+      this.#isHistoryClosed = true;
       this.recorder.close();
     }
   }
@@ -125,18 +137,22 @@ export class RunContext {
    * open.
    */
   record(event: Omit<Recorded, "time">): void {
-    if (this.#isClosed) return;
-    // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
-    const mayQuote = typeof event.process === "string" && (event.type === "info" || event.type === "fail");
-    this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
+    if (this.#isHistoryClosed) return;
+
+    // Requests to ZooKeeper have numbered processes. Everything else, such as a fault, has a named one.
     const isRequest = typeof event.process === "number";
+    // Notes and failures of programs and faults may quote a command with a secret in it. All other events
+    // must reach the checks unchanged.
+    const mayQuote = !isRequest && (event.type === "info" || event.type === "fail");
+    this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
+
     const isCounted = this.options.hasPrograms === true ? !isRequest : isRequest;
     if (isCounted && event.type === "invoke") this.#operations++;
   }
 
   /**
-   * The number of the process that replaces one whose operation ended with `info`, as in Jepsen. The
-   * remainder is the worker's number.
+   * The number of the process that replaces one whose operation ended with `info`, as in Jepsen. With three
+   * workers and the process that sets things up, worker 1 uses the numbers 1, 5, 9 and so on.
    */
   successor(process: number): number {
     return process + this.options.workers + 1;

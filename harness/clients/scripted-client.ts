@@ -12,18 +12,19 @@ const handshakeMs = 4000;
  * `ScriptedOperations` describes the roles of the clients. Client n owns the znode `pathOf(n)`.
  */
 export async function performScripted(
-  { number, context, session: open }: Worker,
+  { number, context, session: openSession }: Worker,
   scripted: ScriptedOperations,
   pathOf: (key: number) => string,
   readOnly: boolean,
 ): Promise<void> {
   if (number >= scripted.clients) return;
-  const session = open({ readOnly: readOnly && number === readingClient });
+  const session = openSession({ readOnly: readOnly && number === readingClient });
   if (!(await session.connect())) return;
   scripted.ready();
 
   const allPaths = Array.from({ length: scripted.clients - 1 }, (_, i) => pathOf(i + 1));
   const readOrWrite = async (operation: ScriptedOperation): Promise<void> => {
+    // An overwrite goes to the znode of the previous client.
     const owner = operation.do === "overwrite" ? number - 1 : number;
     const isDone = await (operation.do === "read" ? read(session, allPaths) : write(session, pathOf(owner)));
     if (isDone) scripted.done(operation);
@@ -52,15 +53,17 @@ export async function performScripted(
         inProgress = Promise.all([inProgress, connectOrSend(operation, taken)]);
         continue;
       }
-      // This also ends operations that get no response.
+      // The move does not wait for earlier operations. If one of them hangs on another server, leaving that
+      // server ends it, so that this one can begin.
       session.moveTo(operation.server);
       inProgress = inProgress.then(() => readOrWrite(operation));
     }
     await context.sleep(pollMs);
   }
+  // Hanging up ends the operations that still wait for a response.
   session.move();
   await inProgress;
-  // It may have connected in the meantime.
+  // A handshake that was under way may have succeeded since, so hang up again.
   session.move();
 }
 

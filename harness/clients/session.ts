@@ -94,6 +94,9 @@ interface Connection {
 export class Session {
   readonly #context: RunContext;
   readonly #options: SessionOptions;
+  /**
+   * A process has at most one open operation, so overlapping requests each use a "lane" with its own process.
+   */
   readonly #lanes: ProcessLanes;
   #connection: Connection | undefined;
   #credentials: SessionCredentials | undefined;
@@ -223,7 +226,7 @@ export class Session {
 
   /** Closes the session if there is a connection, then the connection. */
   async close(): Promise<void> {
-    // The end of a local session is no transaction, so its response would have the zxid of another write.
+    // Closing a local session is not a transaction, so the response would carry the zxid of another write.
     if (!this.#isLocal) await this.performConnected({ op: "closeSession" });
     this.#disconnect(departures.close);
     this.#forget();
@@ -260,6 +263,7 @@ export class Session {
     lane: number,
   ): Performed {
     if (outcome.outcome === "unknown") {
+      // The request may still take effect, so its process ends, and the lane continues under a new number.
       this.#lanes.renew(lane);
       this.#endConnection(connection, outcome.reason);
       return { type: "info", reason: outcome.reason };
@@ -295,10 +299,12 @@ export class Session {
       if (this.#givesUp()) return undefined;
 
       const resume = this.#credentials;
-      // Only its own server knows a local session, and forgets it when it loses its leader.
+      // Only its own server knows a local session, and forgets it when it loses its leader. So we never try
+      // to resume one, and treat it as expired.
       const isLost = resume !== undefined && this.#isLocal;
       const result = isLost ? "expired" : await this.#handshake(this.#nextServer(), resume);
       if (result === "connected") {
+        // The new connection may have ended again while we awaited the handshake. Then the loop retries.
         const connection = this.#connection;
         if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
       } else if (result === "expired") {
@@ -355,6 +361,7 @@ export class Session {
     const withoutLeader = probesReadOnly && client.isReadOnly === true;
     this.#recordConnect(client, resume, withoutLeader);
     if (withoutLeader) {
+      // The server should have refused. The history now shows that it did not, and the client tries again.
       this.move();
       return "refused";
     }
@@ -362,7 +369,10 @@ export class Session {
     return "connected";
   }
 
-  /** A resuming client then offers to accept a read-only server, to test that it refuses a global session. */
+  /**
+   * A read-only server has no leader to validate a global session, so it must refuse to resume one. If this
+   * is true, a resuming client tests that: it says that it would accept a read-only server.
+   */
   get #canProbeReadOnly(): boolean {
     return this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
   }
@@ -441,6 +451,8 @@ export class Session {
 
   #onExpired(): void {
     const session = this.#credentials?.session;
+    // The expiry of a local session is usually our own assumption (see `#ensureConnected`), so it is not
+    // recorded.
     if (session !== undefined && !this.#isLocal) {
       this.#context.record(sessionEventDraft({ f: "session-expired", session, process: this.process }));
     }
@@ -463,6 +475,7 @@ export class Session {
     if (this.#connection === connection) {
       this.#connection = undefined;
       this.#context.connections.delete(this.#hangUp);
+      // These credentials have the last zxid seen on this connection, which the next handshake must send.
       this.#credentials = client.credentials;
     }
 
