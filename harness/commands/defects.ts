@@ -32,16 +32,20 @@ export function defineDefects(command: Command): void {
 function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
   const asked = given.flatMap((list) => list.split(","));
   for (const release of asked) requireKnownRelease(release);
+  // `knownRelease` may substitute a release of the table for the given one, and the user must learn of that.
   for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
     process.stderr.write(`${line}\n`);
+
   const shown = (asked.length === 0 ? [defaultRelease] : asked).map((release) => ({
     release,
     defects: defectsOf(knownRelease(release)!),
   }));
+  // Exactly two releases are compared as an upgrade. Any other number is listed one by one.
   const [from = "", to = ""] = asked;
   const upgrade = asked.length === 2 ? compareDefects(knownRelease(from)!, knownRelease(to)!) : undefined;
   if (flags.json === true)
     return printJson({ releases: shown, ...(upgrade === undefined ? {} : { upgrade }) });
+
   const lines =
     upgrade === undefined
       ? shown.flatMap(({ release, defects }) => releaseLines(release, defects))
@@ -55,6 +59,7 @@ function requireKnownRelease(name: string): void {
   if (knownRelease(name) !== undefined) return;
   if (serverDefectNamed(name) !== undefined)
     throw new InputError(`'${name}' is a defect, not a release`, `did you mean: zabcheck reproduce ${name}?`);
+  // Suggest the releases of the same line, such as 3.8, if there are any.
   const inLine = releases.filter((release) => releaseLine(release) === releaseLine(name));
   throw new InputError(`unknown release '${name}'`, hintOfNames(name, inLine.length > 0 ? inLine : releases));
 }

@@ -84,7 +84,7 @@ const variant = "commit-without-quorum";
  * parts.
  */
 async function demoCommand(flags: DemoFlags): Promise<void> {
-  // Wrong options must not wait for the exploration.
+  // This call only validates the options, so that a mistake is reported before the first exploration.
   parseRunSpec("register", flags.servers);
   const start = performance.now();
   const progress = await makeProgress(flags);
@@ -106,6 +106,8 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
   if (flags.json === true) printResultAsJson(result);
   else printResult(result, flags);
 
+  // A part's verdict is only the worst of its checks. If that is a known defect that the user accepts, it
+  // must not hide another check's result, so the single checks count too.
   const checkOutcomes = parts.flatMap(({ checks }) => checks).map(({ verdict }) => verdict);
   exitWith(worst(decidingOutcomes([...outcomes, ...checkOutcomes], flags.knownDefects)));
 }
@@ -196,11 +198,10 @@ async function replayCounterexample(name: string, trace: Trace, demo: Demo): Pro
   const found = verdicts.find(
     (verdict) => verdict.name === trace.counterexample.property && verdict.verdict === "violated",
   );
-  const checks = verdicts.filter((verdict) => verdict !== found);
-  const verdict = worst([
-    found === undefined ? "unknown" : "holds",
-    ...checks.map((verdict) => verdict.verdict),
-  ]);
+  // The expected violation is this part's success, so it must not count as a failed check.
+  const checks = verdicts.filter((check) => check !== found);
+  const reproduced: Outcome = found === undefined ? "unknown" : "holds";
+  const verdict = worst([reproduced, ...checks.map((check) => check.verdict)]);
   const sameVerdict = checks.find((verdict) => verdict.name === sameHistory);
   const lines =
     verdict === "holds"
@@ -280,6 +281,7 @@ async function runWithSeededBug(demo: Demo): Promise<Part> {
       lines: marked("found", `as it should be: ${violatedVerdict.detail}`),
     };
 
+  // Missing the bug is a failure of our checkers, unless the user has cut the run short.
   const lines = marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`);
   return { ...part, verdict: interruption.aborted ? "unknown" : "violated", lines };
 }
@@ -309,6 +311,7 @@ function environment({ flags, progress: whole, interruption: signal }: Demo): Ru
   const progress: Progress = {
     ...whole,
     stage: (text) => whole.update(null, text),
+    // Every run would announce the same seed.
     note: (text) => (text === `seed ${seed}` ? undefined : whole.note(text)),
   };
   return { results, progress, signal };

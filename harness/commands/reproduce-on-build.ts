@@ -32,19 +32,21 @@ const bisectCodes = {
 export async function buildCommand(name: string, build: OwnBuild, flags: BuildFlags): Promise<void> {
   const chosenReproductions = name === "all" ? reproductionsForBuilds : [findServerReproduction(name)];
   if (flags.bisect === undefined) {
-    await measure(chosenReproductions, build, flags);
+    await reproduceAndReport(chosenReproductions, build, flags);
     return;
   }
   if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
-  // Git would take the exit code of a build that is missing, or does not start, for a result.
-  const [result] = await measure(chosenReproductions, build, flags).catch((error: unknown) => {
+  // If the build is missing or does not start, Git would read our error code as "this commit is new". So any
+  // error counts as undecided, and Git skips the commit.
+  const [result] = await reproduceAndReport(chosenReproductions, build, flags).catch((error: unknown) => {
     printNote(`this build cannot be tested: ${messageOf(error)}`);
     return [];
   });
+  // This replaces the exit code that `reproduceAndReport` has set.
   process.exitCode = bisectCodes[flags.bisect][result?.presence ?? "undecided"];
 }
 
-async function measure(
+async function reproduceAndReport(
   chosenReproductions: readonly ServerReproduction[],
   build: OwnBuild,
   { runs, results, json = false }: BuildFlags,
@@ -59,11 +61,10 @@ async function measure(
       if (!json) for (const line of resultLines(result)) print(line);
     }
   }, progress.note);
+
   const checks = found.flatMap(({ verdicts }) => verdicts);
-  const verdict = worst([
-    ...checks.map((verdict) => verdict.verdict),
-    found.length < chosenReproductions.length ? "unknown" : "holds",
-  ]);
+  const wasInterrupted = found.length < chosenReproductions.length;
+  const verdict = worst([...checks.map((check) => check.verdict), wasInterrupted ? "unknown" : "holds"]);
   if (json) printJson({ verdict, checks, build, defects: found });
   else for (const line of summaryLines(found, build)) print(line);
   exitWith(verdict);

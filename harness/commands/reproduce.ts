@@ -22,6 +22,7 @@ import { addRunFlags } from "./run/flags.ts";
 interface ReproduceFlags extends BuildFlags {
   readonly release?: string;
   readonly control?: boolean;
+  /** The path of a checkout; `true` if the option was given without one. */
   readonly record?: string | true;
 }
 
@@ -66,6 +67,7 @@ it, and 125 if that is undecided.`,
     );
 }
 
+/** Lists the reproductions, or tests the user's own build, or compares stock releases. */
 async function reproduceCommand(
   name: string | undefined,
   flags: ReproduceFlags,
@@ -87,14 +89,18 @@ async function reproduceCommand(
   given.refuse(["--bisect", "--fixed"], "stock releases", hint);
   if (name === "all")
     throw new InputError("reproduce all needs a build", `${hint}; or use: zabcheck nightly defects`);
-  return compareReleases(findReproduction(name), flags);
+  return reproduceOnReleases(findReproduction(name), flags);
 }
 
-async function compareReleases(chosenReproduction: NamedReproduction, flags: ReproduceFlags): Promise<void> {
+async function reproduceOnReleases(
+  chosenReproduction: NamedReproduction,
+  flags: ReproduceFlags,
+): Promise<void> {
   const isJson = flags.json === true;
   const { record } = flags;
-  const trackRecord =
-    record === undefined ? undefined : await openTrackRecord(record === true ? undefined : record);
+  // The record is opened first, so that a problem with the checkout is reported before the long runs.
+  const checkout = record === true ? undefined : record;
+  const trackRecord = record === undefined ? undefined : await openTrackRecord(checkout);
   const progress = await makeProgress();
   const { directory, manifest, results } = await withInterruption(
     (signal) =>
@@ -108,11 +114,8 @@ async function compareReleases(chosenReproduction: NamedReproduction, flags: Rep
         trackRecord,
         onResult(sentence, symptom) {
           if (isJson) return;
-          for (const line of [
-            ...paragraph(sentence),
-            ...symptom.flatMap((each) => wrap("  ", each, { linesMax: 3 })),
-          ])
-            print(line);
+          const symptomLines = symptom.flatMap((each) => wrap("  ", each, { linesMax: 3 }));
+          for (const line of [...paragraph(sentence), ...symptomLines]) print(line);
         },
       }),
     progress.note,

@@ -59,13 +59,15 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
       `--static does not apply to one run, such as ${run}`,
       "use --report, or leave the run out",
     );
+
   const show = (place: string): void => {
     print(place);
     if (flags.open === true) openInBrowser(place);
   };
   if (flags.report === true) return show(await renderRun(findRun(run ?? "latest", flags.results)));
+
   const directory = run === undefined ? undefined : findRun(run, flags.results);
-  // A run elsewhere is served from the folder that holds it.
+  // A run lies at RESULTS/WORKLOAD/RUN. It is served from its own RESULTS, which need not be `--results`.
   const results = directory === undefined ? flags.results : dirname(dirname(directory));
   const reader = new StoreReader(results, version(), isAlive);
   const page = readPageFiles();
@@ -73,6 +75,7 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
     writeSite(reader, flags.static, page);
     return show(`${flags.static}/index.html`);
   }
+
   let server: PageServer;
   try {
     server = await servePage(reader, { port: flags.port, page });
@@ -81,14 +84,18 @@ async function serveCommand(run: string | undefined, flags: ServeFlags, command:
   }
   const entry = directory === undefined ? undefined : reader.listing(relative(results, directory))?.entry;
   show(`${server.url}${entry === undefined ? "" : hrefOfEntry(entry)}`);
-  await withInterruption(
-    (interruption) =>
-      new Promise<void>((resolve) => interruption.addEventListener("abort", () => resolve(), { once: true })),
-    () => {},
-  );
+  await waitForInterruption();
   await server.close();
 }
 
+function waitForInterruption(): Promise<void> {
+  const untilAborted = (signal: AbortSignal): Promise<void> =>
+    new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
+  const printNothing = (): void => {};
+  return withInterruption(untilAborted, printNothing);
+}
+
+/** Whether the process that writes a run still exists; undefined if that cannot be known. */
 function isAlive(writer: Json): boolean | undefined {
   const owner = ownerSchema.safeParse(writer);
   const liveness = owner.success ? livenessOf(owner.data) : "unknown";

@@ -93,6 +93,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   try {
     const outcome = await withInterruption(async (interruption) => {
       const over = AbortSignal.any([interruption, deadline.signal]);
+      // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
       const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
       const { results } = flags;
       const log = (line: string): void => progress.note(line);
@@ -107,6 +108,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       });
       try {
         progress.stage(`shrinking ${sizeOf(original)}`);
+        // If the original does not fail again, the passes of smaller candidates would mean nothing.
         const failsAgain = await trials.fails(original);
         if (failsAgain) await search(trials, original, manifest, over);
         const ending = endingOf(failsAgain, interruption, deadline.signal);
@@ -143,8 +145,8 @@ function propertyOf({ verdicts }: RunManifest, directory: string, wanted: string
 }
 
 /**
- * Leaves the smallest failing run in `trials.found`. It first tries to drop all that follows the violation,
- * because that makes every later trial shorter.
+ * Leaves the smallest failing run in `trials.smallestFailure`. It first tries to drop all that follows the
+ * violation, because that makes every later trial shorter.
  */
 async function search(
   trials: Trials,

@@ -48,7 +48,7 @@ async function* readChunks(file: string, warnings: string[]): AsyncGenerator<Uin
       await setImmediate();
     }
   } catch (error) {
-    // A compressed file that is cut off has its first packets all the same.
+    // The packets that were read from a truncated compressed file are still valid, so that is only a warning.
     if (!(error instanceof InputError) || !hasBegun) throw error;
     warnings.push(error.message);
   }
@@ -79,10 +79,11 @@ export class CaptureInput {
   #isStopped = false;
 
   constructor(captures: readonly CaptureFiles[], options: InputOptions, onEvent: (event: Event) => void) {
+    // Several captures may contain the same connection. Their readers share which bytes they have seen.
     const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
     const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
     this.#sources = captures.map((files, first) => {
-      // The captures take turns with the process numbers, so that none is used twice.
+      // No process number may be used twice. Of two captures, one uses 0, 2, 4 and the other 1, 3, 5.
       const processes = { first, step: captures.length };
       return { files, reader: new CaptureReader({ ...common, file: files[0]!, processes }) };
     });
@@ -128,6 +129,7 @@ export class CaptureInput {
 
   #emit({ timeUs, event }: CapturedEvent): void {
     this.#zeroUs ??= timeUs;
+    // A corrupt timestamp can be far in the future, but an event's time in ns must be a safe integer.
     const time = Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - this.#zeroUs)));
     this.#onEvent({ index: this.#index++, time, ...event });
   }

@@ -42,6 +42,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     hasOneClock,
     disguise,
     window: needsAllEvents(flags) ? Infinity : flags.window,
+    // The check sees hashed paths in the events, so the paths in the options must be hashed in the same way.
     election: flags.election && hashed(flags.election),
     guards: flags.guards?.map(hashed),
     onViolation: isLive ? announce : undefined,
@@ -59,6 +60,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     history?.append(encodeHeader({ hasOneClock }));
     const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
     await readUntilStopped(input, isLive ? check : undefined, deadlineMs);
+    // Handshakes without any response are still ZooKeeper's traffic. `checkHandshakes` reports on them.
     if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
     history?.complete();
   } finally {
@@ -107,6 +109,7 @@ function readUntilStopped(
         live?.preview();
       }
     };
+    // `tick` never returns. It is in the race so that an error in a preview ends the command.
     await Promise.race([input.read(), tick()]).finally(() => ticks.abort());
   };
   return withInterruption(read, printLine, "checking what has arrived");
@@ -136,6 +139,7 @@ async function buildOutcome(
   ];
   const { verdict, warnings } = outcomeOf(file, checks, [...input.warnings, ...checked.warnings]);
   const { operations, seconds } = check;
+  // Reading and checking alternate, so the time for reading is whatever the checks have not used.
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
   if (report !== undefined)
     await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, observations);

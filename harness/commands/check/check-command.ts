@@ -55,7 +55,7 @@ async function checkEach(files: readonly string[], flags: CheckFlags): Promise<C
   const checked: FileOutcome[] = [];
   let failureCode: number | undefined;
   const captures = await capturesAmong(files, flags);
-  // The captures of an ensemble make one history, so the first one stands for all.
+  // All captures together make one history. Only the first stays in the list, and its turn checks them all.
   const inputs = files.filter((file) => !captures.slice(1).includes(file));
   for (const file of inputs) {
     try {
@@ -94,8 +94,9 @@ async function resolvePath(name: string, results: string): Promise<string> {
 }
 
 /**
- * The files whose size decides the size of the heap. A capture needs only its window. A pipe must stay
- * unread, because a process with a larger heap may take over.
+ * The files whose size decides how large the heap must be. A capture normally does not count, because only a
+ * window of its events is in memory. We must not look into a pipe: if a process with a larger heap takes
+ * over, it would miss the bytes that we have read.
  */
 async function heldInMemory(files: readonly string[], flags: CheckFlags): Promise<readonly string[]> {
   if (needsAllEvents(flags) || flags.given.has("--window")) return files;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Format, isWholeHistory } from "../../../checkers/readers/index.ts";
 import { type Verdict, storedVerdict } from "../../../checkers/verdict.ts";
 import { InputError } from "../../../model/errors.ts";
+import type { HistoryAnalysis } from "./check-object.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { notChecked } from "./not-checked.ts";
@@ -12,6 +13,7 @@ import { workloadOfRun } from "./run-beside.ts";
  * Checks one history, or the directory of a run. Each way of checking loads its code only when it is used.
  */
 export async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> {
+  // With one of these options, only the history in a run's directory is checked, like any other file.
   const asksForHistory = flags.as !== undefined || flags.initial !== undefined;
   if (isRunDirectory(file) && !asksForHistory) {
     const { checkRun } = await import("./check-run.ts");
@@ -55,10 +57,15 @@ async function checkStreaming(file: string, flags: CheckFlags): Promise<FileOutc
   const warnings = [...readWarnings, ...notChecked(file, history.otherOperationCounts)];
 
   const checkStartMs = performance.now();
-  const { verdicts, observations } =
-    partial === undefined
-      ? { verdicts: analyzeZookeeper(history), observations: undefined }
-      : (await import("./check-partial.ts")).checkPartialHistory({ ...partial, steps: history }, flags);
+  let analysis: HistoryAnalysis;
+  if (partial === undefined) {
+    analysis = { verdicts: analyzeZookeeper(history) };
+  } else {
+    // A partial history, such as one made from a capture, may lack writes. It has its own, weaker checks.
+    const { checkPartialHistory } = await import("./check-partial.ts");
+    analysis = checkPartialHistory({ ...partial, steps: history }, flags);
+  }
+  const { verdicts, observations } = analysis;
 
   const seconds = (performance.now() - checkStartMs) / 1000;
   const readSeconds = (checkStartMs - readStartMs) / 1000;

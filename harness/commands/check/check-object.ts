@@ -22,6 +22,12 @@ import type { CheckFlags } from "./flags.ts";
 import { type InitialValue, parseInitial } from "./initial-value.ts";
 import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
 
+/*
+ * A violation is only as certain as the object's initial state. An *excerpt* is a history that begins in the
+ * middle of a recording, so that state is unknown. A register is then checked against any initial value. For
+ * most other objects, a violation becomes `unknown`.
+ */
+
 /** The verdicts on a history. */
 export interface HistoryAnalysis {
   readonly verdicts: readonly Verdict[];
@@ -121,6 +127,7 @@ function downgradeIfUncertain(
   const dependsOnUnknownState = !isStateKnown && name !== "unique-ids";
   if (history.isExcerpt && dependsOnUnknownState) return downgradeForExcerpt(verdict);
 
+  // If the values may be the names of different locks, two holders at once need not be a violation.
   return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
 }
 
@@ -133,10 +140,11 @@ function checkRegisterExcerpt(
   const { events } = history;
   const verdict = decideRegister(history, withUnknownValue(emptyRegister), options);
   if (verdict.verdict === "holds" && events.some(({ type }) => type === "fail")) {
-    // The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed
-    // write was read.
+    // Suppose that write(3) fails and a read returns 3. That holds if the initial value was 3. But the file
+    // of one Jepsen key only looks like an excerpt, and really begins with null. So we check from null too.
     const fromNull = linearizable(events, emptyRegister, options);
     const explained = withFailedWrite(fromNull, events);
+    // `withFailedWrite` returns its argument itself if it has nothing to add.
     const readsFailedWrite = explained !== fromNull;
     if (readsFailedWrite)
       return downgradeToUnknown(explained, "only an initial value that is not known can explain it");

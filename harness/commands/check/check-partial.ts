@@ -92,7 +92,8 @@ function committedTransactions(
   const loggedWrites = writesWithZxid.filter(
     ({ zxid, session }) => session.startsWith("0x") && sessionByZxid.has(zxid),
   );
-  // Another ensemble can have the same zxids, but they belong to other sessions.
+  // Another ensemble can have the same zxids, but they belong to other sessions. We reject the log only if
+  // there are several writes and all of them disagree. Any other mismatch is left to the checks.
   const isOtherEnsemble =
     loggedWrites.length > 1 && loggedWrites.every(({ zxid, session }) => sessionByZxid.get(zxid) !== session);
   if (lastSeenZxid === 0 || isOtherEnsemble)
@@ -104,8 +105,8 @@ function committedTransactions(
 }
 
 /**
- * Traffic does not name the release. The one difference that matters here came with the zxids in watch
- * events.
+ * The behaviours that the servers may have. Traffic does not name the release, but only newer releases send
+ * zxids in watch events. Without such an event, both the older and the newer behaviour are allowed.
  */
 function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ...ServerTraits[]] {
   const traitsOf = (release: string): ServerTraits => ({ ...serverTraits(release), localSessions: true });
@@ -114,7 +115,10 @@ function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ..
     : [traitsOf(previousRelease), traitsOf(defaultRelease)];
 }
 
-/** A history file does not have the key of its hashes. */
+/**
+ * Returns "unknown" if the history's data is hashed. A history file does not store the key of its hashes, so
+ * the data in the log cannot be hashed in the same way.
+ */
 function lostDisguise(events: readonly Event[]): ForeignClients["disguise"] {
   return events.some(({ value }) => hashedData.test(JSON.stringify(fieldsOf(value)))) ? "unknown" : undefined;
 }

@@ -17,12 +17,13 @@ import { downgradeForExcerpt } from "./uncertain.ts";
  */
 export async function evaluate(history: FileHistory, flags: CheckFlags): Promise<HistoryAnalysis> {
   if (flags.initial === "unknown") {
+    // That is the same as an excerpt: a history that begins in the middle of a recording.
     const { initial: _, ...others } = flags;
     return evaluate({ ...history, isExcerpt: true }, others);
   }
 
-  if (history.partial?.hasOneClock !== false)
-    flags.given.refuse(["--clock-error"], "a history with one clock");
+  const hasSeveralClocks = history.partial?.hasOneClock === false;
+  if (!hasSeveralClocks) flags.given.refuse(["--clock-error"], "a history with one clock");
   if (history.partial !== undefined) {
     flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
     return analyzePartial(history, history.partial, flags);
@@ -34,13 +35,17 @@ export async function evaluate(history: FileHistory, flags: CheckFlags): Promise
       "to compare it with the servers' disks, use zabcheck diagnose",
     );
 
+  // A file may declare its own type and initial value. `--as` overrides both, and `--initial` the value.
   const declared = flags.as === undefined ? history.declared : undefined;
   const name = flags.as ?? inferType(history);
   const check = await findChecks(name, history.events);
   if (check === undefined) {
     const { checkObject } = await import("./check-object.ts");
     if (declared?.initial === undefined) return checkObject(history, name, flags);
-    return checkObject(history, name, { initial: JSON.stringify(declared.initial), ...flags });
+    return checkObject(history, name, {
+      ...flags,
+      initial: flags.initial ?? JSON.stringify(declared.initial),
+    });
   }
 
   if (flags.initial !== undefined)
@@ -100,6 +105,9 @@ interface Checks extends Pick<NamedCheck, "covers"> {
 
 /**
  * The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification.
+ *
+ * The order of the lookups matters, because a name such as "register" is both a workload and an object. The
+ * workload comes first if the history looks like that of a run, and last otherwise.
  */
 async function findChecks(name: string, events: readonly Event[]): Promise<Checks | undefined> {
   if (name === "election") return workloadChecks("leader-election", events);
@@ -143,8 +151,8 @@ async function workloadChecks(name: string, allEvents: readonly Event[]): Promis
   const { functions } = findCheckers(workload, allEvents);
   const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
     const verdicts: Verdict[] = [];
-    for (const check of checksFor(evidenceInHistory(events, workload)))
-      verdicts.push(...[await check.run(events)].flat());
+    for (const chosen of checksFor(evidenceInHistory(events, workload)))
+      verdicts.push(...[await chosen.run(events)].flat());
     return verdicts;
   };
   return { check, covers: (f) => checksRequest(f) || functions.includes(f) };

@@ -16,12 +16,14 @@ export function withoutUnclear(
   history: FileHistory,
   refuses: (invocation: Event) => boolean,
 ): { readonly history: FileHistory; readonly warnings: readonly string[] } {
+  // The rebuilt invocations are the first `begunBefore` events.
   const unclear = new Set(history.events.slice(0, history.begunBefore ?? 0).filter(refuses));
   if (unclear.size === 0) return { history, warnings: [] };
   // Each unclear invocation is dropped with the next event of its process, which is its response.
   const openProcesses = new Set([...unclear].map(({ process }) => process));
   const events = history.events.filter((event) => {
     if (unclear.has(event)) return false;
+    // `delete` returns true only once for each process, so its later operations are kept.
     const isUnclearResponse = openProcesses.delete(event.process);
     return !isUnclearResponse;
   });
@@ -49,6 +51,7 @@ export function decideRegister<State>(
   const verdict = linearizable(events, specification, options);
   if (verdict.verdict !== "violated" || isHandPicked(events)) return verdict;
   const withLate = linearizable([...lateWrites(events), ...events], specification, options);
+  // Report the first verdict, because the second one may mention the invented writes.
   if (withLate.verdict === "violated") return verdict;
   return downgradeToUnknown(
     verdict,
@@ -80,7 +83,9 @@ function lateWrites(events: readonly Event[]): readonly Event[] {
   );
 }
 
-/** The old value of a `cas [old new]` in the form of a write's value, with its key if there is one. */
+/**
+ * The write that a `cas` expects to find: `[old new]` gives `old`, and `[key [old new]]` gives `[key old]`.
+ */
 function oldValue(value: Json): Json | undefined {
   // A response may be true or false.
   if (!Array.isArray(value)) return undefined;

@@ -46,11 +46,10 @@ export function defineCheck(command: Command): void {
   command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
     const { checkFiles } = await import("./check-command.ts");
     const { endPipes } = await import("../../../checkers/readers/index.ts");
-    await checkFiles(
-      files.map((file) => (file === "-" ? "/dev/stdin" : file)),
-      { ...flags, given: new GivenOptions(command) },
-      command.parent?.args ?? [],
-    ).finally(endPipes);
+    const paths = files.map((file) => (file === "-" ? "/dev/stdin" : file));
+    // The summary repeats these words when it suggests the same command with more options.
+    const words = command.parent?.args ?? [];
+    await checkFiles(paths, { ...flags, given: new GivenOptions(command) }, words).finally(endPipes);
   });
 }
 
@@ -102,6 +101,7 @@ function addCaptureOptions(command: Command): void {
       "--election <path>",
       "for captures and runs of --app: check the election or lock at this znode",
       (path: string, before: string | undefined) => {
+        // Commander would silently keep only the last value of a repeated option.
         if (before !== undefined)
           throw new InvalidArgumentError("expected one election; check each by itself");
         return parseZnodePath(path);

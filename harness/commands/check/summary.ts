@@ -87,6 +87,7 @@ function nextSteps(
 ): readonly string[] {
   const lines: string[] = [];
   const isUnrefutedCapture = onlyFile?.format === "pcap" && onlyFile.verdict !== "violated";
+  // Hashed paths do not match those in a log, so `--logs` would be refused.
   const canAddLogs = flags.logs === undefined && flags.hashPaths === undefined;
   if (isUnrefutedCapture && canAddLogs)
     lines.push("hint:   a capture alone misses many faults; add --logs with a copy of a server's data");
@@ -111,6 +112,7 @@ function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): r
 function factLines({ file, read, format, operations, seconds, initial }: FileOutcome): readonly string[] {
   const lines: string[] = [];
   if (read !== undefined) lines.push(`read ${shortPath(read)}`);
+  // The user has named a history inside a run's directory, and may expect that the whole run is checked.
   const isPartOfRun = read === undefined && workloadOfRun(dirname(file)) !== undefined;
   if (isPartOfRun)
     lines.push("this checks only the history; for the whole run:", commandOf("check", dirname(file)));
@@ -123,8 +125,8 @@ function factLines({ file, read, format, operations, seconds, initial }: FileOut
 const shownEventsMax = 4;
 
 /**
- * A file has no page unless one is asked for, so the terminal shows the events up to the one that cannot be
- * explained.
+ * The last few events of a violation, up to the first response that cannot be explained, which gets a ">".
+ * They are printed because `check` writes no report unless the user asks for one.
  */
 function lastEvents({ violation }: Verdict): readonly string[] {
   const { events = [], earliest } = violation ?? {};

@@ -79,6 +79,7 @@ export class WindowCheck {
   /** `file` names the input in warnings. */
   end(file: string): WindowOutcome {
     const last = this.#closeWindow();
+    // The result shows the first window with a violation. If that is an earlier one, it is parsed again.
     const events = this.#violatingEvents ?? this.#window.events;
     const steps = events === this.#window.events ? last : readEvents(events);
 
@@ -103,6 +104,7 @@ export class WindowCheck {
   #closeWindow(): ZookeeperHistory {
     const { steps, verdicts } = this.#evaluate();
     this.#closedWindows++;
+    // No copy is needed, because `forget` gives the window a new array.
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
     for (const verdict of verdicts) {
       const before = this.#worstVerdicts.get(verdict.name);
@@ -112,9 +114,7 @@ export class WindowCheck {
     return steps;
   }
 
-  /**
-   * Checks the window, announces new violations, and puts off the next preview by the time that this took.
-   */
+  /** Checks the window, announces new violations, and sets the time of the next preview. */
   #evaluate(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
     const startMs = performance.now();
     const { events } = this.#window;
@@ -127,6 +127,7 @@ export class WindowCheck {
 
     const tookMs = performance.now() - startMs;
     this.seconds += tookMs / 1000;
+    // After a check of 1 s, the next preview waits for 4 s, so that reading keeps most of the time.
     this.#nextPreviewMs = startMs + tookMs / previewTimeShare;
     this.#hasNewEvents = false;
     return { steps, verdicts };
@@ -146,6 +147,7 @@ export class WindowCheck {
     const newestFinding = maxBy(unannounced, endOf);
     if (newestFinding === undefined) return;
 
+    // Only the first new violation is printed, but all of them count as announced.
     this.#announcedEnds.set(name, endOf(newestFinding));
     this.#options.onViolation?.(name, unannounced[0]!);
   }
@@ -193,6 +195,7 @@ export class WindowCheck {
 /** A check reports its worst verdict among the windows that exercised it. */
 function outweighs(one: Verdict, other: Verdict): boolean {
   if (isExercised(one) !== isExercised(other)) return isExercised(one);
+  // `byWeight` lists the worst outcome first.
   return byWeight.indexOf(one.verdict) < byWeight.indexOf(other.verdict);
 }
 

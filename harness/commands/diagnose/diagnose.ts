@@ -138,7 +138,8 @@ function expandRun(
   if (onlyPath === undefined || !isRun(onlyPath, flags.results)) return { inputs: paths, flags };
 
   const run = findRun(onlyPath, flags.results);
-  return { inputs: [join(run, runFiles.servers)], flags: { history: join(run, runFiles.history), ...flags } };
+  const history = flags.history ?? join(run, runFiles.history);
+  return { inputs: [join(run, runFiles.servers)], flags: { ...flags, history } };
 }
 
 interface DiagnosisContext {
@@ -156,7 +157,8 @@ async function diagnoseFiles(
 ): Promise<{ readonly diagnosis: Diagnosis; readonly files: GivenFiles }> {
   const patterns = flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
   const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
-  // Only a fault that was recorded explains an error.
+  // Some errors in a server's log are expected after a fault. They are excused only if the history records
+  // that faults were injected.
   const hasFaults = faultEvents(history ?? []).length > 0;
   const files = await gather([...inputs, ...(flags.serverLog ?? [])], {
     scratch,

@@ -43,7 +43,9 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   const servers = readDisks(roots, all, progress);
   const displayPath = (path: string): string =>
     path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
-  const textFiles = all.filter((path) => !isOfDisk(path) && !isConfiguration(path));
+
+  // The disks come first, so that each log can join the server of its disk. `readTexts` adds to `servers`.
+  const textFiles = all.filter((path) => !isDiskFileOrMyid(path) && !isConfiguration(path));
   const unreadFiles = await readTexts(textFiles, servers, options);
   const refused = unreadFiles.find(({ file }) => namedFiles.includes(file));
   if (refused !== undefined)
@@ -58,6 +60,8 @@ export async function gather(paths: readonly string[], options: GatheringOptions
     );
 
   const emptyPlaces = roots.flatMap(emptyLogFolders).map(placeOfServer);
+  // A "place" is the path that identifies a server. Only now are all places known, so only now can they be
+  // shortened to names that differ. These replace the provisional names in the disks and logs.
   const names = distinctNames(servers.all.map(({ place }) => place));
   return {
     servers: servers.all.map(({ place, disk, log, status }, index) => ({
@@ -91,18 +95,19 @@ async function listFiles(paths: readonly string[], scratch: string): Promise<Fil
   const namedFiles = paths
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
     .map((path) => resolve(path));
+  // A path that does not exist counts as a folder, so that `filesBelow` reports it.
   const namedFolders = paths.filter((path) => !namedFiles.includes(resolve(path)));
   const found = [...new Set([...namedFiles, ...namedFolders.flatMap((folder) => filesBelow(folder))])];
   const { folders, skipped } = await unpack(found.filter(isArchive), scratch);
   const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
 
-  const loose = namedFiles.find(isOfDisk);
+  const loose = namedFiles.find(isDiskFileOrMyid);
   if (loose !== undefined)
     throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
   return { namedFiles, roots: [...namedFolders, ...folders], all, skipped };
 }
 
-function isOfDisk(path: string): boolean {
+function isDiskFileOrMyid(path: string): boolean {
   return isDiskFile(path) || basename(path) === "myid";
 }
 
@@ -113,16 +118,19 @@ function isConfiguration(path: string): boolean {
 /** One server for each disk below `roots`. */
 function readDisks(roots: readonly string[], all: readonly string[], progress: Progress): CollectedServers {
   progress.stage("reading the disks");
-  const withDisks = roots.filter((root) => filesBelow(root).some(isOfDisk));
+  const withDisks = roots.filter((root) => filesBelow(root).some(isDiskFileOrMyid));
   const bytes = all
     .filter(isDiskFile)
     .reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
-  let read = 0;
+  let readBytes = 0;
   const disks = readServerDisks(withDisks, {
     ...limits,
-    onFile: (path, size) => progress.update(Math.min(1, (read += size) / bytes), basename(path)),
+    onFile: (path, size) => {
+      readBytes += size;
+      progress.update(Math.min(1, readBytes / bytes), basename(path));
+    },
   });
-  const serverFiles = all.filter((path) => isOfDisk(path) || isConfiguration(path));
+  const serverFiles = all.filter((path) => isDiskFileOrMyid(path) || isConfiguration(path));
   const servers = disks.map((disk): CollectedServer => ({
     place: disk.place!,
     disk,

@@ -51,6 +51,7 @@ export async function readTexts(
 ): Promise<readonly UnreadFile[]> {
   const unreadFiles: UnreadFile[] = [];
   const partsByPlace = new Map<string, LogPart[]>();
+  // First pass: classify each file. A log is read only in the second pass, once all its parts are known.
   for (const path of paths) {
     const couldMatter = isNamedLikeServerLog(path);
     try {
@@ -72,6 +73,7 @@ export async function readTexts(
   for (const [place, parts] of partsByPlace) {
     const inOrder = parts.toSorted((a, b) => a.timeMs - b.timeMs);
     const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place }))!;
+    // A server has one log, so this one may join only a server that has none yet.
     const server = servers.findOrAdd(place, log.facts?.id, (server) => server.log === undefined);
     server.log = log;
     server.files.push(...inOrder.map(({ path }) => path));
@@ -102,6 +104,7 @@ function tryAddStatus(servers: CollectedServers, path: string, text: string): bo
 /** True for `zk1.out`; false for `gc.log` and `zookeeper_audit.log`. */
 function isNamedLikeServerLog(path: string): boolean {
   const name = basename(path);
+  // An underscore is no word boundary for `\b`, so it is replaced first.
   const isOtherLog = /\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(name.replaceAll("_", "-"));
   return /\.(log|out)\b/.test(name) && !isOtherLog;
 }
@@ -126,6 +129,7 @@ async function sourcesIn(path: string): Promise<ScannedText> {
   const sources = new Map<string | undefined, number>();
   let beginning = "";
   for await (const line of readLines(path)) {
+    // `unwrap` removes what a tool such as Docker Compose has put around the line. `source` is the container.
     const { source, lines } = unwrap(line);
     const head = sources.has(source) ? undefined : parseEntryHead(lines[0] ?? "");
     if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
@@ -142,6 +146,7 @@ async function* readLines(path: string): AsyncGenerator<string> {
   let rest = "";
   for await (const chunk of unpackedChunksOf(path)) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
+    // The last line is incomplete. It is cut short, so that a file without newlines cannot fill the memory.
     rest = lines.pop()!.slice(0, beginningCharacters);
     yield* lines;
   }

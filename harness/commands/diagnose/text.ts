@@ -55,11 +55,13 @@ function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines];
 }
 
-/** The whole diagnosis. `isWhole`: with every event of the timeline. */
+/**
+ * The diagnosis for `--verbose`. The warnings and the timeline are cut short unless `showsAllRows` is set.
+ */
 export function diagnosisLines(
   diagnosis: Diagnosis,
   { files, unread }: GivenFiles,
-  isWhole: boolean,
+  showsAllRows: boolean,
 ): readonly string[] {
   const { summary, remedies, checks, differences, timeline, warnings } = diagnosis;
 
@@ -73,8 +75,8 @@ export function diagnosisLines(
     "",
     ...allVerdictLines(checks),
     ...indentedSection("Znodes that differ", differences),
-    ...warningsSection(warnings, isWhole ? Infinity : warningsMax),
-    ...timelineSection(timeline, isWhole ? Infinity : timelineMax),
+    ...warningsSection(warnings, showsAllRows ? Infinity : warningsMax),
+    ...timelineSection(timeline, showsAllRows ? Infinity : timelineMax),
     ...indentedSection("Files", table([...files].map(([name, paths]) => [name, describeFiles(paths)]))),
     ...indentedSection(
       "Not read",
@@ -118,22 +120,26 @@ function describeFiles(paths: readonly string[]): string {
 
 /** The first row has the names of the columns. */
 export function serverTable({ overview }: Diagnosis): readonly (readonly string[])[] {
-  return [
-    ["server", "id", "epoch", "acceptedEpoch", "last zxid", "znodes", "last role", "will it start"],
-    ...overview.map(
-      ({ name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release }) =>
-        [
-          name,
-          id,
-          currentEpoch,
-          acceptedEpoch,
-          lastZxid && formatLoggedZxid(parseZxid(lastZxid)),
-          znodes,
-          lastRole,
-          starts && `${startCells[starts]} (${release})`,
-        ].map((cell) => String(cell ?? "-")),
-    ),
+  const header = [
+    "server",
+    "id",
+    "epoch",
+    "acceptedEpoch",
+    "last zxid",
+    "znodes",
+    "last role",
+    "will it start",
   ];
+  return [header, ...overview.map(serverRow)];
+}
+
+/** A value that the server's files do not show is printed as "-". */
+function serverRow(server: Diagnosis["overview"][number]): readonly string[] {
+  const { name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release } = server;
+  const zxidCell = lastZxid && formatLoggedZxid(parseZxid(lastZxid));
+  const startCell = starts && `${startCells[starts]} (${release})`;
+  const cells = [name, id, currentEpoch, acceptedEpoch, zxidCell, znodes, lastRole, startCell];
+  return cells.map((cell) => String(cell ?? "-"));
 }
 
 export function timelineRows(timeline: Diagnosis["timeline"]): readonly (readonly string[])[] {
@@ -152,6 +158,7 @@ export function warningRows(warnings: Diagnosis["warnings"]): readonly (readonly
   ]);
 }
 
+/** "2024-05-01 12:00:00.000" */
 function formatTime(timeMs: number | undefined): string {
   return timeMs === undefined ? "-" : new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
 }

@@ -51,6 +51,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   const startNs = cluster.clock.now();
   const now = (): number => cluster.clock.now() - startNs;
   const logWithTime = (text: string): void => log(`${(now() / 1e9).toFixed(1)} s: ${text}`);
+  // `FaultRunner` expects a run. This stand-in prints the fault events instead of writing a history.
   const context: FaultContext = {
     cluster,
     get stopping() {
@@ -75,6 +76,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   const strikeServers = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
       await new FaultRunner(context, drawSchedule(seed + round, chosenFamilies, bounds)).run();
+      // A schedule ends with its last fault. Waiting out the round makes every round begin at a fixed time.
       const restMs = (round + 1) * roundMs - now() / 1e6;
       if (!context.stopping) await context.sleep(Math.max(1, restMs));
     }
@@ -90,6 +92,7 @@ async function loseReplies({ cluster, seed, isStopping, log }: SeededFaults): Pr
   const random = new Random(seed).fork("lose-reply");
   while (!isStopping()) {
     await cluster.clock.sleep(random.between(...pace.gapMs));
+    // A client has no session until its handshake is complete.
     const clients = cluster.clients().filter(({ session }) => session !== "");
     if (clients.length === 0) continue;
     const client = random.pick(clients);

@@ -4,10 +4,12 @@ import { commandLines, paragraph, wrapList } from "../../terminal/summary.ts";
 import type { DefectChoice } from "./known-defects.ts";
 
 /**
- * A counterexample fills the screen, so one line follows it. A pass must name all that it did not look for.
+ * After a counterexample, which fills the screen, only one line mentions the other defects. After a pass,
+ * all of them are named, so that nobody takes the pass to mean that the release has none.
  */
 export function briefDefectLines(choice: DefectChoice, result: ExplorationResult): readonly string[] {
   const others = otherDefects(choice, result);
+  // The defects are sorted by impact, so the first one that the model can show is the worst.
   const worst = others.find(isInModel);
   if (result.counterexample === null || worst === undefined) return defectLines(choice, result);
   return commandLines(commandFor(worst, result), `${plural(others.length, "more defect")}, such as: `);

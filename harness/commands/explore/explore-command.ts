@@ -31,13 +31,16 @@ import { watchOf } from "./watched.ts";
 import { type ViolationReason, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
 
-/** Runs `zabcheck explore` with its own arguments. Throws InputError. */
+/**
+ * Runs `zabcheck explore`. The options depend on the model's parameters, so the model must be named first,
+ * and the other words are parsed only after it is loaded. Throws InputError.
+ */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
   const [name, ...rest] = words;
   const wantsJsonList = name === "--json" && rest.length === 0;
   if (name === undefined || wantsJsonList) return listModels(wantsJsonList);
   if (name.startsWith("-")) {
-    // This only handles --help.
+    // For --help, `parse` prints the help and does not return. Any other option is in the wrong place.
     generalCommand().parse(words, { from: "user" });
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
@@ -65,6 +68,7 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   const flags = command.opts<Flags>();
 
   const givenParameters = parametersFrom(definition, flags);
+  // Only the model `zookeeper` has a choice: it may take the bounds that show one known defect.
   const choice = chooseDefect(definition, givenParameters, flags);
   const parameters = choice?.parameters ?? givenParameters;
   const model = buildModel(definition, { parameters, ...withoutUndefined({ variant: flags.variant }) });
@@ -81,6 +85,7 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
     return;
   }
 
+  // Storing begins before the search, because the stored log follows its progress.
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, model, flags, commandArguments)
     : undefined;
@@ -195,7 +200,7 @@ function explain(model: Model<unknown>, counterexample: Counterexample): Violati
   try {
     return whyBroken(model, counterexample);
   } catch {
-    // The counterexample says enough, and must not be lost.
+    // Explaining runs the model's own code again, which may throw. The counterexample must still be shown.
     return undefined;
   }
 }

@@ -56,6 +56,7 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
   const command = throwsWrongUsage(new Command(`zabcheck explore ${name}`), `explore ${name}`);
   command.description(definition.summary);
   addParameters(command, definition);
+  // At this point, the command's only options are the model's parameters.
   const parameters = command.options.flatMap(({ long }) => long ?? []);
   const variants = (): string => variantsHelp(definition);
   try {
@@ -100,17 +101,18 @@ export function refuseIgnored(command: Command, definition: ModelDefinition): vo
   const given = new GivenOptions(command);
   const { simulate, tests, show, history } = command.opts<Flags>();
   if (tests !== undefined) {
+    // A throwaway command tells us which options the model's parameters have.
     const ofModel = new Command();
     addParameters(ofModel, definition);
     const parameters = ofModel.options.flatMap(({ long }) => long ?? []);
     given.allowOnly([...parameters, ...optionsOfTests], "--tests, which does not explore");
-  } else if (simulate === true) given.refuse(["--spill", "--liveness", "--recoverability"], "random walks");
-  else
-    given.refuse(
-      history === undefined ? ["--walks", "--seed"] : ["--walks"],
-      "a search of all states",
-      "add --simulate",
-    );
+  } else if (simulate === true) {
+    given.refuse(["--spill", "--liveness", "--recoverability"], "random walks");
+  } else {
+    // If nothing is broken, --history may write a random walk, which uses the seed.
+    const walkOptions = history === undefined ? ["--walks", "--seed"] : ["--walks"];
+    given.refuse(walkOptions, "a search of all states", "add --simulate");
+  }
   if (show !== undefined) given.refuse(["--continue"], "--show");
 }
 

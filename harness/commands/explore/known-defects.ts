@@ -38,7 +38,10 @@ export interface DefectChoice {
   readonly parameters: Parameters;
   /** The defects of the servers that the user has asked about, the worst first. */
   readonly present: readonly ServerDefect[];
-  /** The defect whose bounds are explored. All others are repaired, because the shallowest would hide it. */
+  /**
+   * The defect whose bounds are explored. The others are repaired, because the search stops at the first
+   * violation, and a defect with a shorter path would hide this one.
+   */
   readonly chosen?: ServerDefect;
 }
 
@@ -71,14 +74,17 @@ export function chooseDefect(
 
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
   let chosen = asked;
+  // A user who takes out a fix wants to see its defect, even if the release has a worse one.
   if (!hasOwnGoal(givenParameters, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
   if (chosen === undefined) return { parameters: givenParameters, present };
 
   // Repair all defects except the chosen one, those that its exploration keeps `beside` it, and those that
   // the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
+  // If these servers lack the chosen defect, nothing is kept, and the search shows that its bounds are safe.
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
   const fixes = fixesExcept(kept, definition, release, givenParameters);
+  // The user's bounds override the defect's. `fixes` already includes the user's own `with`.
   return { parameters: { ...bounds, ...givenParameters, release, with: fixes }, present, chosen };
 }
 

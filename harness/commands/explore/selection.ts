@@ -38,10 +38,12 @@ export async function exploreSelected(
     );
   }
 
+  // Guarantees are properties of the histories that the model's clients see, not of single states.
   const guarantees = model.history?.guarantees ?? [];
   if (property !== undefined)
     requireKnownNames("property", property, [...propertiesOf(model), ...guarantees.map(({ name }) => name)]);
-  // A user who asks for a property by name wants a verdict, however long it takes.
+  // Liveness and recoverability are skipped by default in large models. A user who names such a property
+  // wants its verdict, so the check is switched on. `options` come later, so --no-liveness still wins.
   const isNamed = ({ name }: { readonly name: string }): boolean => property?.includes(name) === true;
   const selected: ExplorationOptions = {
     ...(model.temporalProperties?.some(isNamed) === true ? { liveness: true } : {}),
@@ -61,6 +63,7 @@ export async function exploreSelected(
   };
 }
 
+/** Chooses the search: with or without histories, and up to the first violation or beyond it. */
 async function exploreChecked(
   definition: ModelDefinition,
   model: Model<unknown>,
@@ -90,8 +93,8 @@ function requireKnownNames(what: string, names: readonly string[], known: readon
 }
 
 /**
- * The search treated the path to a witness as a counterexample to an invariant. Here that path is the desired
- * result.
+ * A witness is a state that should be reachable. The search finds it by checking the invariant "it is never
+ * reached". This turns the result around: a counterexample to that invariant is a success.
  */
 function shownWitness(result: ExplorationResult, name: string): ExplorationResult {
   const { counterexample, distinct, ending } = result;

@@ -95,7 +95,8 @@ function briefLines(view: ExplorationView): readonly string[] {
   const { variant } = view.shown;
   const paths = counterexamplesOf(result);
 
-  // A pass holds only within its bounds, so all are shown. A counterexample stands anyway, and gets one line.
+  // A pass holds only within its bounds, so all of them are shown. A counterexample is valid whatever the
+  // bounds were, so they are cut to one line.
   const head = `${result.model}: `;
   const bounds = boundsOf(view);
   const lines = paths.length === 0 ? [...wrapList(head, bounds)] : [...wrap(head, bounds, { linesMax: 1 })];
@@ -144,6 +145,7 @@ function expressionLines(name: string, { model, explored, shown }: ExplorationVi
 function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult): readonly string[] {
   const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
   const { untested } = groupByCause(verdicts);
+  // A property that holds only because nothing has exercised it is not counted as holding.
   const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
   const undecided = count("unknown");
   const parts: string[] = [];
@@ -160,7 +162,7 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
   const offValues: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
   const parameters = Object.entries(result.parameters).filter(([name, value]) => {
     const isOffByDefault = offValues.includes(value) && definition.parameters[name]?.default === value;
-    // The parameter `with` is then a long list of defects, for which `defectLines` stands in.
+    // With a chosen defect, `with` lists the fixes of all others. `defectLines` says that more briefly.
     const isShownElsewhere = name === "with" && choice?.chosen !== undefined;
     return !isOffByDefault && !isShownElsewhere;
   });
@@ -202,6 +204,7 @@ function coverageLines({ explored: { result }, shown: { measures } }: Exploratio
 function briefPath(path: Counterexample, { model, shown, wantsValues }: ExplorationView): readonly string[] {
   const words = shown.wordsOf(path);
   const details = detailsOf(model, path);
+  // A step has the model's full explanation, or else a short phrase. With neither, its changes are shown.
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
   const rows = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
 

@@ -33,7 +33,7 @@ export function linesOf(
 ): readonly string[] {
   const { result, examples } = explored;
   const { counterexample } = result;
-  // `exampleLines` shows the counterexample of a history.
+  // If the counterexample is that of a history, `exampleLines` prints it, and it must not appear twice.
   const isOfHistory = examples.some((example) => example.counterexample === counterexample);
   const paths = isOfHistory ? [] : counterexamplesOf(result);
   return [
@@ -55,6 +55,7 @@ export function linesOf(
 
 function statisticsLine(result: ExplorationResult): string {
   const states = `${formatCount(result.generated)} generated, ${formatCount(result.distinct)} distinct`;
+  // The depth counts the states of a path, which are one more than its steps.
   const depth = `up to ${plural(Math.max(0, result.depth - 1), "step")} deep`;
   const speed = `${result.seconds.toFixed(1)} s, ${formatCount(Math.round(result.generatedPerSecond))} states/s`;
   const rest = result.unexpanded > 0 ? `; ${formatCount(result.unexpanded)} left unexplored` : "";
@@ -75,7 +76,9 @@ function witnessLines(
   { measures }: ShownDetails,
 ): readonly string[] {
   const others = witnesses.filter(({ name }) => !isMeasuring(measures, name));
-  const extent = ending === "complete" && view.length === 0 ? "" : " in what was explored";
+  // A view treats states as equal that differ in ghost variables, so even a complete search skips some.
+  const hasSeenAllStates = ending === "complete" && view.length === 0;
+  const extent = hasSeenAllStates ? "" : " in what was explored";
   const coverageLines = others.map(({ name, meaning, seen }) => {
     if (seen) return `coverage  reached: ${name}`;
     const line = `coverage  not reached: ${name}${extent}`;

@@ -71,6 +71,7 @@ function finalArguments({ kind, initial, steps }: Counterexample): {
   const now = decodeValue(last?.state ?? initial);
   if (kind === "invariant") return { states: [now], trailing: [] };
 
+  // Each step stores the state after it, so the state before a path's only step is the initial one.
   const before = decodeValue(steps.at(-2)?.state ?? initial);
   const taken = { action: last?.action ?? "", parameters: (last?.parameters ?? []).map(decodeValue) };
   return { states: [before, now], trailing: [taken] };

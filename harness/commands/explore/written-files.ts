@@ -62,15 +62,15 @@ async function writeShownHistory(
   file: string,
 ): Promise<readonly string[]> {
   const { counterexample } = result;
-  const example = examples.find(
-    (example) => counterexample === null || example.counterexample === counterexample,
-  );
+  // The examples are the histories that the search has kept. Without a violation, they show known anomalies.
+  const example =
+    counterexample === null ? examples[0] : examples.find((each) => each.counterexample === counterexample);
   const check = commandLines(commandOf("check", file), "check it: ");
   if (example !== undefined) {
     writeHistory(file, example.events, example.guarantee);
     return [`history: ${file}, of ${example.guarantee.name}`, ...check];
   }
-  if ((model.pathHistory ?? model.recipe) === undefined)
+  if (model.pathHistory === undefined && model.recipe === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
 
   const path = counterexample ?? drawOneWalk(model, flags)!;
@@ -88,7 +88,9 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
 
   const { modelHistory } = await import("../../traces/perform.ts");
   const script = scriptOf(model.recipe as Recipe, states, taken);
-  writeHistory(file, await modelHistory(script), { as: script.recipe.role ? model.name : "zookeeper" });
+  // The history names the checks for it: the recipe's own if its clients claim a role, or else ZooKeeper's.
+  const checkAs = script.recipe.role ? model.name : "zookeeper";
+  writeHistory(file, await modelHistory(script), { as: checkAs });
 }
 
 /** Throws InputError for a model whose steps no real server takes. */

@@ -46,6 +46,7 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
   const before = readRunManifest(directory);
   const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
   if (before.origin?.kind === "trace") {
+    // This run performed the path of a model, so that path is performed again instead of a workload.
     const { replayOnCluster } = await import("./replay-on-cluster.ts");
     const { workload: _, ...options } = formatRunSpec(spec);
     return replayOnCluster(join(directory, runFiles.trace), options, flags);
@@ -92,9 +93,9 @@ function printRepetition(
 
 function compareRuns(directory: string, before: RunManifest, result: RunResult): Repetition {
   const now = result.manifest;
-  // Programs run in real time.
-  const isDeterministic =
-    before.cluster.kind === "embedded" && (before.spec["program"] ?? before.spec["app"]) === undefined;
+  // Programs and applications run in real time, so their histories differ even on the embedded ensemble.
+  const hasOwnClients = (before.spec["program"] ?? before.spec["app"]) === undefined;
+  const isDeterministic = before.cluster.kind === "embedded" && hasOwnClients;
   return {
     history: isDeterministic ? compareHistories(join(directory, runFiles.history), result.history) : null,
     before,
@@ -105,10 +106,10 @@ function compareRuns(directory: string, before: RunManifest, result: RunResult):
 
 /** The names of verdicts that have changed. Exported for tests. */
 export function changedVerdicts(before: readonly Verdict[], now: readonly Verdict[]): readonly string[] {
-  const outcomes = new Map(before.map(({ name, verdict }) => [name, verdict]));
-  const names = new Set([...before, ...now].map(({ name }) => name));
-  const later = new Map(now.map(({ name, verdict }) => [name, verdict]));
-  return [...names].filter((name) => outcomes.get(name) !== later.get(name));
+  const oldOutcomes = new Map(before.map(({ name, verdict }) => [name, verdict]));
+  const newOutcomes = new Map(now.map(({ name, verdict }) => [name, verdict]));
+  const names = new Set([...oldOutcomes.keys(), ...newOutcomes.keys()]);
+  return [...names].filter((name) => oldOutcomes.get(name) !== newOutcomes.get(name));
 }
 
 /**
@@ -117,8 +118,10 @@ export function changedVerdicts(before: readonly Verdict[], now: readonly Verdic
  */
 function hasDiverged({ history, before, now }: Repetition): boolean {
   if (history === null || history.same) return false;
+  // A killed run had no chance to store a final status.
   const wasKilled = before.status === "running" || before.status === "checking";
-  if (wasKilled && history.ended === "first") return false;
+  const isOriginalAPrefix = history.ended === "first";
+  if (wasKilled && isOriginalAPrefix) return false;
   return !isEndedEarly(before) && !isEndedEarly(now);
 }
 

@@ -37,6 +37,7 @@ function figures(evidence: RunEvidence): readonly string[] {
   addIfKnown(evidence.elections, "election");
   addIfKnown(evidence.deposedLeaders, "deposed leader");
   for (const [kind, count] of Object.entries(evidence.synchronizations ?? {})) parts.push(`${count} ${kind}`);
+  // The history lacks the connections of programs, so these counts would say nothing about them.
   if (evidence.hasPrograms !== true) {
     addIfKnown(evidence.disconnections, "disconnection");
     addIfKnown(evidence.movedSessions, "moved session");
@@ -61,6 +62,7 @@ export function faultSentences(evidence: RunEvidence | undefined): readonly stri
   const applied = evidence.faults.filter(({ outcome }) => outcome === "applied");
   const injected = `${plural(applied.length, "fault was", "faults were")} injected`;
   if (evidence.failpoints !== undefined) {
+    // A failpoint is "seen" if a thread has reached it, and "struck" if a fault was injected there.
     const { run, build } = evidence.failpoints;
     return [
       `${injected}, at ${run.struck} of ${run.seen} failpoints.`,

@@ -16,6 +16,8 @@ export function addRunFlags(command: Command, only?: readonly RunOptionName[]): 
     if (name === "program" || name === "programImage") addFormerName(command, flag);
   }
   return () => {
+    // Commander gives a `--no-` flag the value true by itself. Only what the user has typed may count,
+    // because the defaults come later, from the run's spec.
     const given = flags.filter(({ flag }) => command.getOptionValueSource(flag.attributeName()) === "cli");
     return Object.fromEntries(
       given.map(({ name, flag }) => [name, command.getOptionValue(flag.attributeName())]),
@@ -34,22 +36,25 @@ function addFormerName(command: Command, flag: Option): void {
 function flagFor(name: RunOptionName, option: AnyRunOption): Option {
   const { placeholder, help, schema } = option;
   const flag = flagOfOption(name);
+  // An option without a placeholder is a switch. If it is on by default, its flag turns it off.
   if (placeholder === undefined)
     return new Option(option.default === true ? flag.replace("--", "--no-") : flag, help);
 
+  /** `before` is the result for the previous occurrence of the flag. */
+  const parseValue = (text: string, before: unknown): unknown => {
+    const value = option.fromText?.(text, before) ?? text;
+    // Only lists and assignments add up. Any other value would silently replace the first one.
+    const addsUp = typeof value === "object";
+    if (before !== undefined && !addsUp) throw new InputError(`${flag} is given twice`, "give it once");
+    // Files are read later, and their errors name the place in the file.
+    if (placeholder === "file") return value;
+
+    const issue = schema.safeParse(value).error?.issues[0];
+    if (issue !== undefined) throw new InvalidArgumentError(issue.message);
+    return value;
+  };
   const shortFlag = name === "options" ? "-o, " : "";
-  return new Option(`${shortFlag}${flag} <${placeholder}>`, helpWithDefault(option)).argParser(
-    (given, before) => {
-      const written = option.fromText?.(given, before) ?? given;
-      // Only lists and assignments add up. Any other value would replace the first one.
-      if (before !== undefined && typeof written !== "object")
-        throw new InputError(`${flag} is given twice`, "give it once");
-      // Files are read later, and their errors name the place in the file.
-      const [issue] = placeholder === "file" ? [] : (schema.safeParse(written).error?.issues ?? []);
-      if (issue !== undefined) throw new InvalidArgumentError(issue.message);
-      return written;
-    },
-  );
+  return new Option(`${shortFlag}${flag} <${placeholder}>`, helpWithDefault(option)).argParser(parseValue);
 }
 
 function helpWithDefault({ help, default: value }: AnyRunOption): string {

@@ -30,7 +30,7 @@ interface RunFlags extends Verbosity {
 
 /** `zabcheck run`: runs a workload against an ensemble under faults. */
 export async function defineRun(command: Command, isHelp: boolean): Promise<void> {
-  const given = addRunFlags(command);
+  const readRunOptions = addRunFlags(command);
   command
     .argument("[workload]", "a name, ./my-workload.ts, or a schedule (FILE.json)")
     .optionsGroup("Output:")
@@ -39,6 +39,7 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     .addOption(resultsOption())
     .option("--json", "print one JSON object");
   addVerbosity(command).helpOption("-h, --help", "show the common options");
+  // Only the help lists all workloads, so a run need not load them.
   const workloads = isHelp ? await allWorkloads() : [];
   addShortHelp(command, {
     common: commonFlags,
@@ -46,18 +47,19 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     full: () => fullHelp(workloads),
   });
   command.action((workload: string | undefined, flags: RunFlags) => {
-    if (workload === undefined && given().app === undefined)
+    if (workload === undefined && readRunOptions().app === undefined)
       throw new InputError(
         "missing required argument 'workload'",
         "name one, such as register, or give --app; see zabcheck run --help",
       );
-    const typed = new GivenOptions(command);
-    if (flags.printSchedule === true) typed.refuse(["--known-defects"], "--print-schedule");
+    const givenOptions = new GivenOptions(command);
+    if (flags.printSchedule === true) givenOptions.refuse(["--known-defects"], "--print-schedule");
+    // `zabcheck run FILE.json` is short for `zabcheck run register --schedule FILE.json`.
     const isSchedule = workload?.endsWith(".json") === true;
-    if (isSchedule) typed.refuse(["--schedule"], `${workload}, which is a schedule itself`);
+    if (isSchedule) givenOptions.refuse(["--schedule"], `${workload}, which is a schedule itself`);
     return isSchedule
-      ? runCommand("register", { ...given(), schedule: workload }, flags)
-      : runCommand(workload ?? "app", given(), flags);
+      ? runCommand("register", { ...readRunOptions(), schedule: workload }, flags)
+      : runCommand(workload ?? "app", readRunOptions(), flags);
   });
 }
 
@@ -116,6 +118,7 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
       "--print-schedule does not apply to systematic faults, which depend on the program's requests",
       "give other --faults",
     );
+  // Even --print-schedule needs the cluster, because the schedule has only faults that it supports.
   const prepared = await prepareRun(spec, progress);
   if (flags.printSchedule === true) {
     await prepared.cluster.stop();
@@ -132,8 +135,8 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
 }
 
 /**
- * Throws InputError for an option that the faults leave unused. A stored run may have it, so `parseRunSpec`
- * accepts it.
+ * Throws InputError for an option that the faults leave unused. `parseRunSpec` cannot do this, because it
+ * must also accept stored runs, which may have such an option.
  */
 function refuseIgnored({ faults, schedule }: RunSpec, { upgradeTo, faultCommand }: RunOptions): void {
   const kinds =

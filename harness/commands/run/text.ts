@@ -91,8 +91,11 @@ function nextCommand(
   outcome: Outcome,
 ): string {
   const hasFailed = outcome === "violated" || outcome === "known-defect";
+  // A search has already tried to shrink its failing trial.
   if (hasFailed && cluster.kind !== "connected")
     return commandOf(search === undefined ? "shrink" : "replay", folder);
+
+  // `check` executes a user's module only if the command line names it.
   const module = isModule(spec.workload) ? ["--workload", shortPath(spec.workload)] : [];
   const election = spec["election"] === undefined ? suggestedElection(observations) : undefined;
   return commandOf("check", folder, ...module, ...(election ?? ["--verbose"]));
@@ -100,7 +103,10 @@ function nextCommand(
 
 const shownStepsMax = 20;
 
-/** Which trial of a search this run is; undefined for any other run. */
+/**
+ * A search tries a program in many trials: each scenario alone, then with single faults, then with pairs. The
+ * stored run is one of those trials, and these lines say which. Undefined for any other run.
+ */
 function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
   if (search === undefined) return undefined;
   return outcome === "violated" ? failedTrialLines(search, schedule) : passedSearchLines(search);
