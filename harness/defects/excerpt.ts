@@ -39,6 +39,7 @@ export async function excerptOf(
   const messages = readMessages(directory, messagesZeroMs);
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
 
+  // The timeline begins with the first step. Earlier messages only show who was the leader at that moment.
   const beginMs = steps[0] === undefined ? endOfTime : 1000 * steps[0].seconds;
   const beforeSteps = messages.filter(({ timeMs }) => timeMs < beginMs);
   const during = messages.filter(({ timeMs }) => timeMs >= beginMs && timeMs <= stoppedNs / 1e6);
@@ -131,7 +132,10 @@ export function timelineOf(
     : [...keptEntries, { seconds, text: `(left out: ${notes.join(", and ")})` }];
 }
 
-/** A message that the schedule has interfered with is not ordinary. All events of such a message stay. */
+/**
+ * Drops the messages of ordinary writes, unless the schedule has interfered with them. A held message has
+ * two events, one when it is held and one when it passes, and both are kept.
+ */
 function withoutOrdinaryWrites(events: readonly MessageEvent[]): readonly MessageEvent[] {
   const messageId = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
   const disturbed = new Set(events.filter(({ action }) => action !== "pass").map(messageId));
@@ -142,6 +146,7 @@ function mergeByLink(entries: readonly ExcerptEntry[]): readonly ExcerptEntry[] 
   const merged: ExcerptEntry[] = [];
   for (const entry of entries) {
     const last = merged.at(-1);
+    // Steps have no link, and are never merged.
     if (last?.link !== undefined && last.link === entry.link)
       merged[merged.length - 1] = { ...last, text: `${last.text}, ${entry.text}` };
     else merged.push({ ...entry, seconds: Math.round(entry.seconds * 100) / 100 });

@@ -57,10 +57,11 @@ export function defectsPage(): string {
   ].join("\n");
 }
 
-function matrix(rows: readonly DefectRow[], impact: string, evidence: string): readonly string[] {
+/** A table with a row for each defect, and a column for each line of releases, such as 3.8. */
+function matrix(rows: readonly DefectRow[], impactTitle: string, evidenceTitle: string): readonly string[] {
   const lines = [...new Set(releases.map(releaseLine))];
   return markdownTable([
-    ["defect", impact, ...lines, evidence],
+    ["defect", impactTitle, ...lines, evidenceTitle],
     ...rows.map((row) => [
       `[${row.issue}](#${row.issue.toLowerCase()})`,
       row.impact,
@@ -89,8 +90,9 @@ function sectionOf(row: DefectRow): readonly string[] {
   const { issue, impact, suspectedImpact, isConfirmed } = row;
   const defect = serverDefect(issue)!;
   const { summary, needs, method, explorations, tried, seenOn, harmless, proposal, reportedAs } = defect;
-  const issueLink =
-    issue === shortId(issue) ? "" : ` ([the issue](https://issues.apache.org/jira/browse/${issue}))`;
+  // `shortId` removes the prefix "ZOOKEEPER-". An id without it is our own name for a defect.
+  const isInTracker = issue !== shortId(issue);
+  const issueLink = isInTracker ? ` ([the issue](https://issues.apache.org/jira/browse/${issue}))` : "";
   const commands = reproductions
     .filter((reproduction) => reproduction.defect === defect)
     .map((reproduction) => {
@@ -107,6 +109,7 @@ function sectionOf(row: DefectRow): readonly string[] {
   if (harmless !== undefined) items.push(`It is harmless: ${harmless}.`);
   if (proposal !== undefined) items.push(`Remedy: ${describeRemedy(defect)}`);
   if (reportedAs !== undefined) items.push(reportedAs);
+  // A finding is an open defect that has our own name, and its own page in docs/findings.
   if (isFinding(row)) {
     const report = `[Our report](findings/${issue}.md) has the messages, and links to the code.`;
     items.push(reportedAs === undefined ? `No issue found. ${report}` : report);

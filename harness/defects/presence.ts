@@ -33,13 +33,8 @@ export function presenceIn(
   runs: readonly AnalyzedRun[],
   cleanMin: number,
 ): MeasuredPresence {
-  const symptoms = runs.map((run) =>
-    symptomIn(
-      blamedOn(chosenReproduction.defect, run),
-      chosenReproduction.defect.id,
-      chosenReproduction.reproduction,
-    ),
-  );
+  const { defect, reproduction } = chosenReproduction;
+  const symptoms = runs.map((run) => symptomIn(blamedOn(defect, run), defect.id, reproduction));
   const otherViolations = violationsIn(runs.filter((_, i) => symptoms[i] === undefined));
   const symptom = symptoms.find((each) => each !== undefined) ?? [];
   const result = (presence: DefectPresence, reason: string): MeasuredPresence => ({
@@ -58,6 +53,9 @@ export function presenceIn(
       `${shownRuns.length} of ${plural(runs.length, "run")} had its symptom${broken}.`,
     );
   }
+
+  // No run has the symptom. That means "absent" only if the runs would have shown it. So nothing else may
+  // have broken, enough runs must have taken every step, and the symptom must not depend on a log's wording.
   if (otherViolations.length > 0)
     return result("undecided", "No run had its symptom, but something else broke.");
   const clean = runs.filter(isClean).length;
@@ -100,7 +98,7 @@ function violationsIn(runs: readonly AnalyzedRun[]): readonly Verdict[] {
 function blamedOn(defect: ServerDefect, { directory, verdicts }: AnalyzedRun): AnalyzedRun {
   const kinds = symptomsOf(defect);
   const blamed = (finding: Finding): Finding =>
-    kinds.includes(finding.kind) ? { causes: [defect.id], ...finding } : finding;
+    kinds.includes(finding.kind) ? { ...finding, causes: finding.causes ?? [defect.id] } : finding;
   return {
     directory,
     verdicts: verdicts.map((verdict) => ({ ...verdict, findings: verdict.findings?.map(blamed) ?? [] })),

@@ -10,8 +10,9 @@ function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
 }
 
 /**
- * True if runs on this release agree with the record: one has shown the defect, or else one got to its end
- * and none showed anything.
+ * True if stored runs on this release confirm what the defect's record says. If the release is affected, a
+ * run must have shown the defect. If it is not, a run must have taken all its steps, and none may have shown
+ * it.
  */
 export function isMeasuredOn(
   release: string,
@@ -26,21 +27,25 @@ export function isMeasuredOn(
 }
 
 /**
- * "3.9.3 (inferred) to 3.9.6 (measured)". An end is measured if that release is, and also the one beyond it
- * in its line.
+ * "3.9.3 (inferred) to 3.9.6 (measured)". An end of a range is measured if runs confirm both of its sides:
+ * here, that 3.9.3 has the defect and 3.9.2 does not. A neighbour in another line, such as 3.8, is not
+ * needed.
  */
 export function describeRanges(
   defect: ServerDefect,
   tallies: readonly RunTally[] = talliesOfDefect(defect),
 ): string {
   const describeEnd = (release: string, beyond: string | undefined): string => {
-    const sides = [release, beyond ?? release].filter((each) => releaseLine(each) === releaseLine(release));
-    return `${release} (${sides.every((each) => isMeasuredOn(each, defect, tallies)) ? "measured" : "inferred"})`;
+    const hasNeighbour = beyond !== undefined && releaseLine(beyond) === releaseLine(release);
+    const sides = hasNeighbour ? [release, beyond] : [release];
+    const isMeasured = sides.every((each) => isMeasuredOn(each, defect, tallies));
+    return `${release} (${isMeasured ? "measured" : "inferred"})`;
   };
   const isAffected = (release: string | undefined): boolean =>
     release !== undefined && hasDefect(release, defect);
 
   const ranges: string[] = [];
+  /** The first end of the range that the loop is in; undefined between ranges. */
   let first: string | undefined;
   for (const [i, release] of releases.entries()) {
     if (!isAffected(release)) continue;

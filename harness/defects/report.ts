@@ -59,7 +59,7 @@ function markedSteps(
   { steps }: NamedReproduction["reproduction"],
   seen: ReproductionSeen,
 ): readonly MarkedStep[] {
-  const listed = typeof steps === "object" ? steps : (seen.steps ?? []);
+  const listed = steps === undefined || steps === "from the model" ? (seen.steps ?? []) : steps;
   return listed.flatMap((step): readonly MarkedStep[] =>
     typeof step === "string"
       ? [{ text: step, isDecisive: false }]

@@ -52,6 +52,7 @@ export async function reproduce(
 }> {
   const sides = chooseSides(chosenReproduction, options);
   const startedAt = new Date().toISOString();
+  // Getting the steps may explore the model, so all sides but the control share them.
   const steps = await stepsOf(chosenReproduction, options.progress);
   const results: ReproductionResult[] = [];
   for (const side of sides) {
@@ -60,6 +61,7 @@ export async function reproduce(
       ? await stepsOf(chosenReproduction, options.progress, side.isControl)
       : steps;
     const result = await runSide(chosenReproduction, side, sideSteps, options);
+    // The user has interrupted this side before its first run ended.
     if (result.runs === 0) break;
     results.push(result);
     options.onResult(describeResult(chosenReproduction, result), result.excerpt?.symptom ?? []);
@@ -101,7 +103,7 @@ export async function storeReproduction(
     command: report.command,
     report,
     defect: report.id,
-    // Relative, so that the results can be moved.
+    // Relative to this directory, which is two levels below `results`, so that the results can be moved.
     runs: runs.map((run) => join("..", "..", relative(results, run))),
     host: hostOf(),
     startedAt,
@@ -150,6 +152,7 @@ function isAffectedChoice(
   { name, defect, reproduction: { affected, unaffected = [] } }: NamedReproduction,
   choice: string,
 ): boolean {
+  // For a defect of the servers, the record knows about every release. Other choices must be listed.
   if (isServerDefect(defect) && parseRelease(choice) !== undefined) return hasDefect(choice, defect);
   const known = [...affected, ...unaffected];
   if (!known.includes(choice))

@@ -135,14 +135,19 @@ function stepsOfVariant(steps: Reproduction["steps"], isControl: boolean): Varia
   if (steps === undefined || steps === "from the model") return steps;
   return steps.flatMap((step) => {
     if (typeof step === "string") return [step];
+    // A control run replaces the decisive steps with those in `otherwise`, or simply skips them.
     return isControl ? (step.otherwise ?? []) : step.decisive;
   });
 }
 
 /** What the control run lacks: "the step 'reset A'". Undefined if the reproduction has no control run. */
 export function describeDecisive({ steps, decisiveOptions = {} }: Reproduction): string | undefined {
-  const first = typeof steps === "object" ? steps.find((step) => typeof step !== "string") : undefined;
-  if (first !== undefined) return `the step '${first.decisive[0]}'`;
+  // A plain step is a string, and a group of decisive steps is an object.
+  const listed = steps === undefined || steps === "from the model" ? [] : steps;
+  const firstGroup = listed.find((step) => typeof step !== "string");
+  if (firstGroup !== undefined) return `the step '${firstGroup.decisive[0]}'`;
+
+  // Otherwise an option is decisive. Its value is an object of settings, a list of flags, or a single value.
   const [value] = Object.values(decisiveOptions);
   if (value === undefined) return undefined;
   return isRecord(value)
@@ -161,6 +166,8 @@ export async function specOfReproduction(
   steps: readonly string[] | undefined,
   onProgress: ProgressListener,
 ): Promise<{ readonly workload: string; readonly options: JsonObject }> {
+  // `options` are those of the workload. `given` are the record's options of the run, which override
+  // `defaults`.
   const { workload = "register", options, application, ...given } = run;
   const app = application === undefined ? {} : await javaApplication(String(application), onProgress);
 

@@ -83,10 +83,13 @@ export async function runSide(
     const beginMs = performance.now();
     const prepared = await prepareRun(parseRunSpec(workload, { ...options, seed }), progress);
     const run = await performRun(prepared, { results, progress, signal, origin, model });
+    // An interrupted run proves nothing, so it is not counted.
     if (signal.aborted) break;
 
     const attempt = await evaluateRun(chosenReproduction, side, run, performance.now() - beginMs);
     attempts.push(attempt);
+    // A defect can depend on timing, so an affected side tries again until it shows. The other sides try
+    // again only if a run did not take all its steps.
     const isConclusive = side.isAffected ? attempt.isShown : attempt.unfinished === undefined;
     if (runs === undefined && isConclusive) break;
   }
@@ -108,6 +111,7 @@ async function evaluateRun(
   const symptom = symptomIn({ directory, verdicts }, defect.id, reproduction);
   const hasSymptom = symptom !== undefined;
   const violatedChecks = verdicts.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
+  // On a side that should be free of the defect, any violation spoils the comparison, so it counts too.
   const isShown = hasSymptom || (!isAffected && violatedChecks.length > 0);
 
   // A fix can make a step impossible. A run that stops at that step is conclusive.

@@ -28,6 +28,7 @@ export function symptomIn(
   id: string,
   { shows, quotes }: Pick<Reproduction, "shows" | "quotes">,
 ): readonly string[] | undefined {
+  // `shows` is one sign, or a list of signs that must all occur.
   const sentences = [shows].flat().map((sign) => signIn(run, id, sign));
   if (!sentences.every((sentence) => sentence !== undefined)) return undefined;
 
@@ -69,7 +70,8 @@ function matchesSign({ kind, severity, blame, path, zxid = 0 }: Finding, sign: F
   if (severity !== "violation" || !finds.includes(kind)) return false;
   if (sign.path !== undefined && sign.path !== path) return false;
   if (sign.counter !== undefined && sign.counter !== counterOf(zxid)) return false;
-  // The minimum applies only if the finding can name all servers at fault.
+  // A finding blames either `all` of some servers, or `oneOf` them if it cannot tell which. Only in the first
+  // case is the number of servers at fault known, so only then does the minimum apply.
   return "oneOf" in blame || blame.all.length >= serversMin;
 }
 

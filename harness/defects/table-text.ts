@@ -50,18 +50,20 @@ function reproduced(rows: readonly DefectRow[]): readonly DefectRow[] {
   return rowsOf("defect", rows);
 }
 
+/** Says how many of the defects were measured on all these releases, unless all of them were. */
 function inferenceLines(rows: readonly DefectRow[], releases: readonly string[]): readonly string[] {
   const allRows = reproduced(rows);
-  const { length } = allRows.filter(({ issue }) =>
+  const measuredRows = allRows.filter(({ issue }) =>
     releases.every((each) => isMeasuredOn(each, serverDefect(issue)!)),
   );
-  return length === allRows.length
-    ? []
-    : [
-        `Measured on ${releases.join(" and ")}: ${length} of ${allRows.length}. The others are inferred from issues and sources.`,
-      ];
+  if (measuredRows.length === allRows.length) return [];
+  const share = `${measuredRows.length} of ${allRows.length}`;
+  return [
+    `Measured on ${releases.join(" and ")}: ${share}. The others are inferred from issues and sources.`,
+  ];
 }
 
+/** The rows must be sorted, the worst first. */
 function worstOf(rows: readonly DefectRow[]): string {
   const [worst] = reproduced(rows);
   if (worst === undefined) return "";
@@ -85,11 +87,14 @@ function section(title: string, allRows: readonly DefectRow[], category: DefectC
   return [title, ...[titles, ...cells].flatMap(linesOfRow), ""];
 }
 
+/** Each cell wraps within its column, so a row is as high as its highest cell. */
 function linesOfRow(cells: readonly string[]): readonly string[] {
-  const wrapped = cells.map((cell, column) => wrap(cell, widths[column]!));
-  return Array.from({ length: Math.max(...wrapped.map(({ length }) => length)) }, (_, line) =>
-    `  ${wrapped.map((parts, column) => (parts[line] ?? "").padEnd(widths[column]!)).join("  ")}`.trimEnd(),
-  );
+  const linesByCell = cells.map((cell, column) => wrap(cell, widths[column]!));
+  const height = Math.max(...linesByCell.map((lines) => lines.length));
+  return Array.from({ length: height }, (_, index) => {
+    const parts = linesByCell.map((lines, column) => (lines[index] ?? "").padEnd(widths[column]!));
+    return `  ${parts.join("  ")}`.trimEnd();
+  });
 }
 
 /** Each line is the longest text that fits and ends before a space, or else one word that is too long. */

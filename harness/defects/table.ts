@@ -47,31 +47,34 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   };
   const best = bestMeasurement(defect, release);
   if (best === undefined) return { ...facts, isConfirmed: false, suspectedFrom: sourceOfSuspicion(defect) };
-  const { lost, ...confirmed } = best;
+
+  // The row claims only the impact that runs have shown. If the record names another, that stays a suspicion.
+  const { measuredImpact, ...confirmed } = best;
   return {
     ...facts,
-    impact: lost,
-    ...(lost === impact ? {} : { suspectedImpact: impact }),
+    impact: measuredImpact,
+    ...(measuredImpact === impact ? {} : { suspectedImpact: impact }),
     isConfirmed: true,
     confirmed,
   };
 }
 
 /** Runs that have shown a defect, and their impact. */
-type Measurement = NonNullable<DefectRow["confirmed"]> & { readonly lost: Impact };
+type Measurement = NonNullable<DefectRow["confirmed"]> & { readonly measuredImpact: Impact };
 
 /** Prefers the worst impact, then a measurement on this release, and then the newest release. */
 function bestMeasurement(defect: ServerDefect, release: string | undefined): Measurement | undefined {
   const measurements: Measurement[] = [];
   for (const namedReproduction of reproductions.filter((reproduction) => reproduction.defect === defect)) {
-    const lost = namedReproduction.reproduction.impact ?? defect.impact;
+    const measuredImpact = namedReproduction.reproduction.impact ?? defect.impact;
+    // On an unaffected release or in a control run, `shown` counts any violation. That confirms nothing.
     for (const { on, isControl, shown, runs } of talliesOf(namedReproduction))
       if (!isControl && shown > 0 && hasDefect(on, defect))
-        measurements.push({ name: namedReproduction.name, on, shown, runs, lost });
+        measurements.push({ name: namedReproduction.name, on, shown, runs, measuredImpact });
   }
   const [best] = measurements.toSorted(
     (one, other) =>
-      impacts.indexOf(one.lost) - impacts.indexOf(other.lost) ||
+      impacts.indexOf(one.measuredImpact) - impacts.indexOf(other.measuredImpact) ||
       Number(other.on === release) - Number(one.on === release) ||
       compareReleases(other.on, one.on),
   );

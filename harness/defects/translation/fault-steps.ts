@@ -72,6 +72,7 @@ function depose(context: TranslationContext, transition: LocatedTransition): voi
 function killInNewLeader(context: TranslationContext, transition: LocatedTransition): void {
   const { out } = context;
   if (hasNewEpoch(transition.after, transition.actor)) {
+    // The follower acknowledges NEWLEADER after it has written the epoch, so the ACK says when to kill it.
     const follower = out.name(transition.actor);
     const leader = out.name(transition.partner);
     keepFromLogging(context, transition);
@@ -89,28 +90,29 @@ function killElected({ out }: TranslationContext, transition: LocatedTransition)
   const [, , isAccepted] = transition.parameters;
   const from = out.name(leader);
   const to = out.name(follower);
-  // Without a breakpoint, the leader is stopped by holding this message.
-  const last =
+  // Without a breakpoint, the leader is stopped by holding a message. If the follower has accepted the new
+  // epoch in the model, we hold its answer. Otherwise we hold the leader's offer of that epoch.
+  const heldMessage =
     isAccepted === true
       ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
       : ({ types: ["LEADERINFO"], from, to } as const);
   const breakpoint = breakpoints[action];
-  out.emit(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
+  out.emit(breakpoint === undefined ? { do: "hold", ...heldMessage } : step.breakAt(breakpoint, from));
   for (const server of servers) out.restore(server);
-  out.emit(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
+  out.emit(breakpoint === undefined ? { do: "await message", ...heldMessage } : step.awaitBreak(from));
   out.kill(leader);
   out.cut(follower);
-  if (breakpoint === undefined) out.emit({ do: "release", ...last });
+  if (breakpoint === undefined) out.emit({ do: "release", ...heldMessage });
 }
 
 /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
 function failLog(context: TranslationContext, transition: LocatedTransition): void {
   const { out } = context;
-  const [, leaves] = transition.parameters;
+  const [, leftOnDisk] = transition.parameters;
   const name = out.name(transition.actor);
   out.emit(step.awaitBreak(name));
   awaitState(context, transition.before);
-  const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
+  const failure = leftOnDisk === "nothing" ? breakpoints["DiskError"]! : tornWrite;
   out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   removeServer(context, transition, "disconnect");
 }
@@ -125,12 +127,14 @@ function failEpoch(
     throw new Obstacle(`${action} needs a third server that looks for a leader`);
   const to = out.name(leader);
   const held = (server: Server) => ({ types: ["FOLLOWERINFO"], from: out.name(server), to }) as const;
+  // Both servers reach the leader, but their first messages are held, so that we can choose their order.
   out.emit({ do: "hold", ...held(follower) }, { do: "hold", ...held(third) });
   out.restore(leader);
   for (const server of [follower, third] as readonly Server[]) {
     out.restore(server);
     out.emit({ do: "await message", ...held(server) });
   }
+  // The third server goes first, and its handler meets the error. Only then may the follower join.
   out.emit(step.breakAt(breakpoints[action]!, to), { do: "release", ...held(third) }, step.awaitBreak(to));
   out.cut(third);
   out.emit({ do: "release", ...held(follower) });
@@ -152,6 +156,7 @@ function removeServer(context: TranslationContext, transition: LocatedTransition
   busy.clear();
 
   const laterTransitions = transitions.slice(index + 1);
+  // A server that crashes in the very next transition is left to that transition.
   const crashesNext = laterTransitions[0]?.action === "Crash" ? laterTransitions[0].servers[0] : undefined;
   const otherServers = newlyLooking(transition).filter(
     (server) => server !== actor && server !== crashesNext,
@@ -170,6 +175,7 @@ function removeServer(context: TranslationContext, transition: LocatedTransition
   for (const server of toDisconnect) disconnect(context, transition, server);
   if (removal === "disconnect") disconnect(context, transition, actor);
   else out.kill(actor, removal);
+  // If the actor was a leader behind a partition (`depose`), the partition has done its job.
   if (deposedLeaders.delete(actor)) out.emit(step.undo("partition", out.name(actor)));
   if (disconnectedLast !== undefined) disconnect(context, transition, disconnectedLast);
   for (const server of staying)

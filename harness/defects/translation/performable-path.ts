@@ -46,8 +46,10 @@ export function performablePath(
     return isBroken(code, property, lastState) ? transitions : undefined;
   };
 
-  // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an
-  // earlier term can then lead elsewhere. One more restart, as late as possible, clears that.
+  // Stock servers also have the defects that the exploration has repaired. Because of those, a server may
+  // keep something in memory from an earlier term, and the path no longer ends in the violation. A restart
+  // clears that memory, so we look for the latest one that makes the path work both with and without the
+  // repairs.
   const violatesInBoth = (path: readonly Step[]): boolean =>
     [stock, model].every((code) => replayIfViolating(path, code) !== undefined);
   const candidates = [originalPath, ...withOneRestart(originalPath, serversIn(initialState))];
@@ -113,7 +115,8 @@ function applyRewrites(
 ): readonly PathTransition[] {
   let transitions = original;
   for (const rewrite of [killAbandonedLeader, restartBeforeSynchronization]) {
-    // The path can grow during this loop.
+    // A rewrite can insert a step, so the same step may be visited again. If it then has another server that
+    // needs a restart, it is rewritten again.
     for (let index = 0; index < transitions.length; index++) {
       const earlier = transitions.slice(0, index);
       const later = transitions.slice(index + 1);
@@ -134,6 +137,8 @@ function killAbandonedLeader({ step }: StepInPath): readonly Step[] | undefined 
   if (abandoned === undefined) return undefined;
 
   const [actor] = servers;
+  // If the follower has left, the leader is killed afterwards. If the leader itself gives up, the crash
+  // replaces that step, unless the step is a crash already.
   if (actor !== abandoned) return [step, crashOf(abandoned)];
   return action === "Crash" ? undefined : [crashOf(abandoned)];
 }

@@ -94,12 +94,15 @@ function passToFollower(context: TranslationContext, transition: LocatedTransiti
   const to = out.name(follower);
   const peer = after.peer[follower];
   if (type === "UPTODATE" && peer.state === "FOLLOWING" && peer.committedRequests.length > 0) {
-    // Old releases lack the breakpoint's method. An observer's thread cannot be held in time.
+    // The model's follower serves before it has applied these commits, so the real CommitProcessor must wait.
+    // For a voter we hold the thread, because old releases lack the breakpoint's method. For an observer we
+    // use the breakpoint, because its thread cannot be held in time.
     const stop: ScheduleStep = after.isObserver[follower]
       ? out.threads.stop(follower, "CommitProcessor")
       : { do: "hold thread", thread: "CommitProcessor", server: to };
     out.emit(step.awaitMessage(["UPTODATE"], from, to), stop);
   }
+  // Passing NEWLEADER also passes all messages before it, so their own `pass` steps are not needed.
   if (type === "NEWLEADER") out.dropPasses(from, to);
   out.emit(step.pass(type, from, to));
   busy.add(follower);
@@ -113,6 +116,8 @@ function passAck(context: TranslationContext, transition: LocatedTransition): vo
   const { index, actor: leader, partner: follower, before, after } = transition;
   const name = out.name(leader);
   const beginsToServe = !serves(before, leader) && serves(after, leader);
+  // If the model's leader proposes while it is still starting, the real one must stop there. This ACK starts
+  // it, so we look ahead and set the breakpoint before the ACK passes.
   const nextOfLeader = transitions
     .slice(index + 1)
     .find(({ action, servers }) => servers[0] === leader && action !== "ProcessAck");
@@ -125,6 +130,7 @@ function passAck(context: TranslationContext, transition: LocatedTransition): vo
   if (!beginsToServe) return;
   if (pausesInStart) return out.emit(step.awaitBreak(name));
   out.emit(step.awaitRole(name, "leads"));
+  // In the model, a client reads as soon as the leader serves. A real client must see the same writes.
   if (after.read.length > before.read.length) out.emit(...out.requestSteps("read", name));
 }
 

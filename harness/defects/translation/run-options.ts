@@ -1,4 +1,4 @@
-import { type JsonObject, type Parameters, isRecord } from "../../../model/index.ts";
+import { type Json, type JsonObject, type Parameters, isRecord } from "../../../model/index.ts";
 import { flagOf } from "../../terminal/command-line.ts";
 import { commandOf } from "../../terminal/summary.ts";
 import { type PathTransition, hasAction } from "./transitions.ts";
@@ -10,30 +10,38 @@ export function runOptionsFor(parameters: Parameters, transitions: readonly Path
     ({ action, before, servers: [follower, leader] }) =>
       action === "SyncWithLeader" && before.msgs[leader!][follower!][0]!.type === "SNAP",
   );
-  const set = {
-    // A leader with a single log file would send a DIFF from it, however long it is.
-    ...(sendsSnapshot && parameters["logSync"] === 0 ? { snapshotSizeFactor: -1 } : {}),
-    // A snapshot after every second transaction.
-    ...(has("StartSnapshotThread") ? { snapCount: 2 } : {}),
-    // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
-    ...(has("DiskErrorInGetEpochToPropose") ? { initLimit: 50 } : {}),
-    // A session must expire before the follower gives up on its new leader.
-    ...(has("ProposeInStartZkServer") ? { maxSessionTimeout: 8000 } : {}),
-    // A read-only server has only local sessions.
-    ...(has("ReadWithoutLeader") ? { localSessionsEnabled: true } : {}),
-  };
-  return {
-    ...(Object.keys(set).length === 0 ? {} : { set }),
-    ...(has("ReadWithoutLeader") ? { jvm: ["-Dreadonlymode.enabled=true"], options: { readOnly: 1 } } : {}),
-    ...(has("Upgrade") ? { upgradeTo: String(parameters["upgradeTo"]) } : {}),
-    ...(Number(parameters["observers"]) > 0 ? { observers: Number(parameters["observers"]) } : {}),
-  };
+
+  // The servers' settings, as for `--set`.
+  const settings: Record<string, Json> = {};
+  // A leader with a single log file would send a DIFF from it, however long it is. This factor forbids that.
+  if (sendsSnapshot && parameters["logSync"] === 0) settings["snapshotSizeFactor"] = -1;
+  // The servers take a snapshot after every second transaction.
+  if (has("StartSnapshotThread")) settings["snapCount"] = 2;
+  // After the error nobody wakes the leader's main thread. It waits for all of initLimit, so that is
+  // shortened.
+  if (has("DiskErrorInGetEpochToPropose")) settings["initLimit"] = 50;
+  // A session must expire before the follower gives up on its new leader.
+  if (has("ProposeInStartZkServer")) settings["maxSessionTimeout"] = 8000;
+  // A read-only server has only local sessions.
+  if (has("ReadWithoutLeader")) settings["localSessionsEnabled"] = true;
+
+  const run: Record<string, Json> = {};
+  if (Object.keys(settings).length > 0) run["set"] = settings;
+  if (has("ReadWithoutLeader")) {
+    run["jvm"] = ["-Dreadonlymode.enabled=true"];
+    run["options"] = { readOnly: 1 };
+  }
+  if (has("Upgrade")) run["upgradeTo"] = String(parameters["upgradeTo"]);
+  const observers = Number(parameters["observers"]);
+  if (observers > 0) run["observers"] = observers;
+  return run;
 }
 
 /** The command that performs the schedule in this file. */
 export function performingCommand(release: string, path: string, options: JsonObject): string {
   const flags = Object.entries(options).flatMap(([name, value]) => {
     const flag = flagOf(name === "options" ? "option" : name);
+    // A list and an object repeat the flag: `--jvm=-Da --jvm=-Db`, and `--set a=1 --set b=2`.
     if (Array.isArray(value)) return value.map((each) => `${flag}=${String(each)}`);
     if (!isRecord(value)) return [flag, String(value)];
     return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);

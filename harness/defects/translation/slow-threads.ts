@@ -49,6 +49,7 @@ export class SlowThreads {
     { action, before, after, servers: [server] }: PathTransition,
     next: PathTransition | undefined,
   ): readonly ScheduleStep[] {
+    // Only one thread of a server is stopped at a time, because a step that continues it would continue all.
     if (server === undefined || this.#waiting.has(server)) return [];
     // The threads of a follower that synchronizes do not exist yet.
     if (action === "SyncWithLeader") return [];
@@ -78,8 +79,9 @@ export class SlowThreads {
   }
 
   /**
-   * Lets the server's thread continue if it cannot outlive the term. A server that ends its term waits for
-   * the threads in `queues`, or drops their work.
+   * Lets the server's thread continue, because the server stops leading or following. It then waits for the
+   * threads in `queues`, or drops their work. The exception is a CommitProcessor that is "orphaned" in the
+   * model: it applies its commit after the term has ended, so the real one stays stopped.
    */
   endTerm(server: Server, { orphanedCommit }: ZooKeeperState): readonly ScheduleStep[] {
     const outlives = (action: string): boolean =>

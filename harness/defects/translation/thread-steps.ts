@@ -33,6 +33,7 @@ export const threadActions: ActionTranslations = {
     out.emit({ do: "release thread", thread: logThread, server: out.name(actor) }, shortPause);
   },
   StartSnapshotThread({ out }, { action, actor }) {
+    // `beginSchedule` has stopped this thread in advance, and `finishSnapshots` releases it.
     if (!out.threads.waits(actor, action))
       throw new Obstacle("a server cannot be made to take a snapshot after its restart");
   },
@@ -56,7 +57,7 @@ function resumeLeaderThread(context: TranslationContext, transition: LocatedTran
   awaitResponses(context, transition);
 }
 
-/** The thread may be held, or wait at a breakpoint. */
+/** `passToFollower` either holds this thread or stops it at a breakpoint, so both are undone. */
 function resumeCommitProcessor({ out }: TranslationContext, { actor }: LocatedTransition): void {
   out.emit({ do: "release thread", thread: "CommitProcessor", server: out.name(actor) });
   out.emit(...out.threads.resume(actor, "CommitProcessor"), shortPause);
@@ -67,6 +68,7 @@ export function finishSnapshots(
   { out }: TranslationContext,
   { action, before, after }: LocatedTransition,
 ): void {
+  // A crash ends the snapshot's thread too, but does not finish the snapshot.
   if (action === "Crash") return;
   for (const server of serversIn(before)) {
     const hasEnded = before.snapshotThread[server] !== null && after.snapshotThread[server] === null;
@@ -84,6 +86,8 @@ function findEndBeforeLogging(
   transition: LocatedTransition,
 ): TranslationContext["transitions"][number] | undefined {
   const { action, index, actor: follower, before, after } = transition;
+  // CrashInNewLeader receives and dies in one transition. Its `after` shows no queue, and the search for the
+  // end of the term must include the transition itself.
   const crashesAtOnce = action === "CrashInNewLeader";
   const receivesTransaction =
     crashesAtOnce || unloggedCount(after, follower) > unloggedCount(before, follower);

@@ -73,6 +73,7 @@ export function translate(parameters: Parameters, counterexample: Counterexample
     };
     beginSchedule(context, parameters);
     for (const [index, transition] of transitions.entries()) {
+      // An action with fewer than two servers leaves `partner` undefined. Its translation must not use it.
       const [actor, partner] = transition.servers as readonly [Server, Server];
       translateTransition(context, { ...transition, index, actor, partner });
     }
@@ -90,6 +91,7 @@ function beginSchedule({ out, transitions, servers }: TranslationContext, parame
   const usualCommittedLog = Number(zookeeperModel.parameters["committedLog"]!.default);
   const needsEmptyCommittedLog = Number(parameters["committedLog"]) < usualCommittedLog;
   out.emit(...stepsToElect(leader, needsEmptyCommittedLog));
+  // Steps refer to operations by number, so the writes of this preparation must be counted.
   out.operations = out.steps.filter((step) => step.do === "write").length;
 
   // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
@@ -111,6 +113,8 @@ function beginSchedule({ out, transitions, servers }: TranslationContext, parame
 function translateTransition(context: TranslationContext, transition: LocatedTransition): void {
   const { out, transitions, joining } = context;
   const { action, actor, index } = transition;
+  // While `joining` is set, the leader's handler for that follower is stopped and has sent nothing. The
+  // model's follower may run ahead of it, but the real one cannot. `completeJoin` emits these steps later.
   if (action === "SyncWithLeader" && joining !== undefined && actor === joining.follower) {
     joining.postponed.push(transition);
     return;
@@ -120,6 +124,7 @@ function translateTransition(context: TranslationContext, transition: LocatedTra
 
   const emitSteps = translations[action];
   assert(emitSteps !== undefined, `a translation of ${action}`);
+  // If this action gives work to a thread that the model delays, set the breakpoint first and await it after.
   const breakSteps = out.threads.stopFor(transition, transitions[index + 1]);
   out.emit(...breakSteps);
   emitSteps(context, transition);
@@ -136,12 +141,14 @@ function endSchedule(context: TranslationContext): void {
   for (const server of serversIn(after)) {
     const peer = after.peer[server];
     if (peer.state !== "FOLLOWING" || peer.committedRequests.length === 0) continue;
-    // The server refuses a client that has seen transactions that the server has not applied yet.
+    // This follower has not applied all commits. The reader sees them at the leader, and then moves here. A
+    // correct server refuses a client that has seen more than it has, so the second read has a time limit.
     out.emit(
       ...out.requestSteps("read", out.name(peer.leader)),
       ...out.requestSteps("read", out.name(server), refusedReadWaitMs),
     );
   }
+  // A leader behind a partition still answers reads, so read its stale data before the partition heals.
   for (const leader of deposedLeaders)
     out.emit(...out.requestSteps("read", out.name(leader)), step.undo("partition", out.name(leader)));
 
