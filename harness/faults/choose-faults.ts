@@ -16,7 +16,10 @@ export interface ChosenFaults {
   readonly isOpen: boolean;
 }
 
-/** Every release has open defects that these faults provoke. In runs of their own, they hide nothing else. */
+/**
+ * Every release has open defects that these faults provoke. Those could hide other findings, so these faults
+ * form a group that can be run separately.
+ */
 const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "corrupt-log"].includes(name);
 
 /** Words that stand for several families. */
@@ -25,6 +28,7 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
   ["disks", families.filter(breaksDisks)],
   ["all-but-disk", families.filter((family) => !breaksDisks(family))],
   ["targeted", targetedFamilies],
+  // A search chooses its own faults, so it needs no family.
   ["systematic", []],
   ["none", []],
 ]);
@@ -35,23 +39,26 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
  */
 export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
+  // Faults of clients are not families. They are taken out first, so they may stand beside a group.
   const ofClients = clientFaults.filter((name) => list === "all" || names.has(name));
   for (const name of ofClients) names.delete(name);
-  const word = [...groups.keys()].find((name) => names.has(name));
+  const group = [...groups.keys()].find((name) => names.has(name));
   if (names.has(failpointFamily.name) && list !== failpointFamily.name)
     throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");
-  if (word === undefined)
+  if (group === undefined)
     return {
       families: [...names].map((name) => lookUpByName("fault", name, allFamilies)),
       clientFaults: ofClients,
       isOpen: false,
     };
-  if (names.size > 1 || (word === "systematic" && list !== word))
+
+  // "systematic" is stricter than the other groups: not even a fault of clients may stand beside it.
+  if (names.size > 1 || (group === "systematic" && list !== group))
     throw new InputError(
-      `the faults '${word}' cannot be part of a list`,
-      `use ${word} alone, or name single faults`,
+      `the faults '${group}' cannot be part of a list`,
+      `use ${group} alone, or name single faults`,
     );
-  return { families: groups.get(word)!, clientFaults: ofClients, isOpen: groups.get(word)!.length > 0 };
+  return { families: groups.get(group)!, clientFaults: ofClients, isOpen: groups.get(group)!.length > 0 };
 }
 
 /** A family, and whether an ensemble supports it. */
@@ -73,6 +80,7 @@ export async function tryFamilies(
   return await Promise.all(
     chosenFamilies.map(async (family): Promise<FamilySupport> => {
       const supports = await Promise.all(kindsOf(family).map((kind) => cluster.supports(kind)));
+      // A family needs every kind of fault that it uses, so the first unsupported kind decides.
       const support = supports.find(({ supported }) => !supported) ?? supports[0]!;
       if (!support.supported || family.plans(voters, observers) !== undefined) return { family, support };
       const reason = `it makes no sense for ${voters} ${voters === 1 ? "server" : "servers"}`;

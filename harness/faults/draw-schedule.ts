@@ -120,12 +120,15 @@ function fitFirstRound(
   // A share of 0 gives the minima, and a share of 1 what was drawn.
   const tightened = (share: number): readonly Timing[] =>
     timing.slice(0, count).map(({ gapMs, holdMs }) => ({
+      // A gap below the minimum is an overlap. Moving it towards the minimum would make the round longer.
       gapMs: gapMs < gapMin ? gapMs : interpolate(gapMin, gapMs, share),
       holdMs: interpolate(holdMin, holdMs, share),
     }));
   const longest = endOf(tightened(1));
   const shortest = endOf(tightened(0));
+  // Nothing changes if the round fits already, or if it does not even fit at its shortest.
   if (longest <= durationMs || shortest > durationMs) return timing;
+  // The round's length grows linearly with the share, so this share makes it end with the run.
   const first = tightened((durationMs - shortest) / (longest - shortest));
   return [...first, ...timing.slice(count)];
 }

@@ -120,6 +120,8 @@ export class FaultRunner {
     const resolved = await this.#resolve(entry);
     if (resolved === undefined) return this.#injector.recordSkipped(entry, "no target");
 
+    // Some faults act only when something happens, such as a certain message. We watch for that from before
+    // the fault is applied, and record the fault as "unfired" if it never happens.
     const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seenMessages);
     const handle = await this.#injector.apply(entry, resolved);
     if (handle === undefined) return;
@@ -151,11 +153,12 @@ export class FaultRunner {
 
   async #awaitFailpoint(entry: TimedEntry): Promise<void> {
     const strike = parseStrike(entry.plan);
-    const untilNs = this.#context.now() + refusedMsMax * nsPerMs;
-    const isOver = (): boolean => this.#context.now() > untilNs;
+    const deadlineNs = this.#context.now() + refusedMsMax * nsPerMs;
+    const isOver = (): boolean => this.#context.now() > deadlineNs;
     const isWanted = ({ point, recall }: Arrival): boolean => {
       if (!isAwaited(strike, point)) return false;
-      // The search may have struck here several times in a row.
+      // A server reports each call stack only once in a period. The schedule may strike this point several
+      // times in a row, so we ask the server to report it again.
       recall();
       return true;
     };
@@ -166,7 +169,9 @@ export class FaultRunner {
 
   readonly #inject: Inject = async (id, plan, fault, undo) => {
     const entry = { id, family: failpointFamily.name, plan };
-    const handle = await this.#injector.apply(entry, { fault }, undo && { fault, undo });
+    // A strike that brings its own `undo` has applied itself, and the injector only records it.
+    const ownHandle = undo && { fault, undo };
+    const handle = await this.#injector.apply(entry, { fault }, ownHandle);
     if (handle === undefined) return undefined;
     this.#injector.appliedCount++;
     return () => this.#injector.undo(entry, handle);
@@ -174,6 +179,7 @@ export class FaultRunner {
 
   async #runClientFault(entry: TimedEntry & { readonly family: ClientFault }): Promise<void> {
     const { family, id, plan } = entry;
+    // The callback says that the fault has really hit a client. That may happen several times, or never.
     let hasBegun = false;
     await this.#clients.strike?.(entry, () => {
       if (hasBegun) return;
@@ -223,7 +229,7 @@ export class FaultRunner {
     await new TargetedFaultRun(entry, targeted.steps(entry.plan), environment).perform();
   }
 
-  /** Returns false if the run ends first. */
+  /** `atNs` is on the cluster's clock, not the history's. Returns false if the run ends first. */
   async #sleepUntil(atNs: number): Promise<boolean> {
     while (!this.#context.stopping) {
       const leftMs = (atNs - this.#context.cluster.clock.now()) / nsPerMs;

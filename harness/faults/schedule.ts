@@ -32,6 +32,7 @@ export interface TimedFault {
 /** A schedule as people write it: one list, in which steps are text. */
 export type WrittenSchedule = readonly (
   | string
+  // This is `TimedFault`. Unlike an interface, a mapped type counts as JSON for TypeScript.
   | { readonly [field in keyof TimedFault]: TimedFault[field] }
 )[];
 
@@ -112,9 +113,12 @@ export function parseSchedule(written: unknown, where: string): Schedule {
   const faults: TimedFault[] = [];
   const steps: ScheduleStep[] = [];
   for (const [i, entry] of parsed.data.entries()) {
-    if (typeof entry === "string")
-      steps.push(locatingErrors(`${where}: step ${i + 1}`, () => validateStepOrder(steps, parseStep(entry))));
-    else faults.push(locatingErrors(`${where}: fault ${i + 1}`, () => validateFault(entry)));
+    if (typeof entry === "string") {
+      const readStep = (): ScheduleStep => validateStepOrder(steps, parseStep(entry));
+      steps.push(locatingErrors(`${where}: step ${i + 1}`, readStep));
+    } else {
+      faults.push(locatingErrors(`${where}: fault ${i + 1}`, () => validateFault(entry)));
+    }
   }
   return { faults, steps };
 }
@@ -127,10 +131,10 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
   return [...new Set([...timed, ...steps.flatMap((step) => kindOfStep(step) ?? [])])];
 }
 
-/** The step, if it can come after the earlier ones. */
+/** A `send` does not connect by itself, so the last `connect` before it must name the same server. */
 function validateStepOrder(earlierSteps: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
   if (step.do !== "send") return step;
-  const connection = earlierSteps.findLast((step) => step.do === "connect");
+  const connection = earlierSteps.findLast((earlier) => earlier.do === "connect");
   if (connection?.do === "connect" && connection.server === step.server) return step;
   throw new InputError(
     `the client is not connected to ${step.server}`,

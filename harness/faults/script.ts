@@ -126,7 +126,7 @@ export class Script {
       return undefined;
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      // Nothing more will happen that the workload could wait for.
+      // The script will never reach its `end`, so stop the run now instead of letting it use up its time.
       if (steps.some((step) => step.do === "end")) this.#context.run.stop();
       return { stoppedAt: id, reason: error.message };
     } finally {
@@ -215,6 +215,7 @@ export class Script {
         const ending = this.#activeFaults.filter(
           (active) => step.kinds.some((kind) => kind === active.fault.kind) && hitsAnyOf(active, named),
         );
+        // A step names one server or all. "kill all" is a single fault, which can only be undone as a whole.
         if (ending.some(({ targets }) => targets.length > named.length))
           throw stepError(`a fault that hit all servers cannot be undone for ${step.server} alone`);
         return this.#undo((fault) => ending.includes(fault));
@@ -276,8 +277,10 @@ export class Script {
     const links = await this.#resolveLinks(step);
     const matches = (event: MessageEvent): boolean => {
       if (!isSelected(step, event) || !isSentOn(links, event)) return false;
-      // The script is not waiting for messages that passed just before the hold took effect.
-      return event.action !== "pass" || !this.#hasHoldFor(event);
+      // After a `hold`, the script waits for a message that is really held. One that slipped through just
+      // before the hold took effect must not count.
+      const hasSlippedThrough = event.action === "pass" && this.#hasHoldFor(event);
+      return !hasSlippedThrough;
     };
     const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
     const isHeldNow = (link: Link): boolean => {
@@ -287,6 +290,7 @@ export class Script {
     const hasCome = async (): Promise<boolean> =>
       this.#messageLog.events.some(matches) || links.some(isHeldNow);
     await this.#poll(what, hasCome, pollMs.messages, step.orMs);
+    // A message that has passed must not satisfy the next wait, too.
     this.#messageLog.events = [];
   }
 
@@ -325,6 +329,8 @@ export class Script {
     for (;;) {
       const { link, event } = await this.#poll(what, findHeld, pollMs.messages);
       run.cluster.letPass?.(link);
+      // Wait until this message has left. Otherwise the next round would find it again, and pass one too
+      // many.
       await this.#poll(
         `the passing of ${what}`,
         async () => seenMessages.heldMessage(link) !== event,

@@ -24,7 +24,9 @@ import type { FaultStep, MessageSelection, ScheduleStep, StepFault } from "./ste
  */
 const argumentsOfFaults: {
   readonly [kind in StepFault]?: {
+    /** The word before an amount. */
     readonly word?: "by" | "to";
+    /** Present if the amount is a percentage. Otherwise it is a time. */
     readonly percent?: readonly [min: number, max: number];
     readonly modes?: readonly string[];
     readonly example: string;
@@ -63,12 +65,14 @@ function parseAmount(kind: StepFault, text: string): number | undefined {
   }
 
   const [min, max] = percent;
+  // Any other text gives NaN, which fails both comparisons.
   const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
   return share >= min && share <= max ? share : undefined;
 }
 
 /** The inverse of `parseFault`. */
 export function formatFault({ kind, server: target, amount, mode }: FaultStep): string {
+  // The user's own fault command names no server.
   if (kind === "command") return kind;
   const { word, percent } = argumentsOfFaults[kind] ?? {};
   const head = `${kind} ${target}`;

@@ -101,6 +101,8 @@ export function faultOfStep(
   servers: readonly ServerName[],
   ensemble: Pick<Cluster, "servers" | "spares">,
 ): Fault {
+  // A network fault hits the links between the named servers and the others. If all servers are named, there
+  // are no others, and it hits every link.
   const isAll = ensemble.servers.every((server) => servers.includes(server));
   const links = isAll ? linksBetween(servers, servers) : linksAcross(servers, ensemble.servers);
   const isSpare = (server: ServerName): boolean => ensemble.spares.includes(server);
@@ -126,6 +128,7 @@ export function faultOfStep(
     case "corrupt-log":
       return { kind, servers, damage: mode === "flipped" ? mode : "torn" };
     case "reconfig":
+      // The step toggles membership: a named member leaves, and a named spare server joins.
       return {
         kind,
         leaving: servers.filter((server) => !isSpare(server)),

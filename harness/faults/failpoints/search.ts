@@ -17,6 +17,8 @@ import type { Arrival, Striker } from "./striker.ts";
  * background threads, and one runs episodes:
  *
  *   calm -> first strike, at a routine point -> follow-ups, at points of the recovery -> repair -> calm
+ *
+ * A point is routine if it was seen while the ensemble was calm and healthy. All others belong to recoveries.
  */
 
 /**
@@ -102,6 +104,8 @@ export class FailpointSearch {
     this.#background.noteArrival(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
       this.#points.markContested(site);
+      // A server reports each call stack only once in a period. `recall` makes it report this one again, so
+      // that the thread can be delayed at this lock many times during its turn.
       if (this.#isBackgroundTurn(arrival)) arrival.recall();
     }
     this.#points.add(arrival, { isRoutine: this.#isCalm && this.#input.striker.isHealthy });
@@ -113,6 +117,7 @@ export class FailpointSearch {
    */
   #isBackgroundTurn({ server }: Arrival): boolean {
     const { actions, context } = this.#input;
+    // Adding the server's position gives neighbouring servers opposite turns.
     const turn = Math.floor(this.#nowMs() / background.turnMs) + context.cluster.servers.indexOf(server);
     return actions.includes("delay") && turn % 2 === 1;
   }
@@ -178,9 +183,9 @@ export class FailpointSearch {
   }
 
   /**
-   * Strikes again, at most `strikesLeft` times, until the ensemble has recovered from the `lastStrike`
-   * strike. That promise resolves when the strike is undone. The wait for the next thread begins at once, so
-   * strikes can overlap. Resolves when all of them are undone.
+   * Strikes again, at most `strikesLeft` times, until the ensemble has recovered. `lastStrike` resolves when
+   * the previous strike is undone. The wait for the next thread begins at once, so strikes can overlap. The
+   * method calls itself for each new strike, and resolves when all of them are undone.
    */
   async #followUp(lastStrike: Promise<void>, strikesLeft: number): Promise<void> {
     const { striker } = this.#input;
@@ -192,6 +197,7 @@ export class FailpointSearch {
     const undone = lastStrike.finally(() => (undoneMs = this.#nowMs()));
     const isOver = (): boolean => {
       if (undoneMs === undefined) return false;
+      // An ensemble that looks healthy may not have noticed the strike yet, so even then we wait a little.
       const patienceMs = striker.isHealthy ? noticedMs : waitMsMax;
       return this.#nowMs() > undoneMs + patienceMs;
     };
@@ -221,7 +227,7 @@ export class FailpointSearch {
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());
     // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
-    // one.
+    // role. With "none", it accepts any.
     const role = this.#points.isRoutine(arrival.point) ? arrival.point.role : "none";
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
 

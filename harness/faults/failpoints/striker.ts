@@ -105,6 +105,7 @@ export class Striker {
     let takenArrival: Arrival | undefined;
     let wake = (): void => {};
     const take = (arrival: Arrival): boolean => {
+      // More threads can arrive before the loop below removes this taker. It must accept only the first.
       if (takenArrival !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival)) return false;
       takenArrival = arrival;
       wake();
@@ -132,6 +133,7 @@ export class Striker {
       await this.sleep(holdMs);
       await undo();
     } finally {
+      // The thread must never stay stopped, even after an error. Releasing it twice does no harm.
       arrival.release();
     }
   }
@@ -151,6 +153,7 @@ export class Striker {
     if (action === "io-error" || action === "short-write") {
       const fails = action === "io-error" ? "at once" : "after a short write";
       this.#failedDisk = server;
+      // Here `#inject` only records the fault. The error itself is thrown when the thread is released.
       const undo = await this.#inject(id, strike, { ...stop, fails }, () => this.#failpoints.revive(server));
       arrival.release(fails);
       return undo;
