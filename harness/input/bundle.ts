@@ -41,9 +41,10 @@ export async function bundleModule(
       sourcemap: "inline",
       sourcemapPathTransform: (path, map) => resolve(dirname(map), path),
     });
-    // The remaining uses belong to the bundler, which needs the URL to find built-in modules. A data: URL
-    // would not work.
+    // `originalLocations` has replaced `import.meta.url` in the user's code. What remains was added by the
+    // bundler, which needs it to find built-in modules. That would not work with a data: URL.
     const code = output[0].code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(file).href));
+    // Virtual modules have ids, but no files.
     const files = output[0].moduleIds.filter((id) => existsSync(id));
     return {
       code: `data:text/javascript;base64,${Buffer.from(code).toString("base64")}`,
@@ -68,9 +69,12 @@ const ownPackage: Plugin = {
     if (entries.includes(entry)) {
       return kind === "require-call" ? requiredPrefix + entry : { id: entryUrl(entry), external: true };
     }
+    // Null leaves the user's main file and Node's own modules to the bundler.
     if (from === undefined || name.startsWith("node:") || builtinModules.includes(name)) return null;
     const found = await this.resolve(name, from, { kind, skipSelf: true });
     if (found !== null && !found.external) return found;
+    // The bundler would leave an unknown package external, and a data: URL cannot import one. So fail now,
+    // with the fields from which `asInputError` makes a hint.
     throw Object.assign(new Error(`cannot find '${name}'`), { missing: name, from });
   },
   load: (id) =>
