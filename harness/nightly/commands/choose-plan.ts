@@ -40,6 +40,7 @@ export async function choosePlan(planName: string, flags: PlanFlags, build: RunO
 
 /** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
 async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
+  // A file wins over a built-in plan of the same name. For a missing path, `readPlan` reports the error.
   const isFile = existsSync(planName);
   const makeBuiltIn = isFile ? undefined : shippedPlans[planName];
   const isUnknown = !isFile && makeBuiltIn === undefined;
@@ -65,6 +66,7 @@ async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): 
 
   // A job on real servers takes two processors.
   const parallelJobs = Math.max(1, Math.floor((flags.processors ?? availableParallelism()) / 2));
+  // For the user's own build, one release serves as a placeholder, which `runWithBuild` replaces.
   let written = await makeBuiltIn(flags.time, parallelJobs, isOwnBuild(build) ? [defaultRelease] : releases);
   // The defects of other products say nothing about a build.
   if (isOwnBuild(build) && planName === "defects")
@@ -80,6 +82,7 @@ function isOwnBuild({ image, distribution }: RunOptions): boolean {
  * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
  */
 function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
+  // The plan is still raw JSON here, so a field may be missing, a single value, or a list.
   const runs = Array.isArray(writtenPlan["runs"]) ? writtenPlan["runs"].map(fieldsOf) : [];
   const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
   const plan = {

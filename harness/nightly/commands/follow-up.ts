@@ -91,6 +91,7 @@ async function investigate(
       perform("baseline", stock),
     );
 
+  // Keep the time of one run in reserve, so that the search's last run can end before the deadline.
   const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
   if (leftMs < shrinkingMsMin) return found;
   const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
@@ -122,6 +123,7 @@ export async function compareWithBaseline(
       ...stock,
       id: jobId("baseline", job.id, String(run)),
     });
+    // A violation counts even in a run that did not finish. A pass does not, hence this order.
     if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
       return `The stock release fails too: ${release} violates it in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;

@@ -74,6 +74,7 @@ export async function nightlyCommand(
 
   await requireEnvironment(parsed, flags);
   const { results, seed, fresh } = flags;
+  // `state` exists if an unfinished nightly run of this plan is resumed.
   const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true });
   const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
   display.note(
@@ -106,7 +107,8 @@ function printResult(summary: NightlySummary, { directory }: NightlyRun, flags: 
 
 /** The command that runs the same jobs again. */
 function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
-  const words = given.words(["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"]);
+  const omittedFlags = ["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"];
+  const words = given.words(omittedFlags);
   // The size of the plan `docker` depends on the number of processors, so the command has to fix it.
   const usesAllProcessors = flags.processors === undefined && flags.queue === undefined;
   if (planName === "docker" && usesAllProcessors) words.push("--processors", String(availableParallelism()));
@@ -146,6 +148,7 @@ function refuseIgnored(
   { runs, reproductions, reproduceOn }: NightlyPlan,
   name: string,
 ): void {
+  // If reproductions use the user's build, its flags are of use even without runs in Docker.
   const buildFlags = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
   const settingFlags = ["--config", "--set", "--jvm"];
   if (reproductions.length === 0)
@@ -181,6 +184,7 @@ async function executePlan(
   try {
     const earlier = earlierSummaries(results, nightlyRun, display.note);
     const budgetMs = flags.time ?? plan.time;
+    // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const outcome = await withInterruption(
       (interruption) =>
@@ -197,6 +201,7 @@ async function executePlan(
       display.note,
     );
     let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
+    // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
 
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
@@ -257,6 +262,7 @@ async function chooseExecutor(
   }
   const { openQueue } = await import("../queue/queue-executor.ts");
   const executor = await openQueue(flags.queue, nightlyRun, display.note);
+  // Every job goes into the queue at once. The workers enforce their own limits.
   const unlimited = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
   return { executor, capacity: unlimited, close: () => executor.close() };
 }

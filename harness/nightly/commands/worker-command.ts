@@ -98,7 +98,7 @@ class Host {
         maxStalledCount: lostMax,
       },
     );
-    // The connection that was made first reports errors, and the next event reports a lost lock.
+    // `connectRedis` already logs connection errors, and "lockRenewalFailed" covers a lost lock.
     this.#worker.on("error", () => undefined);
     this.#worker.on("lockRenewalFailed", (ids) => {
       for (const id of ids) this.#onLockLost(id);
@@ -138,13 +138,16 @@ class Host {
       return requeue(entry, token);
     }
     if (this.#refusal !== undefined) return requeue(entry, token);
-    const running = [...this.#running.values()].map(({ order: { job: each } }) => each);
-    if (nextJob([job], running, this.#capacity) === undefined) {
+
+    const runningJobs = [...this.#running.values()].map((running) => running.order.job);
+    const hasRoom = nextJob([job], runningJobs, this.#capacity) !== undefined;
+    if (!hasRoom) {
       // Another host may have room for it. This one takes no job until one of its own has ended.
       const doNotWaitForActive = true;
       await this.#worker.pause(doNotWaitForActive);
       return requeue(entry, token);
     }
+
     const active: RunningJob = { order, stop: new AbortController(), isStoppedByPlan: false, isLost: false };
     signal?.addEventListener("abort", () => active.stop.abort());
     this.#running.set(entry.id ?? "", active);
@@ -160,13 +163,15 @@ class Host {
   async #runJob(entry: Entry, token: string, active: RunningJob): Promise<JobDelivery> {
     const { order, stop } = active;
     const { job } = order;
+    // The plan takes this event as the start of the job, and shows the host's name.
     await entry.updateProgress(thisHost());
     const directory = makeJobFolder(this.#results);
     try {
       const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
       const { result } = outcome;
-      // The queue ignores this job's outcome.
+      // We no longer hold the lock, so the queue ignores whatever we return or throw.
       if (active.isLost) throw new Error(`${job.id} is another worker's`);
+      // A violation is a result even if the job was cut short, so it is always delivered.
       const isUnfinished = result.status === "ended early" && result.verdict !== "violated";
       if (isUnfinished && !active.isStoppedByPlan) {
         this.#log(`${job.id} goes back to the queue`);
@@ -189,6 +194,7 @@ class Host {
   ): Promise<JobDelivery> {
     const host = thisHost();
     try {
+      // With the token in the key, two workers that ran the same job cannot mix their archives.
       const key = archiveKey(`${nightlyRun}.${job.id}`, token.replaceAll(/[^\w-]/g, ""));
       return { outcome, host, archive: await sendFolder(this.#redis, key, directory) };
     } catch (error) {
@@ -238,7 +244,7 @@ class Host {
   }
 }
 
-/** Returns the job as if it had never been taken. */
+/** Puts the job back as if it had never been taken. WaitingError tells BullMQ that it has not failed. */
 async function requeue(entry: Entry, token: string): Promise<never> {
   await entry.moveToWait(token);
   throw new WaitingError();

@@ -75,14 +75,16 @@ export async function scoreMutants(
 ): Promise<void> {
   const { timeMs, parallel, stop, tryMutants, onScore } = options;
   const survivors = new Map(mutants.map((file) => [file, untried(file)]));
-  // A failed run of a group counts for no score, but shows which mutants take effect.
-  const fired = new Set<string>();
+  // A mutant's own `tookEffect` covers only the runs that count for it. This set also has the failed runs of
+  // groups, which count for nobody, and it goes into the final score of a survivor.
+  const everFired = new Set<string>();
   const leftMs = (file: string): number => timeMs - 1000 * survivors.get(file)!.seconds;
 
   const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
-    for (const file of trial.fired) fired.add(file);
+    for (const file of trial.fired) everFired.add(file);
+    // A survivor with `tookEffect` has fired in an earlier run without being caught.
     const { settled, again } = splitGroup(group, trial, (file) => survivors.get(file)!.tookEffect);
     for (const file of settled) {
       const score = withTrial(survivors.get(file)!, trial, trial.fired.includes(file));
@@ -98,13 +100,14 @@ export async function scoreMutants(
   for (const job of jobs) {
     const inTime = [...survivors.keys()].filter((file) => job.expectedMs <= leftMs(file));
     const waitingAttempts: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
+    // The waiting groups never share a mutant, so parallel attempts update different scores.
     while (waitingAttempts.length > 0 && !stop.aborted) {
       const more = await Promise.all(waitingAttempts.splice(0, parallel).map(tryGroup));
       waitingAttempts.push(...more.flat());
     }
   }
   if (!stop.aborted)
-    for (const [file, score] of survivors) onScore({ ...score, tookEffect: fired.has(file) });
+    for (const [file, score] of survivors) onScore({ ...score, tookEffect: everFired.has(file) });
 }
 
 /** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
@@ -114,6 +117,7 @@ function splitGroup(
   hasPassedBefore: (file: string) => boolean,
 ): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
   if (!hasFailed || group.length === 1) return { settled: group, again: [] };
+  // If none has fired, the servers may not even have started, and any mutant can be the cause.
   const suspects = fired.length === 0 ? group : fired;
   const groupWithout = (files: readonly string[]): readonly string[] =>
     group.filter((file) => !files.includes(file));

@@ -29,7 +29,8 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
     const run = newestRun(environment.directory, job);
 
     const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
-    // Only a single mutant can be named as the reason.
+    // In a group, we cannot tell which mutant keeps the servers from starting. The trial then only counts as
+    // failed, and the group is split until one is left.
     const isMutantToBlame = mutants.length === 1 && !end.aborted;
     if (isRefused && isMutantToBlame)
       throw new OperationError(
@@ -46,6 +47,7 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
       .filter((verdict) => caughtBy.includes(verdict.name))
       .flatMap(({ issues = [] }) => issues);
     const fired = run === undefined ? [] : firedIn(run, mutants);
+    // A violation without any fired mutant has another cause, so it is no reason to split the group.
     const isCaught = caughtBy.length > 0 && fired.length > 0;
     return {
       fired,
@@ -71,8 +73,9 @@ function firedIn(run: KeptRun, mutants: readonly string[]): readonly string[] {
 }
 
 /**
- * The job that replays a search for failpoints. A new search would avoid the strikes of this one.
- * A search with only delays gets no replay, because a new one also strikes over a hundred times.
+ * The job that repeats the strikes of a run with failpoints. The same seed is not enough, because a new
+ * search avoids the points that were struck before. A search with only delays needs no replay, because a new
+ * one also strikes over a hundred times.
  */
 function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
   if (manifest.kind !== "run" || manifest.failpoints === undefined) return undefined;

@@ -21,7 +21,10 @@ interface PossibleRun {
   readonly share: number;
   readonly seed: number;
   readonly job: Job;
-  /** Present if any seed will do, and decides the settings. */
+  /**
+   * Makes the same job with another seed. Present if the plan leaves the seed open, and if the seed decides
+   * the servers' settings (`vary`).
+   */
   readonly withSeed: ((seed: number) => Job) | undefined;
 }
 
@@ -58,6 +61,7 @@ function groupRuns(
       const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
       groups.set(key, [...(groups.get(key) ?? []), ...runs]);
     } else {
+      // The seed breaks ties. Drawn seeds are random, so the cut does not always keep the same combinations.
       const mostNeededFirst = runs.toSorted((a, b) => byNeed(a, b) || a.seed - b.seed);
       groups.set(String(i), mostNeededFirst.slice(0, matrix.runsMax));
     }
@@ -83,7 +87,10 @@ function expandMatrix(
   });
 }
 
-/** Spreads the runs of each group evenly over the whole order. Smoke tests come first. */
+/**
+ * Spreads the runs of each group evenly over the whole order. A group of two gets the turns 0 and 1/2, and
+ * a group of three 0, 1/3 and 2/3. Smoke tests come first.
+ */
 function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
   return groups
     .flatMap((group) =>
@@ -95,18 +102,19 @@ function interleave(groups: readonly (readonly PossibleRun[])[]): readonly Possi
     .map(({ run }) => run);
 }
 
-/** All pairs have met long before this many runs, and choosing takes time. */
+/** Every pair of settings is covered long before this many runs, and choosing a seed takes time. */
 const pairwiseRunsMax = 60;
 
 /**
- * The runs with one kind of faults cover the settings among themselves, so that each pair also meets
- * restarts.
+ * Chooses seeds so that every two values of different settings occur together in some run (pairwise testing).
+ * Each list of faults has its own chooser. Otherwise a pair might be covered only by a run without restarts.
  */
 function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
   const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
   return runs.map(({ job, seed, withSeed }, index) => {
     if (withSeed === undefined || index >= pairwiseRunsMax) return job;
     const { faults } = job.topic;
+    // With failpoints, the seed also decides the actions of the strikes, so they count as one more setting.
     const traitsOf = (each: number): readonly string[] =>
       faults === "failpoints" ? [drawActions(each).join()] : [];
     return withSeed(choosers.get(faults)!.choose(seed, traitsOf));

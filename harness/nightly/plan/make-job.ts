@@ -48,6 +48,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 
   const kind = clusterKindOf(spec);
   const hasContainers = kind === "docker" || kind === "system";
+  // Programs run in real time, even against the embedded ensemble.
   const isVirtual = kind === "embedded" && !hasPrograms(spec);
   const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : time + dockerOverheadMs;
   const processBytes = processBytesFor(spec);
@@ -59,6 +60,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
     expectedMs,
     limitMs: limitMs ?? limitMarginMs + 2 * expectedMs,
     graceMs: isVirtual ? graceMs.inProcess : graceMs.withServers,
+    // The scheduler reserves `memoryBytes` for the job, and ends it if its process exceeds `processBytes`.
     memoryBytes: processBytes + containerBytes,
     processBytes,
     processors: isVirtual ? 1 : 2,

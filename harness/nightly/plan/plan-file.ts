@@ -12,6 +12,7 @@ export async function readPlan(
 ): Promise<{ readonly name: string; readonly written: WrittenPlan }> {
   const written = withPathsFrom(dirname(path), readJsonFile(path, planHint));
   const plan = await parsePlan(written, path);
+  // `parsePlan` has validated it, so the cast is safe.
   return { name: plan.name ?? nameFromPath(path), written: written as WrittenPlan };
 }
 
@@ -28,8 +29,9 @@ const moduleKeys = ["workload", "workloads", "model"];
 const freeFormKeys = ["options", "set"];
 
 /**
- * A plan names its files relative to itself. Those that are not there are left to be found in the working
- * directory.
+ * Resolves the paths in a plan against its `folder`. A path that does not exist there stays as it is, and is
+ * later looked up in the working directory. `key` is the name of the field that holds `written`. The items of
+ * a list inherit it.
  */
 function withPathsFrom(folder: string, written: unknown, key: string = ""): unknown {
   if (Array.isArray(written)) return written.map((item) => withPathsFrom(folder, item, key));

@@ -32,7 +32,7 @@ export async function parseMatrix(
           ...shared,
           release: oneRelease,
           faults: faultList,
-          // In a matrix, these are meant for the runs that have their fault.
+          // `zabcheck run` refuses these options without their fault, so only the runs with it get them.
           upgradeTo: mayHaveFault("upgrade", faultList, shared) ? shared.upgradeTo : undefined,
           faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
         };
@@ -44,7 +44,7 @@ export async function parseMatrix(
     }
   }
 
-  // Without any seed, each combination gets one new seed each night.
+  // A number is a count of seeds to draw each night, and a list has the seeds themselves.
   const defaultSeeds = seed === undefined ? 1 : [seed];
   return { combinations, seeds: seeds ?? defaultSeeds, limit, runsMax };
 }

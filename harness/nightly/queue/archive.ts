@@ -36,6 +36,7 @@ export async function sendFolder(
     await redis.expire(key, keptSeconds);
     chunks++;
   };
+  // The archive is filled while the pipeline drains it. A read error destroys it, which fails the pipeline.
   const filled = fill(archive, folder).catch((error: unknown) => archive.destroy(error as Error));
   try {
     await pipeline(archive, createGzip({ level: 3 }), async (source: AsyncIterable<Buffer>) => {
@@ -69,8 +70,8 @@ async function fill(archive: Pack, folder: string): Promise<void> {
   for (const path of filesBelow(folder)) {
     const { size } = statSync(path);
     const header = { name: relative(folder, path), size };
-    // Limited to the file's current size, because a process that is still writing must not corrupt the
-    // archive.
+    // The header promises `size` bytes, so we read no more, even if a process is still writing to the file.
+    // `end` is inclusive, and cannot express an empty file.
     if (size === 0) archive.entry(header, "");
     else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry(header));
   }
@@ -104,6 +105,7 @@ export async function takeArchive(
     const inflated = pipeline(Readable.from(readChunks(redis, key, chunks)), archive);
     await Promise.all([inflated, extractFiles(archive, staging)]);
     for (const log of listEntries(join(staging, nightlyFiles.logs))) move(staging, nightlyRun, log);
+    // A run lies at runs/JOB/SCENARIO/RUN.
     for (const job of listEntries(join(staging, nightlyFiles.runs)))
       for (const scenario of listEntries(job))
         for (const run of listEntries(scenario)) move(staging, nightlyRun, run);
@@ -125,8 +127,9 @@ function listEntries(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
 }
 
-function move(from: string, to: string, path: string): void {
-  const target = join(to, relative(from, path));
+/** Moves `path` to the same relative place below `toRoot`, and replaces what is there. */
+function move(fromRoot: string, toRoot: string, path: string): void {
+  const target = join(toRoot, relative(fromRoot, path));
   mkdirSync(dirname(target), { recursive: true });
   rmSync(target, { recursive: true, force: true });
   renameSync(path, target);

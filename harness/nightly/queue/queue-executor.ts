@@ -37,7 +37,7 @@ interface Waiting {
   readonly events: JobEvents;
   readonly resolve: (outcome: JobOutcome | undefined) => void;
   readonly reject: (error: unknown) => void;
-  /** True while a check is in progress. */
+  /** An event and the timer can poll at the same time. Only one of them may unpack the job's files. */
   isPolling: boolean;
 }
 
@@ -76,10 +76,11 @@ class QueueExecutor implements JobExecutor {
   }
 
   #subscribe(): void {
-    // The connection that was made first reports errors, so these two would only repeat them.
+    // `connectRedis` already logs connection errors, so these two would only repeat them.
     this.#queue.on("error", () => undefined);
     this.#events.on("error", () => undefined);
 
+    // A worker sends "progress" with its name once it really runs a job. Until then it may still put it back.
     this.#events.on("progress", ({ jobId, data }) => {
       const waiting = this.#waiting.get(jobId);
       if (waiting === undefined) return;
@@ -95,7 +96,9 @@ class QueueExecutor implements JobExecutor {
     this.#events.on("failed", ({ jobId }) => void this.#pollJob(jobId));
   }
 
-  /** If the last session of this nightly run stopped its jobs, they may run again. */
+  /**
+   * Removes the stop request that an interrupted session may have left, so that workers run our jobs again.
+   */
   async open(): Promise<void> {
     await this.#events.waitUntilReady();
     await this.#redis.del(stopKey(this.#id));
@@ -217,11 +220,13 @@ class QueueExecutor implements JobExecutor {
       if (isWithdrawn === undefined || isWithdrawn) break;
       await sleep(pollMs, undefined, { ref: false });
     }
+    // If the worker has delivered in the meantime, the promise is already resolved, and this does nothing.
     waiting.resolve(undefined);
   }
 
   /** Returns false if a live worker has the job, or if it has ended. */
   async #withdraw(id: string): Promise<boolean> {
+    // Workers poll this key, and end the jobs of this nightly run when it exists.
     await this.#redis.set(stopKey(this.#id), "1", "EX", keptSeconds);
     const entry = (await this.#queue.getJob(id)) as Entry | undefined;
     if (entry === undefined) return true;

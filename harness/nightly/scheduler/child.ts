@@ -86,6 +86,7 @@ async function start({ command, log, onStart }: ChildOptions): Promise<ChildProc
     onStart?.(child.pid ?? 0);
     return child;
   } finally {
+    // The child has its own copy of the descriptor.
     closeSync(descriptor);
   }
 }
@@ -100,7 +101,8 @@ async function enforceLimits(
   const { limitMs, memoryBytesMax, stop, graceMs } = options;
   const pause = (ms: number): Promise<void> =>
     sleep(ms, undefined, { signal: exited }).catch(() => undefined);
-  const stopped = aborted(stop, exited);
+  const stopped = stopOrExit(stop, exited);
+  // "by itself" also stands for "no reason to end it so far".
   let ending: ChildEnding = "by itself";
   while (!exited.aborted && ending === "by itself") {
     const leftMs = limitMs - (performance.now() - startMs);
@@ -112,7 +114,8 @@ async function enforceLimits(
 
   if (exited.aborted) return { ending: "by itself", killed: false };
   child.kill("SIGINT");
-  // It would keep its memory during a graceful shutdown, so it gets no time for that.
+  // A child above its memory limit would keep that memory during a graceful shutdown, so it is killed at
+  // once.
   await pause(ending === "its memory" ? 0 : graceMs);
   if (exited.aborted) return { ending, killed: false };
   killGroup(child.pid ?? 0);
@@ -121,13 +124,13 @@ async function enforceLimits(
 }
 
 /**
- * Resolves when either signal is aborted. The first may outlive many children, so its listener is removed
- * after the second.
+ * Resolves when either signal is aborted. `stop` may outlive many children, so our listener on it is removed
+ * when the child has exited.
  */
-function aborted(signal: AbortSignal, exited: AbortSignal): Promise<void> {
-  if (signal.aborted || exited.aborted) return Promise.resolve();
+function stopOrExit(stop: AbortSignal, exited: AbortSignal): Promise<void> {
+  if (stop.aborted || exited.aborted) return Promise.resolve();
   return new Promise((resolve) => {
-    signal.addEventListener("abort", () => resolve(), { once: true, signal: exited });
+    stop.addEventListener("abort", () => resolve(), { once: true, signal: exited });
     exited.addEventListener("abort", () => resolve(), { once: true });
   });
 }
@@ -136,6 +139,7 @@ function aborted(signal: AbortSignal, exited: AbortSignal): Promise<void> {
 export function killGroup(pid: number): void {
   // As groups, 0 and -1 would mean our own group and every process.
   if (pid <= 1) return;
+  // A negative id addresses the whole process group.
   for (const target of [-pid, pid]) {
     try {
       process.kill(target, "SIGKILL");

@@ -43,7 +43,7 @@ export function resultOfOrphan(job: Job, nightlyRun: string): JobResult | undefi
   const ms = Date.parse(manifest.endedAt ?? manifest.startedAt) - Date.parse(manifest.startedAt);
   if (manifest.status === "complete")
     return buildResult(job, nightlyRun, run, { status: "done", detail: "", ms });
-  // It ended early, together with its supervisor. Only violations count.
+  // The job ended early, together with its supervisor. A violation still counts, but half a pass does not.
   if (manifest.outcome !== "violated") return undefined;
   return buildResult(job, nightlyRun, run, { status: "ended early", detail: "its supervisor died", ms });
 }
@@ -111,6 +111,7 @@ function buildResult(
   const isConsequence = ({ sameCauseAs }: Verdict): boolean =>
     verdicts.some(({ name, verdict }) => name === sameCauseAs && verdict === "violated");
   const outcomes: Outcome[] = verdicts.map(({ verdict }) => verdict);
+  // An unfinished job cannot hold. The extra `unknown` ensures that, and leaves a violation as it is.
   if (status !== "done" || verdicts.length === 0) outcomes.push("unknown");
 
   return omitUndefined({
@@ -119,7 +120,7 @@ function buildResult(
     detail,
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
     command: commandToRepeat(job, run),
-    // One cause is one entry. The run's report has its consequences.
+    // If several properties fail for one cause, only the first is listed. The run's report has the others.
     failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
@@ -147,7 +148,7 @@ function interpretVerdicts(
   return withPassedWalks(job, status, storedVerdicts);
 }
 
-/** A defect that a build shares with its release is not news. */
+/** If a reproduction blames a violation on a known defect, the summary lists it under that defect's name. */
 function asKnownDefect(verdict: Verdict): Verdict {
   const { causedBy, detail } = verdict;
   return causedBy === undefined ? verdict : { name: causedBy, verdict: "known-defect", detail };

@@ -74,6 +74,10 @@ export async function runJobs(options: JobSchedulerOptions): Promise<NightlyRunO
 class JobScheduler {
   readonly #options: JobSchedulerOptions;
   readonly #journal: Journal;
+  /**
+   * Disk space that is held back, and released when the disk is full, so that the journal can still be
+   * written.
+   */
   readonly #diskReserve: Reserve;
   // These three are by job id, and include the earlier sessions of a resumed nightly run.
   readonly #results: Map<string, JobResult>;
@@ -165,6 +169,7 @@ class JobScheduler {
       const slowness = this.#slowness();
       // A job that would not end in time is not started.
       const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
+      // Ending the nightly run would stop the running jobs, so we wait until they are done.
       if (inTime.length === 0 && this.#running.size === 0) return this.#end("out of time");
 
       const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
@@ -200,6 +205,8 @@ class JobScheduler {
       const outcome = await done.catch((error: unknown) => crashOutcome(job, error));
       // A job that was stopped before it began has no outcome.
       if (outcome !== undefined) this.#handleOutcome(job, outcome);
+      // Only now may a queue drop its copy of the outcome. If we die earlier, the next session finds it
+      // there.
       await executor.forget(job);
     } finally {
       this.#running.delete(job);
@@ -277,7 +284,8 @@ class JobScheduler {
     if (!this.#isResumable()) this.#writeJournal({ event: "finished", at: now() });
     const results = new Map(this.#results);
 
-    // A run that has dropped most of its plan must not look like a pass, so it needs half of its jobs.
+    // A nightly run that has dropped most of its plan must not look like a pass. With fewer than half of its
+    // jobs done, the others are reported as not run.
     const mayDropRest = nightlyRun.plan.fillsTime === true && results.size >= nightlyRun.jobs.length / 2;
     if (ending === "out of time" && mayDropRest) {
       this.#options.observer.note(

@@ -80,6 +80,7 @@ export async function openNightlyRun(
   const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
   const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
+  // Only the same plan is resumed. The stored one has no secrets, so ours is redacted for the comparison.
   if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {
     const nightlyRun = { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) };
     const state = readJournal(join(nightlyRun.directory, nightlyFiles.journal));
@@ -108,9 +109,10 @@ function makeNightlyRun(
   const seed = given ?? randomBytes(4).readUInt32BE();
   const startedAt = new Date().toISOString();
   const directory = makeNightlyDirectory(results, name, startedAt, seed);
-  // A summary that cannot be read is mentioned when the nightly runs are compared.
+  // Warnings about unreadable summaries are dropped here, because the summaries are read again later.
   const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
-  // Earlier coverage guides the choice of jobs. To repeat a seed, ignore all that came after its first use.
+  // What earlier nightly runs have covered decides the order and choice of jobs. A repeated seed must give
+  // the same jobs, so it sees only the summaries that existed when it was first used.
   const firstUse = earlier.findIndex((summary) => summary.seed === seed);
   const jobs = jobsOf(plan, seed, exercisedIn(firstUse === -1 ? earlier : earlier.slice(0, firstUse)));
   const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };

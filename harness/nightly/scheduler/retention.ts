@@ -22,27 +22,27 @@ export interface RemovedResults {
  * Deletes passing runs of a plan's nightly runs: first those that are older than the plan allows, then the
  * oldest ones until the rest fits into the size limit. Everything else stays: runs that are violated, unknown
  * or incomplete, that repeat or shrink another run, and the journal, logs and summary of every nightly run.
- * `isRunning` names the jobs that are running now. Their runs are not touched.
+ * Runs for which `isSpared` is true are neither deleted nor counted towards the size.
  */
 export function retain(
   results: string,
   name: string,
   keep: NightlyPlan["keep"],
   nowMs: number,
-  isRunning: (directory: string) => boolean = () => false,
+  isSpared: (directory: string) => boolean = () => false,
 ): RemovedResults {
   const runs = nightlyRunsOfPlan(results, name)
     .flatMap(passedRuns)
-    .filter(({ directory }) => !isRunning(directory))
+    .filter(({ directory }) => !isSpared(directory))
     .toSorted((a, b) => a.startedMs - b.startedMs);
-  let bytes = runs.reduce((sum, run) => sum + run.bytes, 0);
+  let remainingBytes = runs.reduce((sum, run) => sum + run.bytes, 0);
   const removedRuns: PassedRun[] = [];
   for (const run of runs) {
     const tooOld = keep.days !== undefined && nowMs - run.startedMs > keep.days * dayMs;
-    const tooLarge = keep.size !== undefined && bytes > keep.size;
+    const tooLarge = keep.size !== undefined && remainingBytes > keep.size;
     if (!tooOld && !tooLarge) continue;
     rmSync(run.directory, { recursive: true, force: true });
-    bytes -= run.bytes;
+    remainingBytes -= run.bytes;
     removedRuns.push(run);
   }
   return { runs: removedRuns.length, bytes: removedRuns.reduce((sum, run) => sum + run.bytes, 0) };
@@ -67,6 +67,7 @@ function isExpendable(manifest: Manifest): boolean {
   return manifest.status === "complete" && manifest.outcome === "holds" && !isEvidenceOfAnother;
 }
 
+/** Undefined if the manifest is missing or damaged. Such a run may have failed, so it is kept. */
 function manifestOf(directory: string): Manifest | undefined {
   if (!existsSync(join(directory, runFiles.manifest))) return undefined;
   try {

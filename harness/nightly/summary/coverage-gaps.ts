@@ -61,11 +61,15 @@ function plannedBy({ topic }: Job): PlannedCoverage {
   return { workload: topic.name, where: topic.where, faults: faultsOf(topic.faults) };
 }
 
+/** The families in a value of `--faults`. A job with a fixed schedule has the word "schedule" instead. */
 function faultsOf(list: string): readonly string[] {
   return list === "schedule" ? [] : chooseFaults(list).families.map(({ name }) => name);
 }
 
-/** The milestones and the pairs of settings that runs with `--vary` have not reached yet. */
+/**
+ * What runs with `--vary` have not reached yet: milestones, which are events that the servers' logs show, and
+ * pairs of settings with which a server was restarted.
+ */
 function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
   const reached = new Set(seen.flatMap((coverage) => coverage.milestones ?? []));
   const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
@@ -108,6 +112,7 @@ const coverageGoals: readonly {
   readonly words: string;
   readonly seen: (figures: CoverageFigures) => boolean;
 }[] = [
+  // Every run begins with one election.
   { words: "an election after the first", seen: ({ elections, runs }) => elections > runs },
   { words: "a deposed leader", seen: ({ deposedLeaders }) => deposedLeaders > 0 },
   { words: "a synchronization by DIFF", seen: ({ synchronizations }) => synchronizations.DIFF > 0 },
@@ -139,6 +144,7 @@ function neverExercised(figures: readonly CoverageFigures[]): readonly string[] 
 function unplanned(plannedCoverages: readonly PlannedCoverage[]): readonly string[] {
   const usedWorkloads = new Set(plannedCoverages.map(({ workload }) => workload));
   const usedFaults = new Set(plannedCoverages.flatMap(({ faults }) => faults));
+  // A plan without any runs would otherwise list everything.
   if (plannedCoverages.length === 0) return [];
   return [
     ...workloadNames.filter((name) => !usedWorkloads.has(name)).map((name) => `the workload ${name}`),

@@ -40,6 +40,7 @@ export function coverageOf(
   return { ...ofThisRun, ...gapsOf(jobs, allCoverage) };
 }
 
+/** The coverage that only runs on real servers have. */
 function ofRealServers(
   runs: readonly DoneRun[],
 ): Pick<NightlyCoverage, "failpoints" | "milestones" | "restartedWith"> {
@@ -47,7 +48,8 @@ function ofRealServers(
     const build = result.evidence?.failpoints?.build;
     return build === undefined ? [] : { where: job.topic.where, ...build };
   });
-  // The counts of a build only grow, so the greatest ones are its latest, and overwrite the others here.
+  // Each run reports the totals of all runs on its build so far, so the greatest totals are the latest. A Map
+  // keeps the last entry for a key, so they are sorted to the end.
   const ascendingTotals = totals.toSorted((a, b) => a.struck - b.struck);
   const latestByBuild = new Map(ascendingTotals.map((total) => [total.where, total]));
 
@@ -58,6 +60,7 @@ function ofRealServers(
   return {
     failpoints: [...latestByBuild.values()],
     milestones: [...new Set(runs.flatMap(({ result }) => result.evidence?.milestones ?? []))],
+    // With `--vary`, the seed alone decides the settings, so they can be drawn again here.
     restartedWith: restarted.map(({ job }) => settingsOf(job.topic.seed ?? 0)),
   };
 }
@@ -122,6 +125,7 @@ function figuresOfGroup(group: readonly DoneRun[]): CoverageFigures {
     operationsInFlight: most("operationsInFlight"),
     watchesPending: most("watchesPending"),
     exercised: [...exercised].toSorted(),
+    // A property counts as vacuous only if no run of the group has exercised it.
     vacuous: [...vacuous].filter((name) => !exercised.has(name)).toSorted(),
   };
 }

@@ -40,10 +40,13 @@ interface Case {
 function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" | "report"): Result {
   if (status === "not run") return "skipped";
   if (verdict === "violated") return "failure";
-  if (verdict !== "known-defect") return verdict === "holds" ? "passed" : "error";
+  if (verdict === "holds") return "passed";
+  if (verdict === "unknown") return "error";
+
   if (knownDefects === "fail") return "failure";
-  const isOpen = status !== "done" || failed.some((property) => property.verdict === "unknown");
-  return isOpen ? "error" : "passed";
+  // The known defect is only reported. But its verdict outranks `unknown`, and may hide an undecided check.
+  const isUndecided = status !== "done" || failed.some((property) => property.verdict === "unknown");
+  return isUndecided ? "error" : "passed";
 }
 
 function countAttributes(cases: readonly Case[]): Html {
@@ -70,6 +73,7 @@ function testcase({ job, result }: Case, suite: string): Html {
 
 function outcome({ status, detail, failed, command }: JobSummary, result: Result): Html {
   if (result === "skipped") return xml`<skipped message="${detail}" />`;
+  // A failure is named after a property that really broke, even if an undecided one is listed before it.
   const worst = result === "failure" ? failed.find(({ verdict }) => verdict !== "unknown") : undefined;
   const first = worst ?? failed[0];
   const lines = failed.map(({ name, verdict: each, summary }) => `${name} (${each}): ${summary}`);
@@ -88,7 +92,7 @@ function outcome({ status, detail, failed, command }: JobSummary, result: Result
     : xml`<error type="${type}" message="${message}">${text.join("\n")}</error>`;
 }
 
-/** Removes characters that XML does not allow. A server's message may contain any character. */
+/** Replaces characters that XML does not allow. A server's message may contain any character. */
 function replaceInvalidCharacters(text: string): string {
   // eslint-disable-next-line no-control-regex
   return text.replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "�");
