@@ -81,6 +81,7 @@ export class ClientNetwork {
 
   /** True if the client has lost its connection, or waits for a reply. */
   get isWaiting(): boolean {
+    // A client that has never had a session has not lost anything.
     if (this.credentials === undefined) return false;
     return !this.isConnected || [...this.#links].some(({ splitter }) => splitter?.awaitsReply);
   }
@@ -191,6 +192,7 @@ export class ClientNetwork {
    * Asks every interceptor about a packet; a loss wins over a delay. As in TCP, none overtakes a delayed one.
    */
   #route(link: Link, from: Side, piece: Piece): void {
+    // An earlier packet of the same batch may have been lost, which has closed the link.
     if (!this.#links.has(link)) return;
     if (link.heldPackets[from].length > 0) {
       link.heldPackets[from].push(piece);
@@ -206,6 +208,7 @@ export class ClientNetwork {
   #deliver(link: Link, from: Side, bytes: Buffer): void {
     if (from === "server") {
       if (link.state === "new") this.#readHandshakeReply(link, bytes);
+      // A reply is recorded only when it is delivered, so the history never has one that the client missed.
       link.decoder?.fromServer(bytes);
     }
     const hasRoom = link[oppositeOf[from]].write(bytes);

@@ -88,6 +88,7 @@ export class ProgramClient {
     const { context, number } = worker;
     const recording = new Recording({
       record: (event) => context.record(event),
+      // The same process numbers as for our own workers (`RunContext.successor`), so clients never collide.
       processes: { first: number, step: context.options.workers + 1 },
     });
     const record = (server: ServerName): ConnectionDecoder =>
@@ -159,6 +160,8 @@ export class ProgramClient {
    */
   perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
     if (op === "lead") return this.#perform({ op, value, shape }, (program) => this.#lead(program));
+    // This runs before the program's next line is handled. After an `await`, a notification such as "I have
+    // lost the lock" could overtake the response that grants it.
     const updateClaim = ({ ok, token }: ProgramResponse): void => {
       if (op === "acquire" && ok === true) this.#claim.report(true, token);
       if (op === "leave") this.#claim.endLeaving();
@@ -204,6 +207,7 @@ export class ProgramClient {
     const pending = this.#pending;
     if (pending === undefined) return undefined;
     const response = await this.#raceWithRunEnd(pending.response);
+    // `#pending` stays set, so that a later call can wait for the same response.
     if (response === "over") return undefined;
     this.#pending = undefined;
 
@@ -320,6 +324,7 @@ export class ProgramClient {
   /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
   async #ensureRunning(): Promise<ProgramProcess | undefined> {
     this.#launcher.throwIfContractBroken();
+    // An earlier call has left this copy starting when the run stopped. Wait for it instead of launching one.
     if (this.#operations.open === "start") {
       const started = await this.finish();
       if (started === undefined) return this.#handleFailedStart();
@@ -372,6 +377,7 @@ export class ProgramClient {
     this.#claim.endWaiting();
     const hasDied = response === undefined;
     const hasLeft = response?.ok === true;
+    // If `leave` has failed, the program is taken to be still in the election, so `lead` will not join again.
     this.#isCandidate = !hasDied && !hasLeft;
     return hasLeft ? gaveUpWaiting : response;
   }
@@ -383,20 +389,21 @@ export class ProgramClient {
 
   /** Resolves to "over" if the run ends first. Throws if the program broke its contract. */
   async #raceWithRunEnd<Result>(promise: Promise<Result>): Promise<Result | "over"> {
-    let isOver = false;
-    const over = async (): Promise<"over"> => {
-      while (!isOver && !this.#worker.context.stopping) await this.pause(pollMs);
+    // This flag ends the polling once `promise` has won.
+    let isRaceDecided = false;
+    const runEnd = async (): Promise<"over"> => {
+      while (!isRaceDecided && !this.#worker.context.stopping) await this.pause(pollMs);
       return "over";
     };
-    const result = await Promise.race([promise, over()]);
-    isOver = true;
+    const result = await Promise.race([promise, runEnd()]);
+    isRaceDecided = true;
     this.#launcher.throwIfContractBroken();
     return result;
   }
 
   /**
-   * The session behind an operation is not visible, and a new session may have older data. So each operation
-   * gets its own.
+   * We cannot see which session a program has used for an operation, and a new session may see older data.
+   * So each operation gets an invented session of its own, and the checks assume no order between them.
    */
   #nextSession(): string {
     return `${this.#operations.process}.${this.#completedOperations++}`;

@@ -47,7 +47,9 @@ export const membershipTask: ProgramTask = {
 
     const name = client.uniqueName();
     const joined = await client.perform("join", name);
+    // If the run has stopped while `join` is open, `settle` waits for its response.
     if (context.stopping && client.operation !== undefined) return;
+    // The join has failed or its outcome is unknown. A restart makes sure that the client drops out.
     if (joined === undefined) return client.restart();
 
     group.set(client, { name, client, copy: client.copy });
@@ -56,10 +58,12 @@ export const membershipTask: ProgramTask = {
     group.delete(client);
 
     const left = await client.perform("leave", name);
-    if (left === undefined && client.operation === undefined) await client.restart();
+    const hasLeaveFailed = left === undefined && client.operation === undefined;
+    if (hasLeaveFailed) await client.restart();
   },
   async settle(client, { context }) {
     await client.finish();
+    // Wait until every client has finished its last join or leave. Only then does the group stop changing.
     const settled = context.shared("settled members", () => new Set<ProgramClient>());
     settled.add(client);
     while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);

@@ -45,7 +45,7 @@ export interface ProgramProcessOptions extends LaunchOptions {
 export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
   readonly #process: ProcessHandle;
-  readonly #ended: Promise<void>;
+  readonly #exited: Promise<void>;
   /** The requests without a response, by id. */
   readonly #waiting = new Map<
     number,
@@ -57,8 +57,7 @@ export class ProgramProcess {
   /** The end of its standard error. */
   #stderrTail = "";
   #rateWindow = { begunMs: 0, lines: 0 };
-  /** True if its exit is expected. */
-  #isOver = false;
+  #isExitExpected = false;
 
   private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
@@ -67,7 +66,8 @@ export class ProgramProcess {
     child.stdin.on("error", () => {});
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
     readWholeLines(child.stderr, (lines) => this.#readStderr(lines));
-    this.#ended = child.ended.then((how) =>
+    // Every exit goes to `#fail`, which ignores it if we have asked for it.
+    this.#exited = child.ended.then((how) =>
       this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", true),
     );
   }
@@ -85,7 +85,7 @@ export class ProgramProcess {
     value?: Json,
     onResponse?: (response: ProgramResponse) => void,
   ): Promise<ProgramResponse | undefined> {
-    if (this.#isOver) return undefined;
+    if (this.#isExitExpected) return undefined;
     const request: ProgramRequest = { id: ++this.#requests, op, ...(value === undefined ? {} : { value }) };
     const line = `${JSON.stringify(request)}\n`;
     return new Promise((resolve) => {
@@ -116,18 +116,19 @@ export class ProgramProcess {
 
   /** As if its machine died. */
   async kill(): Promise<void> {
-    this.#end();
+    this.#expectExit();
     this.#process.kill();
-    await this.#ended;
+    await this.#exited;
   }
 
   /** Closes its standard input, and kills it if it does not end. */
   async close(): Promise<void> {
-    this.#end();
+    this.#expectExit();
+    // A frozen process could not notice that its input has ended.
     this.thaw();
     this.#process.stdin.end();
     const timer = setTimeout(() => this.#process.kill(), shutdownGraceMs);
-    await this.#ended;
+    await this.#exited;
     clearTimeout(timer);
     // Processes that the program started may keep running without it.
     this.#process.kill();
@@ -160,8 +161,9 @@ export class ProgramProcess {
     }
   }
 
-  #end(): void {
-    this.#isOver = true;
+  #expectExit(): void {
+    // This must come first. If the transcript cannot be written, `#fail` would otherwise call us again.
+    this.#isExitExpected = true;
     this.#appendToTranscript(this.#partialLine);
     this.#partialLine = "";
     for (const { resolve } of this.#waiting.values()) resolve(undefined);
@@ -169,7 +171,7 @@ export class ProgramProcess {
   }
 
   #readStdout(text: string): void {
-    if (this.#isOver) return;
+    if (this.#isExitExpected) return;
     const lines = (this.#partialLine + text).split("\n");
     this.#partialLine = lines.pop() ?? "";
     this.#appendToTranscript(lines.join("\n"));
@@ -208,8 +210,8 @@ export class ProgramProcess {
   }
 
   #fail(what: string, hint: string, hasEnded = false): void {
-    if (this.#isOver) return;
-    this.#end();
+    if (this.#isExitExpected) return;
+    this.#expectExit();
     this.#process.kill();
     const { command, transcript, onFailure } = this.#options;
     const error = new OperationError(
