@@ -46,11 +46,13 @@ export async function makeCluster(
   } = spec;
   if (connect !== undefined) return createConnectedCluster(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
+    // A variant can also be a bug of the workload's clients, which does not concern the servers.
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
-    return (spec.program ?? spec.app) === undefined
-      ? new EmbeddedCluster(options)
-      : new ServedCluster({ ...options, port: 0 });
+    // Other processes can reach the embedded ensemble only through real ports. Port 0 takes free ones.
+    const needsPorts = spec.program !== undefined || spec.app !== undefined;
+    return needsPorts ? new ServedCluster({ ...options, port: 0 }) : new EmbeddedCluster(options);
   }
+
   const drawn = spec.vary ? drawnFor(spec) : undefined;
   return createDockerCluster({
     drawn,
@@ -76,7 +78,7 @@ export async function makeCluster(
   });
 }
 
-/** Delays find defects of snapshots only if there are many. */
+/** Delaying threads finds races with snapshots only if the servers take many snapshots. */
 const snapCountWithDelays = 30;
 
 function drawnFor({ seed, servers, faults }: RunSpec): ReturnType<typeof drawSettings> {
@@ -105,8 +107,8 @@ async function createConnectedCluster(
 }
 
 /**
- * Adds an upgrade to the default release if one is possible without building an image. Nobody has asked for
- * it by name.
+ * Adds an upgrade to the default release. The user has not asked for this upgrade, so it is added only if the
+ * image of that release exists and need not be built.
  */
 export async function withReadyUpgrade(spec: RunSpec): Promise<RunSpec> {
   if (spec.upgradeTo !== undefined || !canUpgrade(spec.release)) return spec;

@@ -39,6 +39,7 @@ export function parseRunSpec(
   const parsed = givenSchema.safeParse(options);
   if (!parsed.success)
     throw new InputError(firstIssue(parsed.error), "the options are those of zabcheck run --help");
+  // From now on, `redact` hides the secrets in these options wherever they are printed or stored.
   learnSecrets(parsed.data);
   refuseRedacted(parsed.data);
 
@@ -47,6 +48,7 @@ export function parseRunSpec(
   for (const [name, option] of runOptions) {
     const { clusters } = option;
     const isInapplicable = clusters !== undefined && !clusters.includes(kind);
+    // An option for another kind of cluster is tolerated if it only repeats its default.
     const isChanged = spec[name] !== undefined && spec[name] !== option.default;
     if (isInapplicable && isChanged)
       throw new InputError(
@@ -54,7 +56,8 @@ export function parseRunSpec(
         remedy(clusters, kind, spell),
       );
 
-    // A default is written as a user would write it. A derived one sees the defaults of the rows above it.
+    // A default has the form in which a user would write it, such as "10s", so it is parsed too. The order of
+    // the table matters: a derived default sees only the defaults of the rows above it.
     const defaultValue = defaultOf(option, spec as DecidingOptions, kind);
     spec[name] ??= defaultValue === undefined ? undefined : option.schema.parse(defaultValue);
   }

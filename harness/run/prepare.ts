@@ -88,7 +88,7 @@ export async function prepareRun(
       ? drawServerFaults(cluster, spec, leaveOut)
       : prepareSchedule(cluster, fixedSchedule));
     const granted = withGrantedSessionTimeout(spec, cluster, progress);
-    // A run that is repeated has the clients' faults in its schedule.
+    // A repeated run already has the clients' faults in its schedule, so they are not drawn again.
     const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
     const faults = withClientFaults(serverFaults, { ...choice, clientFaults }, granted);
     const recordsMessages = spec.messages && (await canRecordMessages(cluster, leaveOut));
@@ -134,7 +134,8 @@ function withClientFaults(
   { clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
   spec: RunSpec,
 ): Pick<PreparedRun, "schedule" | "searchActions" | "requestedFaults"> {
-  // A program may never write, so a run need not lose a reply. With other systems, it cannot.
+  // `lose-reply` is never required, because a program may never send a write. For other systems it is not
+  // even drawn, because it needs ZooKeeper's protocol.
   const required = clientFaults.filter((name) => name !== "lose-reply");
   const drawnFaults = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
   const faults = [...schedule.faults, ...drawnFaults].toSorted((a, b) => a.startMs - b.startMs);
@@ -142,6 +143,7 @@ function withClientFaults(
   return {
     schedule: { ...schedule, faults },
     searchActions,
+    // For a group such as "all", one fault that takes effect is enough. Named faults must each take effect.
     requestedFaults: isOpen && families.length > 0 ? "any" : names,
   };
 }
@@ -167,6 +169,7 @@ function withGrantedSessionTimeout(spec: RunSpec, { timing }: Cluster, progress:
   return { ...spec, sessionTimeout };
 }
 
+/** With targeted faults, the seed chooses the number of keys, unless the user has given one. */
 function withTargetedKeys(spec: RunSpec, { hasManyKeys }: Workload): RunSpec {
   if (spec.faults !== "targeted" || hasManyKeys !== true || hasPrograms(spec)) return spec;
   return { ...spec, options: { keys: String(drawTargetedPace(spec.seed).keys), ...spec.options } };

@@ -54,6 +54,7 @@ export async function recover(
   await faults.concludeSteps();
   const conclusion = await healAndRead(request, context, settles);
   const { applied, failed } = faults;
+  // A search for failpoints chooses its faults while it runs, so its prepared schedule does not have them.
   const planned = request.searchActions.length > 0 ? applied + failed : faultsIn(request.schedule).length;
   const verdict = {
     name: "recovery",
@@ -62,6 +63,7 @@ export async function recover(
     counts: { planned, applied, failed },
     ...conclusion,
   };
+  // Without a fault, there was nothing to recover from.
   return verdict.verdict === "holds" && applied === 0 ? { ...verdict, vacuous: true } : verdict;
 }
 
@@ -141,6 +143,7 @@ async function readThrough(
   // A server can report its role for a while after it has lost its leader, so the first reads may fail.
   let isAnswered = false;
   for (let attempt = 0; attempt < readsMax && cluster.clock.now() < untilNs; attempt++) {
+    // `read` returns nothing. The workers have ended, so any new response in the history is one of its own.
     const responsesBefore = context.tally.responses;
     await workload.read(session, server);
     isAnswered = context.tally.responses > responsesBefore;
@@ -178,6 +181,7 @@ async function notRecovered(
 
   const kind = hasDied ? "server-down" : "not-serving";
   const roleless = await withoutRole(cluster);
+  // Every server claims a role, so no particular one can be blamed.
   if (roleless.length === 0) return [finding({ oneOf: [] }, kind, error.message)];
   return roleless.map((server) => finding({ all: [server] }, kind, error.message));
 }
@@ -228,6 +232,8 @@ async function settle(
 
   context.settle(forMs + settleTimeouts * context.options.sessionTimeoutMs);
   await Promise.all(finalPhases.map((finalPhase) => finalPhase()));
+  // While the clients settle, `stopping` is true only if their time has run out. In that case, the history
+  // notes whether the cluster knows a reason that is not the clients' fault.
   const isTimeUp = context.stopping;
   context.settled(isTimeUp ? await context.cluster.hindrance() : undefined);
 }

@@ -87,17 +87,20 @@ export async function runWorkload(
 }
 
 /**
- * In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load,
- * and a schedule may ask for silence.
+ * Whether an extra client should write all the time, so that outages can be measured. In virtual time, every
+ * workload writes often enough. A user's own ensemble gets only the requested load, and a schedule that
+ * directs the clients must have no other writes.
  */
 function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { options }: RunContext): boolean {
   const followsSteps = options.scripted !== undefined || clients.direct !== undefined;
   return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
 }
 
-/** An outage of this share of a run comes close to the limit, `outage.shareMax`. */
+/** A run is inconclusive if one outage takes more than `outage.shareMax` of it. This share comes close. */
 const longOutageShare = 0.7;
-/** Overtime of this share of the outage brings it well below that limit. */
+/**
+ * The overtime, as a share of the outage. An outage of 50 s in a run of 60 s becomes one in a run of 90 s.
+ */
 const overtimeShare = 0.6;
 
 /** How much longer a run may wait for its first responses of each kind. */
@@ -142,6 +145,7 @@ function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void 
   directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
 }
 
+/** `atNs` is on the cluster's clock, not the history's. Returns early if the run stops. */
 async function sleepUntil(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
   while (!context.stopping) {
     const leftMs = (atNs - context.cluster.clock.now()) / 1e6;

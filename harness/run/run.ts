@@ -157,6 +157,8 @@ async function startCluster(
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
 
+    // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
+    // cost, unless it records an application.
     const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
     const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce);
     const scriptedClients = scriptedClientsIn(request.schedule);
@@ -172,7 +174,8 @@ async function startCluster(
       hasPrograms: request.clients.hasPrograms === true,
       ...(scriptedClients === 0 ? {} : { scripted: new ScriptedOperations(scriptedClients) }),
     });
-    // Written now, so that a killed run can also be checked.
+    // These place the history's time 0 on the clocks of the servers' logs and messages. They are written now,
+    // so that a killed run can also be checked.
     directory.update({
       logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
       ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
@@ -233,6 +236,7 @@ async function recordHistory(
 
 async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
   const session = new Session(context, {
+    // The workers have the numbers below this one.
     process: request.spec.clients,
     random: context.random("setup"),
     untilNs: context.cluster.clock.now() + recoveryMs * 1e6,
@@ -253,7 +257,8 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
   } catch (error) {
     writeFileSync(`${folder}-missing.txt`, `${redact(messageOf(error))}\n`);
   }
-  // Servers log their settings. Their disks must stay as they are.
+  // Servers log their settings, which may contain secrets. Only text logs are redacted, because the checks
+  // need the disks unchanged.
   for (const path of existsSync(folder) ? filesBelow(folder) : [])
     if (textLogName.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }

@@ -113,7 +113,7 @@ class Search {
     await cluster.start();
     progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
     await this.#runLanes();
-    // Its message may name a file in the folder, which therefore stays.
+    // The error's message may name a file in the temporary folder, so the folder is not deleted.
     if (this.#failure !== undefined && this.#violatingRun === undefined) throw this.#failure.error;
     await cluster.stop();
 
@@ -136,6 +136,7 @@ class Search {
 
   get #isOver(): boolean {
     if (this.#isAborted || this.#clock.isTimeUp) return true;
+    // An empty queue is not enough, because a trial that is still running may add more.
     return this.#queue.isEmpty && this.#activeTrials === 0;
   }
 
@@ -152,9 +153,11 @@ class Search {
         describeSearch(this.#summary(warmUp, this.#passedByFaultCount)),
       );
 
+      // How late this sleep ends shows how busy the machine is, which limits the number of lanes.
       const dueMs = performance.now() + pollMs;
       await this.#run.cluster.clock.sleep(pollMs);
       this.#laneLimit.addLag(performance.now() - dueMs);
+      // No trial begins during a confirmation, so that time does not count against `--time`.
       if (this.#isConfirming && !this.#isOver) this.#clock.exclude(pollMs);
     }
   }
@@ -227,7 +230,8 @@ class Search {
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
 
     for (const steps of repetitionsOf(trial, lane)) {
-      // Only one lane confirms at a time. Nothing may be awaited between this loop and `#confirm`.
+      // Only one lane confirms at a time. Nothing may be awaited between this loop and `#confirm`, which sets
+      // the flag, or else two lanes could both find it unset.
       do {
         if (await recovers()) return !this.#isAborted;
         await cluster.clock.sleep(pollMs);
@@ -267,6 +271,7 @@ class Search {
   ): Promise<RunResult> {
     const { spec, workload } = this.#run;
     const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
+    // The warm-up names no copy, and uses all of them. Other steps need only the copies that they name.
     const clients = steps[0] === takeTurns ? spec.clients : copiesIn(steps);
     const run = await prepareRun(
       { ...spec, faults: "none", schedule, clients, time: trialMsMax },

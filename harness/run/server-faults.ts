@@ -38,6 +38,8 @@ export async function drawServerFaults(
   leaveOut: LeaveOut,
 ): Promise<ServerFaults> {
   const { families, isOpen } = chooseFaults(spec.faults);
+  // A group such as "all" is open: it may lose the families that do not work here. A named family must work,
+  // and must get its turn (`wholeRound`).
   const usableFamilies = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
   const isSearch = usableFamilies.includes(failpointFamily);
   const searchActions = await prepareActions(
@@ -53,6 +55,7 @@ export async function drawServerFaults(
     ...paceOf(cluster),
   };
   const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
+  // A search begins with an empty schedule, and chooses its strikes while the servers run.
   return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usableFamilies, bounds) };
 }
 
@@ -133,8 +136,8 @@ async function prepareFaults(
 }
 
 /**
- * The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links,
- * not threads.
+ * Prepares the cluster for the actions at failpoints, and returns those that it supports. An action such as
+ * `kill` needs the family of the same name. `delay` is an exception: that family slows links, not threads.
  */
 async function prepareActions(
   cluster: Cluster,

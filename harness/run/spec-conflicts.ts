@@ -53,7 +53,8 @@ function refuseFaultConflicts(
   { families, clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
   spell: Spell,
 ): void {
-  // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
+  // "failpoints" may stand beside a schedule. That replays a search: the schedule has its strikes, and the
+  // option makes the run draw the same settings for the servers.
   const drawsFaults = families.length > 0 && spec.faults !== "failpoints";
   if (spec.schedule !== undefined && drawsFaults) throw exclusionError("schedule", "faults", spell);
 

@@ -37,6 +37,9 @@ const connectedClusters = ["connected"] as const;
  * applies. `isHarmless` lets a stored run set it without the user's consent. A default that depends on other
  * options has `derive`, which computes it, and `described`, which the help shows.
  *
+ * The order of the rows matters, because `derive` sees only the defaults of the rows above it. For example,
+ * `time` must come after `faults`, and `servers` after `seed` and `vary`.
+ *
  * It is a class only because that lets each row declare its own type.
  */
 export class RunOptionTable {
@@ -51,6 +54,8 @@ export class RunOptionTable {
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
         if (program === undefined || kind === "system") return "none";
+        // A program gets the systematic search if it can. That needs a workload with scenarios, an ensemble
+        // that we start ourselves, and at least two clients.
         const hasScenarios = workload === "leader-election" || workload === "lock";
         const canSearch = kind !== "connected" && clients !== 1;
         return hasScenarios && canSearch ? "systematic" : "lose-reply";
@@ -344,6 +349,7 @@ export class RunOptionTable {
   readonly messages: RunOption<boolean> = {
     ...onOrOff,
     group: "Evidence",
+    // The default is true, so this describes the flag --no-messages.
     help: "do not record and check the messages between real servers",
     isHarmless: true,
     default: true,
