@@ -77,8 +77,11 @@ export class Player {
    */
   pollIdle(): boolean {
     const { network } = this.client;
+    // We are blocking this copy ourselves, so it is no use to wait for it.
     if (network.hasActiveFault) return true;
+    // A watch is a sign of being done only while the copy is connected.
     if (!network.isConnected) this.#isWatching = false;
+    // A copy that waits for a reply or a connection is silent, but not done, so its silence starts again.
     if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
 
     const hasReachedGoal = this.isOut || this.hasTurn;
@@ -112,6 +115,7 @@ export class Player {
   #nextOperation(): PlayerOperation | undefined {
     const { client } = this;
     if (client.operation !== undefined) return () => client.finish();
+    // A new copy could not connect while its network has a fault, so it is started afterwards.
     if (!client.isReady) return client.network.hasActiveFault ? undefined : () => client.start();
     if (this.#wantsRole) return this.#operationToTakeRole();
 

@@ -64,7 +64,11 @@ export class Stage {
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
   async performStep(step: ProgramStep, onApplied: () => void): Promise<void> {
     if (this.#context.stopping || this.#isStuck) return;
-    if ("packet" in step) return void this.#armedFaults.push({ fault: step, onApplied, seen: 0 });
+    if ("packet" in step) {
+      // This fault strikes later, when `#intercept` sees its packet.
+      this.#armedFaults.push({ fault: step, onApplied, seen: 0 });
+      return;
+    }
     if (isProgramFault(step)) onApplied();
     if (step.act === "all take turns") return this.takeTurns(this.#timeoutMs("turn"));
 
@@ -85,7 +89,8 @@ export class Stage {
   }
 
   /**
-   * A copy that leaves could end a stall that the program itself would never end. So it stays in that case.
+   * Lets a copy leave, unless the copies are stalled: they wait, and nobody gets the role. Leaving could wake
+   * the others, and so hide a stall that the program itself would never end.
    */
   async #leave(player: Player): Promise<void> {
     const mayLeave = await this.#runUntil(() => !this.#isStalled, this.#timeoutMs("passing"));
@@ -140,12 +145,13 @@ export class Stage {
       ({ fault }) => fault.client === number && fault.packet === name,
     );
     for (const fault of matchingFaults) fault.seen++;
+    // A fault stays armed after it has struck. Its count is then past `nth`, so it does not strike again.
     const triggered = matchingFaults.find(({ fault, seen }) => seen === fault.nth);
     if (triggered === undefined) return "pass";
     triggered.onApplied();
     if (triggered.fault.act !== "expire at") return triggered.fault.act;
     const expiry = expireSession(player.client, this.#context);
-    // Its error is thrown where it is awaited.
+    // `#awaitQuiescence` awaits this promise later. Until then, its error must not count as unhandled.
     expiry.catch(() => {});
     this.#expiries.push(expiry);
     return "lose";
@@ -171,7 +177,7 @@ export class Stage {
       this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
     const areConnected = (): boolean => allWithoutFault(({ network }) => network.isConnected);
     const areReady = (): boolean => allWithoutFault(({ isReady }) => isReady);
-    // Each player must be polled, so this does not stop at the first busy one.
+    // `pollIdle` also updates the player, so all are polled, even after a busy one.
     const areIdle = (): boolean => this.#players.map((player) => player.pollIdle()).every(Boolean);
 
     // The reaction to the step can trigger faults that end sessions.
@@ -184,8 +190,11 @@ export class Stage {
     await this.#runUntil(areReady, startMs);
     await this.#runUntil(areIdle, this.#timeoutMs("rest"));
 
-    // The next step could end an overlap that the program itself would never end.
-    this.#hasPersistentOverlap ||= !(await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap")));
+    // If two copies claim the role, the program gets time to notice. Otherwise our next step could end an
+    // overlap that the program itself would never end. One such overlap is enough, so we wait only once.
+    if (this.#hasPersistentOverlap) return;
+    const hasOverlapEnded = await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap"));
+    this.#hasPersistentOverlap = !hasOverlapEnded;
   }
 
   /**

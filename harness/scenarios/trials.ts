@@ -90,6 +90,7 @@ function withFaultAtPacket(trial: FaultTrial, { at, ...place }: FaultPlace): rea
 
 /** Each copy that has appeared so far loses its session, or its connection for no step or for one. */
 function withFaultBefore(trial: FaultTrial, at: number): readonly FaultTrial[] {
+  // A fault ends before the last step at the latest, so both spans would give the same trial there.
   const spans = trial.steps[at] === takeTurns ? [0] : [0, 1];
   const copies = copiesIn(trial.steps.slice(0, at));
   const trials: FaultTrial[] = [];
@@ -109,9 +110,12 @@ function insertFault(trial: FaultTrial, at: number, fault: ProgramStep, span?: n
     const resumeIndex = Math.min(at + span, steps.length - 1);
     steps.splice(resumeIndex, 0, { do: "program", act: "resume", client: fault.client });
   }
+  // The `resume` went in first, because inserting the fault shifts all later positions.
   steps.splice(at, 0, fault);
 
   const key = `${trial.key},${similarityKey(trial, at, fault, span)}`;
+  // The next fault may only come after this one, so that no pair is tried in both orders. A fault at a packet
+  // is only armed by its step and strikes in the next one. Any other fault causes packets in its own step.
   const from = "packet" in fault ? at + 1 : at;
   return { ...trial, steps, faults: [...trial.faults, fault], from, key };
 }
