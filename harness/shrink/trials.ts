@@ -110,6 +110,9 @@ export class Trials {
     return undefined;
   }
 
+  /**
+   * The search tries only candidates that are smaller than the last failure, so the newest is the smallest.
+   */
   #keep(candidate: Candidate, path: string): void {
     const directory = RunDirectory.open(path);
     directory.moveTo(this.#options.results);
@@ -117,6 +120,7 @@ export class Trials {
     directory.link();
     const before = this.#smallestFailure;
     this.#smallestFailure = { candidate, directory };
+    // The previous run is deleted last, so that the store has a failing run even if we are killed.
     before?.directory.discard();
     this.#options.log(`trial ${this.#runs}: it fails with ${sizeOf(candidate)}`);
   }
@@ -161,6 +165,7 @@ function makeScratch(results: string): string {
 
 function isAlive(pid: number): boolean {
   try {
+    // Signal 0 only tests for the process. EPERM means that it exists, but belongs to another user.
     process.kill(pid, 0);
     return true;
   } catch (error) {
