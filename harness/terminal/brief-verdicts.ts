@@ -26,9 +26,11 @@ export function briefVerdictLines(
   const defects = having("known-defect");
   const undecidedVerdicts = having("unknown");
   const partial = having("holds").filter(isPartial);
+  // Partial passes come first, because `byReason` spells out only the first few reasons.
   const holding = [...partial, ...having("holds").filter((verdict) => !isPartial(verdict))];
 
-  // A failure gets the room, so milder outcomes show fewer reasons. A pass shows all that are partial.
+  // After a failure, the milder outcomes show fewer reasons, to leave room for it. After a pass, every check
+  // that covered only a part of the input shows its reason.
   const isFailure = violatedVerdicts.length + defects.length > 0;
   const lines = [
     ...byReason(holding, { shownMax: isFailure ? 0 : Math.max(reasonsMax, partial.length) }),
@@ -43,6 +45,7 @@ export function briefVerdictLines(
   if (worst !== undefined) {
     lines.push(...violationLines(worst), ...evidence(worst));
     lines.push(...namesLine(verdictMarks.violated, "also: ", otherViolated));
+    // `issueLines` describes only the first issue, which should be that of the gravest violation.
     failedVerdicts.unshift(worst);
   }
   return [...lines, ...issueLines(failedVerdicts), ...similarDefectLines(failedVerdicts)];
@@ -71,6 +74,7 @@ export function briefObservationLines(observations: readonly Observation[] = [])
 
 /** The options of `check` that check the likeliest election that was not checked, if there is one. */
 export function suggestedElection(observations: readonly Observation[] = []): readonly string[] | undefined {
+  // The first row is the likeliest election, and its first cell is the path.
   const election = observations.find(({ name }) => name === "elections")?.rows[0]?.[0];
   return election === undefined ? undefined : ["--election", String(election)];
 }

@@ -31,6 +31,7 @@ const durationMsMax = 1000 * durationUnitsMs["h"]!;
 /** Converts a number with a unit, such as "1.5h", to a positive whole number of base units, if it is one. */
 function parseQuantity(text: string, units: { readonly [unit: string]: number }): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([a-z]+)$/.exec(text) ?? [];
+  // Text that does not match has the unit "", and is rejected here.
   if (!Object.hasOwn(units, unit)) return undefined;
   const quantity = Math.round(Number(number) * units[unit]!);
   return Number.isSafeInteger(quantity) && quantity > 0 ? quantity : undefined;
@@ -52,6 +53,7 @@ export function formatDuration(ms: number): string {
 
 /** An argument, quoted for a shell if necessary. */
 export function shellQuote(word: string): string {
+  // Nothing can be escaped inside single quotes, so it's becomes 'it'\''s'.
   return /^[\w.,:/=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 

@@ -67,6 +67,7 @@ export function wrap(
   const lines = fill(printable.split(" "), room).map((line) => line.trim());
   const kept = lines.slice(0, linesMax);
   if (lines.length > linesMax) {
+    // Drop words from the last kept line until the ellipsis fits.
     const ellipsis = " …";
     const [shortened] = fill(kept.pop()!.split(" "), room - ellipsis.length);
     kept.push(`${shortened}${ellipsis}`);
@@ -76,6 +77,7 @@ export function wrap(
 
 /** Like `wrap`, for a list with commas: it breaks only between items. */
 export function wrapList(head: string, list: string): readonly string[] {
+  // The split keeps each comma with its item. `wrap` still breaks a single item that is longer than a line.
   return fill(list.split(/(?<=,) /), columnsMax - head.length).flatMap((line, index) =>
     wrap(index === 0 ? head : " ".repeat(head.length), line),
   );

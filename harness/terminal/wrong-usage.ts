@@ -54,6 +54,7 @@ function asInputError(error: Error & { readonly code: string }, command: Command
 function suggestOption(command: Command, unknown: string, see: string): string | undefined {
   const flags = command.options.filter(({ hidden }) => !hidden).flatMap(({ long }) => long ?? []);
   const synonym = synonyms.get(unknown);
+  // A synonym helps only if this command has it. It may include a value, as "--cluster docker" does.
   if (synonym !== undefined && flags.includes(synonym.split(" ")[0]!)) return `use ${synonym}`;
 
   const withoutDashes = (flag: string): string => flag.replace(/^--/, "");
@@ -71,6 +72,7 @@ function suggestList(command: Command, errorCode: string): string | undefined {
     const following = typed.slice(typed.indexOf(long) + 1);
     const end = following.findIndex((word) => word.startsWith("-"));
     const items = end === -1 ? following : following.slice(0, end);
+    // For `partition, kill`, the join gives two commas in a row, which are merged.
     if (items.length > 1)
       return `use commas without spaces: ${long} ${items.join(",").replaceAll(/,+/g, ",")}`;
   }
