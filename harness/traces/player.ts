@@ -58,6 +58,9 @@ export class TracePlayer {
     this.#context.stage.record(clientSessionDraft(this.#number, "session", this.session.id));
   }
 
+  /**
+   * `ordinal` counts this client's sessions from 0. One that it has given up can end after the next began.
+   */
   async endSession(ordinal: number): Promise<void> {
     const session = this.#sessions[ordinal]!;
     this.#context.stage.record(clientSessionDraft(this.#number, "session-ended", session.id));
@@ -86,6 +89,7 @@ export class TracePlayer {
         await this.session.takeEvent(event.event.type, this.#context.realPath(event.event.path));
         return this.#decide(event);
       case "disconnected":
+        // If the request was not served yet, it is lost on its way. The history must still show it as sent.
         if (this.#request !== null) this.session.send(...this.#toWireRequest(this.#request));
         this.session.disconnect("the connection was lost");
         return this.#decide(event);
@@ -118,7 +122,9 @@ export class TracePlayer {
         (expected.version === -1 || real.version === expected.version) &&
         real.data === expected.data &&
         isDeepStrictEqual(real.children.toSorted(), expected.children.toSorted());
+      // Real czxids differ from the model's, so they are not compared, only remembered for later moves.
       this.#context.czxids.set(expected.czxid, real.czxid);
+      // The recipe works with the model's paths, which `#toWireRequest` translates again.
       if (agrees) return { ...real, path: expected.path };
     }
     throw new OffScript(`c${this.#number} got another reply than ${JSON.stringify(expected)}`);
@@ -131,7 +137,8 @@ export class TracePlayer {
   }
 
   /**
-   * Records a changed claim, and the wait for the role as an operation, which succeeds if a claim ends it.
+   * Records a changed claim. It also records the wait for the role as an operation. That operation succeeds
+   * if the wait ends with a claim.
    */
   #recordRoleChange(before: Value): void {
     const { role, stage } = this.#context;

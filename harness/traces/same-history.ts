@@ -46,8 +46,12 @@ const ignoredFields: ReadonlySet<string> = new Set([
 ]);
 const ids: ReadonlySet<string> = new Set(["session", "ephemeralOwner", "czxid", "mzxid", "pzxid", "token"]);
 
-/** One line for each event. Ids are numbered in the order in which they appear. */
+/**
+ * One line for each event. Ids are numbered in the order in which they first appear: the sessions 0xa, 0xb,
+ * 0xa become #1, #2, #1. So two histories give the same lines if they differ only by a renaming of ids.
+ */
 function normalForm(events: readonly Event[]): readonly string[] {
+  // `noOwner` marks a persistent znode. It is not an id, and must stay as it is.
   const numbers = new Map<string, string>([[noOwner, noOwner]]);
   const numbered = (id: string): string => {
     if (!numbers.has(id)) numbers.set(id, `#${numbers.size}`);
@@ -57,11 +61,13 @@ function normalForm(events: readonly Event[]): readonly string[] {
     // A replacer for JSON.stringify, which passes the whole value with the key "".
     const normal = (key: string, field: Json): unknown => {
       if (ignoredFields.has(key)) return undefined;
+      // Neither the order of children nor that of an object's fields has a meaning.
       if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
       if (isRecord(field))
         return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
       const isId = ids.has(key) || (key === "" && (f === "session" || f === "session-ended"));
       if (isId) return numbered(String(field));
+      // The guarded znode's data lists fencing tokens, which are ids too.
       const hasTokens = key === "data" && fieldsOf(value)["path"] === guardPath;
       return hasTokens ? String(field).replaceAll(/\d+/g, numbered) : field;
     };
@@ -74,8 +80,8 @@ function normalForm(events: readonly Event[]): readonly string[] {
 }
 
 /**
- * The end of a session deletes its znodes in no defined order. The watch checkers cover the order of other
- * events.
+ * Sorts each series of consecutive watch events, because the end of a session deletes its znodes in no
+ * defined order. Where the order of events is defined, the watch checkers check it.
  */
 function sortAdjacentWatchEvents(lines: string[], events: readonly Event[]): void {
   let start = 0;

@@ -82,8 +82,8 @@ export class SteppedSession {
     };
     this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
 
-    // Each watch has its own zxid, so it needs its own request. It is held again only from that request on,
-    // so that an event for another watch cannot use it up.
+    // Each watch has its own zxid, so it needs its own request. We take all watches out, and put each back
+    // just before its request. Otherwise an event that an earlier request triggers could use it up.
     const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
     for (const watch of this.#watches.takeAll()) {
       this.#watches.restore(watch);
@@ -151,6 +151,7 @@ export class SteppedSession {
   async end(): Promise<void> {
     await this.catchUp();
     this.#closeConnection("the session is being ended");
+    // Discard the watches, so that the second connection does not set them again.
     this.#watches.takeAll();
     await this.perform({ op: "closeSession" });
     this.#closeConnection("the session was closed");
@@ -174,6 +175,8 @@ export class SteppedSession {
   #closeConnection(reason: string): void {
     if (this.#connection === undefined) return;
     if (this.#pending !== undefined) {
+      // The client never gets the reply, even if the server has sent one. So the outcome is unknown, and as
+      // in Jepsen, the client continues as a new process.
       const { request, synced, reply } = this.#pending;
       const xid = reply?.outcome === "answered" ? { xid: reply.xid } : {};
       const invocation = znodeInvocation(this.#process, request, { synced });

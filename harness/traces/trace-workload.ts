@@ -39,11 +39,13 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
  */
 export async function traceWorkload(trace: Trace): Promise<Workload & { readonly workers: number }> {
   const { script, isBroken } = validated(trace);
+  // A recipe with a role, such as an election, has a workload of the same name. Its checks are reused.
   const checker = script.recipe.role && (await loadWorkload(trace.model));
   const comparison: Check = {
     name: sameHistory,
     async run(history) {
       const same = compareWithModel(await modelHistory(script), history);
+      // The model's violation carries over only if the real history equals the model's.
       if (!isBroken || same.verdict !== "holds") return same;
       const { counterexample } = trace;
       return [
@@ -59,6 +61,7 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
     functions: checker?.functions ?? [],
     checks: [comparison, ...(checker?.checks ?? [])],
     async work({ number, context }) {
+      // The script fixes the order of all clients' moves, so one worker plays them all.
       if (number !== 0) return;
       await performScript(script, {
         servers: context.cluster.servers,
@@ -71,7 +74,7 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
   };
 }
 
-/** A file may claim anything, so the model takes its steps first. */
+/** A trace file may be outdated or edited, so it is first replayed in the model. */
 function validated(trace: Trace): { readonly script: TraceScript; readonly isBroken: boolean } {
   const { parameters, variant, counterexample } = trace;
   const definition = trace.module === null ? lookUpByName("model", trace.model, models) : undefined;
@@ -90,7 +93,10 @@ function validated(trace: Trace): { readonly script: TraceScript; readonly isBro
   }
 }
 
-/** A history cannot show every violation: an endless loop, for example. Then the replay must not pass. */
+/**
+ * Checks that the workload's checks find the model's violation. A history cannot show every violation, such
+ * as an endless loop. The verdict is then `unknown`, so that the replay does not pass.
+ */
 async function sameVerdict(
   { property }: Counterexample,
   { checks = [] }: Workload,
@@ -108,8 +114,8 @@ async function sameVerdict(
 }
 
 /**
- * Without claims, a history has only requests. If they are the model's, then so are the states of the
- * clients.
+ * For a recipe without a role, the history has only requests, and no check can see the violation. But the
+ * clients got the same replies as in the model, so they are in the model's states, and its verdict applies.
  */
 function modelVerdict(counterexample: Counterexample): Verdict {
   const detail = `The clients got the same replies and events as in the model, where ${describeKind(counterexample)}`;
