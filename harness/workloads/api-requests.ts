@@ -152,6 +152,7 @@ export class ApiRequests {
       case "getACL":
         return { op: choice, path };
       case "setACL":
+        // All clients work below this root, so it keeps its open ACL.
         return path === rootPaths.tree
           ? { op: "getACL", path }
           : { op: choice, path, acl: random.pick([openAcl, ...acls]), version: random.between(-1, 1) };
@@ -194,6 +195,7 @@ export class ApiRequests {
       removeWatches: weightIf(features.extendedOperations, 30),
       checkWatches: weightIf(features.extendedOperations, 15),
       addWatch: weightIf(features.persistentWatches && !optimizedWatches, 15),
+      // These requests have no feature of their own, so one that came with the same release stands in.
       query: weightIf(features.persistentWatches, 40),
       whoAmI: weightIf(features.hardQuotas, 2),
     });
@@ -221,6 +223,7 @@ export class ApiRequests {
   #drawWrite(path: string): Exclude<SubRequest, CheckRequest> {
     const random = this.#random;
     const data = random.chance(0.05) ? null : this.#unique();
+    // The root must never be deleted, so only its data changes.
     const op = path === rootPaths.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
     if (op === "delete") return { op, path, version: this.#drawVersion(path) };
     if (op === "setData") return { op, path, data, version: this.#drawVersion(path) };

@@ -154,7 +154,9 @@ async function sendBurst(
   if (manner === "closes") {
     // Sometimes the old session is closed first, so that this burst is the whole life of a new one.
     if (random.chance(0.3)) await session.close();
+    // With local sessions, a create after the close would hit the known defect `upgrade-after-close`.
     const mayCreateAfterClose = upgradesLate || !context.traits.localSessions;
+    // `splice` cuts off a random tail of the burst, which then follows the closeSession.
     const afterClose = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
     burst.push(...requests.drawEphemerals(), { op: "closeSession" });
     burst.push(...afterClose.filter((request) => mayCreateAfterClose || !createsEphemeral(request)));
@@ -246,5 +248,7 @@ async function createExpiringZnodes(
   ]);
   if (extendedTypes)
     await session.perform({ op: "create", path: ttl, data: "", mode: "persistent-ttl", ttlMs: lastTtlMs });
+  // A container is deleted only after it has had a child, so we wait for it only if the multi has succeeded.
+  // A TTL znode that was never created is simply not found.
   return emptied?.type === "ok" ? [container, ttl] : [ttl];
 }

@@ -126,6 +126,8 @@ class Appender {
       const version = this.#worker.variant === undefined ? list.version : anyVersion;
       const written = await this.session.perform({ op: "setData", path, data, version });
       if (written.type === "ok") return this.#operations.ok(this.session.id);
+      // This write may have taken effect, so a retry could append the element twice. After a definite
+      // failure, a retry is safe.
       if (written.type === "info") return this.#operations.info(written.reason);
     }
     this.#operations.fail("not written");

@@ -76,6 +76,7 @@ const programTask: ProgramTask = {
 
     if (number === writerNumber) {
       while (isLastWritePending()) {
+        // An unacknowledged write may or may not have happened, so each attempt uses a new number.
         const next = client.count();
         const isAcknowledged = (await client.perform("write", next)) !== undefined;
         if (isAcknowledged) lastWrite.number = next;
@@ -155,7 +156,7 @@ async function runWriter(worker: Worker, options: ConfigurationOptions, writing:
     await context.sleep(random.between(0, options.restMs));
   }
   return async () => {
-    // The first call may only finish an update that has begun.
+    // The first call may only finish an update that began under faults. The second is certainly a new one.
     await update();
     await update();
     writing.isOver = true;
@@ -214,6 +215,7 @@ function valueOf({ version, data }: Extract<ReaderState, { phase: "settled" }>):
 async function hasLatestVersion(client: RecipeClient<ReaderState, "read">): Promise<boolean> {
   if (client.state.phase !== "settled") return false;
   const read = await client.session.perform({ op: "exists", path: configurationPath }, { synced: true });
+  // A watch event may have changed the state during the read, so it is looked at again.
   const { state } = client;
   if (state.phase !== "settled") return false;
   if (read.type === "fail") return read.error === "NoNode" && state.version === unwritten;

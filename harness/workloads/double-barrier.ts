@@ -172,6 +172,8 @@ class Participant {
    * Continues until everyone in its group has passed the last barrier that anyone has reached, and one more.
    */
   async settle(): Promise<void> {
+    // All participants compute this before any of them moves on, so they agree. They must, because a barrier
+    // opens only for the whole group.
     const last = Math.max(...this.#group.rounds.values()) + 1;
     while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier({ crash: 0 });
     await this.#client?.close();
@@ -231,6 +233,7 @@ class Participant {
     else if (state.phase === "done" && operations.open === "leave") operations.ok(session);
     else if (state.phase === "expelled" && operations.open !== undefined)
       operations.info("the session expired");
+    // It has stopped working without the command "leave", which was handled above.
     else if (before.phase === "working") operations.tell("lost", this.#path);
   }
 }

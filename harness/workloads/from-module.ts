@@ -15,6 +15,7 @@ const workloadSchema = fields({
     .record(
       z.string(),
       z.custom(
+        // Every zod schema has the field `_zod`, whichever copy of zod has made it.
         (value) => isRecord(value) && "_zod" in value,
         "expected an option such as option.count(5, 1, 1000)",
       ),
@@ -41,6 +42,8 @@ export async function importWorkload(name: string): Promise<Workload> {
   const [file = "", wanted] = name.split("#");
   const path = shownPath(resolve(file));
   const { exported } = await importModule(resolve(file), "a workload");
+  // A workload may be exported twice, by its name and as the default. An export with only `checks` counts
+  // too, so that a misspelt `work` is reported.
   const workloads = [...new Set(Object.values(exported))]
     .filter((value) => isRecord(value) && ("work" in value || "checks" in value))
     .map((value) => validWorkload(value, path))
@@ -66,6 +69,7 @@ export function validWorkload(value: unknown, where: string): Workload {
   throw new InputError(`${where}: ${firstIssue(parsed.error)}`, `expected: ${example}`);
 }
 
+/** Wraps each of the workload's functions, so that an error in it names the user's file and line. */
 function withLocatedErrors(workload: Workload, path: string): Workload {
   const located =
     <Arguments extends unknown[], Result>(call: (...given: Arguments) => Result | Promise<Result>) =>
@@ -73,6 +77,7 @@ function withLocatedErrors(workload: Workload, path: string): Workload {
       try {
         return await call.apply(workload, given);
       } catch (error) {
+        // This is a failure of the environment, and not of the user's code.
         if (error instanceof OperationError) throw error;
         throw new InputError(
           `${placeOfError(error) ?? path}: ${messageOf(error)}`,
@@ -90,6 +95,8 @@ function withLocatedErrors(workload: Workload, path: string): Workload {
       const settle = await located(work)(worker, options);
       return typeof settle === "function" ? located(settle) : undefined;
     },
+    // A check may be an instance of a class. A spread would then miss a getter for `name`, and `run` needs
+    // `this`.
     checks: checks.map((check) => ({ ...check, name: check.name, run: located(check.run.bind(check)) })),
   };
 }

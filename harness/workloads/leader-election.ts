@@ -176,6 +176,7 @@ class Candidate {
     if (hasEndedEarly) return;
     if (!context.stopping && random.chance(crash)) await this.#stall(acknowledgedWrite);
     else if (this.#client.commands.includes("resign")) this.#client.command("resign");
+    // A candidate that cannot resign leads until something else ends that.
     else await this.#client.run(isOver);
   }
 
@@ -198,6 +199,7 @@ class Candidate {
       if (read.type !== "ok") continue;
       const { data, stat } = read.response.result;
       const tokens = acceptToken(parseTokens(data ?? null) ?? [], leading.token);
+      // There is nothing to write if the znode has this token already, or that of a later leader.
       if (tokens === "accepted" || tokens === "deposed") return undefined;
       const write = { data: formatTokens(tokens), version: stat?.version ?? anyVersion };
       if (await this.#write(write)) return write;

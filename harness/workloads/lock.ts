@@ -218,6 +218,8 @@ class Locker {
       this.#client.command(mode, random.hex(16));
     }
 
+    // A client that loses its connection stops believing that it holds the lock, and may hold it again later.
+    // So this loops until the client is "free".
     while (await this.#untilHoldingOrFree()) {
       const { state } = this.#client;
       if (state.phase !== "holding") return;
@@ -265,7 +267,10 @@ class Locker {
     }
   }
 
-  /** Records whether the client believes that it holds the lock. */
+  /**
+   * Records the operations `acquire` and `release`, and the event "lost" if the client stops holding without
+   * a command. Together they show when the client believed that it held the lock.
+   */
   #recordTransition(state: LockState, before: LockState, event: RecipeEvent): void {
     const name = this.#name;
     const operations = this.#operations;
@@ -287,6 +292,7 @@ class Locker {
         if (operations.open?.startsWith("acquire") === true) operations.info("it gave up");
         return;
       default:
+        // In all other phases, the client wants the lock. After "lost", that counts as a new `acquire`.
         if (operations.open === undefined) operations.invoke(`acquire-${state.mode}`, name);
     }
   }

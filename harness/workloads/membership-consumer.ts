@@ -25,6 +25,7 @@ export async function consume(
   const client = new RecipeClient(worker, {
     decisions: worker.variant === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
     onDecision: (state: MembersState) => {
+      // The final phase is recorded as one operation, "catch-up", however often the recipe reads during it.
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("members");
       if (state.phase === "settled" && operations.open !== undefined)
@@ -34,6 +35,7 @@ export async function consume(
 
   client.command("read");
   while (!worker.context.stopping) await client.runFor(Infinity);
+  // This happens before any final phase begins, so no member can find the set empty too early.
   laggingConsumers.add(worker.number);
 
   // The final phase. The members wait until `laggingConsumers` is empty.
@@ -74,6 +76,7 @@ async function confirmedMembers(
 ): Promise<readonly string[] | undefined> {
   if (client.state.phase !== "settled") return undefined;
   const read = await client.session.perform({ op: "getChildren", path: groupPath }, { synced: true });
+  // A watch event may have changed the state during the read, so it is looked at again.
   const { state } = client;
   if (read.type !== "ok" || state.phase !== "settled") return undefined;
   const children = read.response.result.children ?? [];

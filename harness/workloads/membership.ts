@@ -61,6 +61,7 @@ function checkPrograms(events: readonly Event[]): readonly Verdict[] {
 
 /** Records which member disappeared with a killed program, in the form that `checkFinalMembers` expects. */
 function membersGone(events: readonly Event[]): readonly Event[] {
+  // For each client: the name under which it last tried to join. Even an unanswered join may have happened.
   const members = new Map<Event["process"], Json>();
   return events.map((event) => {
     const { process, type, f, value } = event;
@@ -152,6 +153,7 @@ class Member {
     this.#operations.tell("gone", this.#name);
     this.#crashedNames.add(this.#name);
     this.#client.crash();
+    // The old znode stays until its session expires, so the member returns under a new name.
     this.#name = this.#nextName();
     this.#client = this.#createClient(this.#client.session.process);
   }
@@ -173,8 +175,9 @@ class Member {
   }
 
   #createClient(process: number): RecipeClient<MemberState, MemberCommand> {
+    const isEphemeral = this.#worker.variant !== "persistent-members";
     const client = new RecipeClient<MemberState, MemberCommand>(this.#worker, {
-      decisions: memberDecisions(groupPath, this.#name, this.#worker.variant !== "persistent-members"),
+      decisions: memberDecisions(groupPath, this.#name, isEphemeral),
       onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process,
     });

@@ -126,6 +126,8 @@ class Teller {
       const check = { op: "check", path: other.path, version: other.version } as const;
       return this.#end(await this.session.perform({ op: "multi", operations: [...writes, check] }));
     }
+
+    // The seeded bug: others can see the first write without the second.
     for (const write of writes) {
       const performed = await this.session.perform(write);
       if (performed.type !== "ok") return this.#end(performed);
@@ -140,6 +142,7 @@ class Teller {
     if (accounts.length < this.#keys) return this.#operations.fail("not read");
     const checks = accounts.map(({ path, version }) => ({ op: "check", path, version }) as const);
     const performed = await this.session.perform({ op: "multi", operations: checks });
+    // An audit changes nothing, so even an unknown outcome can be recorded as a failure.
     if (performed.type === "ok")
       this.#operations.ok(this.session.id, { balances: accounts.map(({ balance }) => balance) });
     else this.#operations.fail("somebody wrote in between, or it is not known");
@@ -152,10 +155,11 @@ class Teller {
     this.#operations.invoke("forge", { account: account.path });
     const forged = { ...setBalanceRequest(account, account.balance + balanceAtFirst), version: anyVersion };
     const check = { op: "check", path: other.path, version: neverVersion } as const;
+    // The write comes first and would succeed, so the server must roll it back when the check fails.
     this.#end(await this.session.perform({ op: "multi", operations: [forged, check] }));
   }
 
-  /** The accounts that could be read. */
+  /** Reads the accounts in order. It stops at the first failure, so the result may be shorter than `keys`. */
   async #load(keys: readonly number[]): Promise<readonly Account[]> {
     const accounts: Account[] = [];
     for (const key of keys) {

@@ -178,12 +178,12 @@ class Consumer {
     const operations = this.#operations;
     const session = this.#client.session.id;
     const isAnswered = event.type === "response";
-    const isDone = event.type === "response" && event.response.error === null;
+    const hasSucceeded = event.type === "response" && event.response.error === null;
     if (before.phase === "listing" && event.type === "response" && event.response.error === null)
       this.lastLength = event.response.children.length;
     switch (before.phase) {
       case "putting":
-        if (isDone) operations.ok(session);
+        if (hasSucceeded) operations.ok(session);
         else if (isAnswered) operations.fail("refused");
         else operations.info("not answered");
         return;
@@ -192,8 +192,10 @@ class Consumer {
         return;
       case "deleting":
       case "moving": {
+        // Removing the znode decides who gets the element. Without a response, this client may have removed
+        // it, so the `info` names the element that may be gone.
         const element = elementOf(before.element);
-        if (state.phase === "processing" || isDone) operations.ok(session, element);
+        if (state.phase === "processing" || hasSucceeded) operations.ok(session, element);
         else if (isAnswered) operations.fail("another client was faster");
         else operations.info("not answered", element);
         return;

@@ -102,6 +102,7 @@ class Owner {
         return;
       case "remove":
         if (ownPath === undefined) return;
+        // The path is forgotten first, because even an unanswered delete may have removed it.
         this.#ownPaths = this.#ownPaths.filter((path) => path !== ownPath);
         await session.perform({ op: "delete", path: ownPath, version: anyVersion });
         return;
@@ -141,9 +142,10 @@ class Owner {
   async #create(): Promise<void> {
     const path = `${sessionsPath}/${this.#worker.number}.${this.#createdCount++}`;
     const mode = this.#ephemeral ? "ephemeral" : "persistent";
-    const before = this.#session.id;
+    const sessionBefore = this.#session.id;
     const created = await this.#session.perform({ op: "create", path, data: "", mode });
-    const isSameSession = before === undefined || before === this.#session.id;
+    // `perform` may replace an expired session. We track the znode only if no such change has happened.
+    const isSameSession = sessionBefore === undefined || sessionBefore === this.#session.id;
     if (created.type === "ok" && isSameSession) this.#ownPaths.push(path);
   }
 

@@ -110,6 +110,7 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
         clients.length === context.options.workers &&
         clients.every((client) => (turns ? client.isReady : client.hasStarted));
       while (!isReady() && !context.stopping) await context.sleep(pollMs);
+      // The clients were added as they opened. The stage finds them by position, so c0 must come first.
       clients.sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
       stage = turns && new Stage(clients, turns, context);
     },
@@ -159,6 +160,7 @@ async function listZnodes(session: Session): Promise<void> {
   const paths = [path];
   // The loop also visits the paths that it appends.
   for (const each of paths) {
+    // All reads use one server, so one sync at the beginning is enough.
     const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
     const children = list.type === "ok" ? (list.response.result.children ?? []) : [];
     paths.push(...children.slice(0, listedMax - paths.length).map((child) => `${each}/${child}`));
