@@ -108,7 +108,11 @@ const originalLocations: Plugin = {
     };
     // The keys of `places` as whole names: not "my__dirname" or "paths.__dirname".
     const name = /(?<![\w$.])(?:import\.meta\.(?:url|dirname|filename)|__dirname|__filename)\b/g;
-    return code.search(name) < 0 ? null : code.replaceAll(name, (found) => JSON.stringify(places[found]));
+    if (code.search(name) < 0) return null;
+    // An ES module often defines `__dirname` itself, from `import.meta.url`. That variable must stay.
+    const declarations = code.matchAll(/\b(?:const|let|var)\s+(__dirname|__filename)\b/g);
+    const declared = new Set(Array.from(declarations, ([, variable]) => variable));
+    return code.replaceAll(name, (found) => (declared.has(found) ? found : JSON.stringify(places[found])));
   },
 };
 
