@@ -160,8 +160,11 @@ class Consumer {
   async settle(): Promise<void> {
     await this.#untilIdle();
     if (this.#client.commands.includes("put")) await this.put();
-    do await this.take();
-    while (this.lastLength > 0 && !this.#worker.context.stopping);
+    // If the time is up, an operation may still be open, and no other one can begin.
+    while (!this.#worker.context.stopping) {
+      await this.take();
+      if (this.lastLength === 0) break;
+    }
     await this.#client.close();
   }
 
