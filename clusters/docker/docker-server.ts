@@ -183,7 +183,7 @@ export class DockerServer {
   async replaceServer(image: string): Promise<void> {
     const former = this.#existingServer();
     try {
-      const files = filesOf(await former.getArchive({ path: "/conf" }), isConfiguration);
+      const files = await filesOf(await former.getArchive({ path: "/conf" }), isConfiguration);
       await former.rename({ name: `${this.serverContainer}-before-${this.#formerContainers.length + 1}` });
       this.#formerContainers.push(former);
       this.images.push(image);
@@ -192,7 +192,7 @@ export class DockerServer {
       // written again. The old container's zoo.cfg comes last and wins, because a reconfig may have changed
       // it.
       const given = Object.entries(this.#initialFiles).filter(([path]) => !path.startsWith("data/"));
-      await this.files.write({ ...Object.fromEntries(given), ...(await files) });
+      await this.files.write({ ...Object.fromEntries(given), ...files });
     } catch (error) {
       throw engineFailure(`make ${this.name} from ${image}`, error);
     }

@@ -83,7 +83,9 @@ export class FaultControl {
 
   /** Throws OperationError "fault" if nothing was done, so that nothing has to be undone. */
   async #begin(fault: Fault): Promise<Active> {
-    const reason = await faultEntries[fault.kind].refuse?.(fault, this.#ensemble);
+    const reason = this.#stopped
+      ? "the ensemble is being removed"
+      : await faultEntries[fault.kind].refuse?.(fault, this.#ensemble);
     if (reason !== undefined) {
       throw new OperationError(
         "fault",

@@ -68,7 +68,7 @@ export function validate(options: DockerClusterOptions): void {
   const sources = [image, release, options.distribution].filter((source) => source !== undefined);
   if (system === undefined && sources.length !== 1) {
     throw new InputError(
-      "no ZooKeeper release or image was chosen",
+      `${sources.length === 0 ? "no" : "more than one"} ZooKeeper release or image was chosen`,
       "use either --release 3.9.5 or --image IMAGE",
     );
   }
