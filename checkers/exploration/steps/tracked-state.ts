@@ -3,14 +3,21 @@ import {
   FiniteSet,
   isCollection,
   isFrozen,
-  isIdentity,
   mapCollection,
-  nameOf,
   updating,
   type Value,
 } from "../../../model/specification/index.ts";
 import type { FieldPair } from "../states/field-orders.ts";
 import { forEachEntry, forEachTable, swappedEntries, type Shape, type TableShape } from "../states/layout.ts";
+import { describeChangedKeys, facadeFor, forwardingProperty } from "./clonable-facade.ts";
+import {
+  describeReadOnlyWrite,
+  describeReshaping,
+  describeStaleUse,
+  describeUnknownKey,
+  isMistakenRead,
+  isMistakenTest,
+} from "./state-misuse.ts";
 
 /*
  * The engine remembers what a model's function does by the values that it has read. So the function gets
@@ -23,6 +30,9 @@ import { forEachEntry, forEachTable, swappedEntries, type Shape, type TableShape
  * An *identity* names a server or a client, and a *table* is a record with identities as keys. A *component*
  * is the number of an entry that is stored as one value. A *ghost* is a variable that exists for the
  * properties, so an action must not depend on it.
+ *
+ * A missed read would make the search unsound. None can be missed, because these objects do not have the
+ * stored state: `Tracker.read` is their only way to a value of it.
  */
 
 /** Learns what a function of the model does with the states that it was given. */
@@ -35,13 +45,16 @@ export interface Tracker {
   read(component: number, offset: number): Value;
   /** Called by `reportWrites` for an assigned component, and not at the moment of the assignment. */
   write(component: number, value: Value): void;
-  /** Notes that the state after the step has this table under this name. */
+  /** Called for each table of the result, so that one object under two names can be refused. */
   noteTable(table: Value, name: string): void;
   /** Notes that a table was assigned with these keys in another order. */
   reordered(pairs: readonly FieldPair[]): void;
   /** Runs the function of an `update`, which may read this variable even if it is a ghost. */
   runUpdate<T>(variable: number, run: () => T): T;
-  /** Refuses to show the assigned value of a ghost if it was computed from the old one. */
+  /**
+   * Called if the action reads a ghost that it has assigned. After an `update`, that would leak its old
+   * value.
+   */
   checkAssigned(variable: number): void;
   /** Throws ModelError. The call then fails, even if the model catches the error. */
   refuse(message: string): never;
@@ -50,11 +63,8 @@ export interface Tracker {
 /** The key under which a tracked object returns its `TrackedObject`. */
 const self: unique symbol = Symbol("tracked");
 
-/** Names that JavaScript itself looks up: when it awaits a value, and when it converts one to JSON. */
-const implicitLookups: readonly string[] = ["then", "toJSON"];
-
-/** What a variable holds while it names no identity. A table may be asked for it: `now.up[now.leader]`. */
-const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
+/** For an `update` of a name that the state lacks. It then permits the read of no ghost. */
+const noVariable = -1;
 
 /**
  * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and
@@ -77,8 +87,8 @@ export class TrackedObject {
   readonly #offset: number;
   readonly #access: "draft" | "read-only";
   /**
-   * By position: the tables that were handed out, and the values that were assigned. Other positions are
-   * holes.
+   * What a plain object would hold, for the entries that this call has touched: an assigned value, or a
+   * nested table that was handed out. An action may assign undefined, so untouched positions are holes.
    */
   #slots: Value[] | undefined;
 
@@ -91,7 +101,7 @@ export class TrackedObject {
 
     // The proxy's target is this instance, so that one static handler can serve all tracked objects.
     const proxy = new Proxy(this, TrackedObject.#handler) as unknown as Record<string, Value>;
-    this.object = tracker.isClonable ? withAccessors(proxy, shape) : proxy;
+    this.object = tracker.isClonable ? facadeFor(proxy, shape, [self, updating]) : proxy;
   }
 
   static readonly #handler: ProxyHandler<TrackedObject> = {
@@ -100,7 +110,7 @@ export class TrackedObject {
     has: (target, key) => target.#has(key),
     ownKeys: (target) => [...target.#shape.entries.keys()],
     getOwnPropertyDescriptor: (target, key) =>
-      target.#shape.entries.has(key as string) ? accessorsOf(target.object, key as string) : undefined,
+      target.#shape.entries.has(key as string) ? forwardingProperty(target.object, key as string) : undefined,
     getPrototypeOf: () => Object.prototype,
     defineProperty: (target) => target.#refuseChange(),
     deleteProperty: (target) => target.#refuseChange(),
@@ -117,32 +127,22 @@ export class TrackedObject {
     });
   }
 
-  #isWholeState(): boolean {
-    return this.#shape.name === "";
-  }
-
   /**
    * Reports the entries that the action has assigned. `#reportTableWrites` calls it for each nested draft.
    */
   reportWrites(): void {
-    if (this.#tracker.isClonable) this.#checkKeys();
+    if (this.#tracker.isClonable) {
+      const mistake = describeChangedKeys(this.object, this.#shape);
+      if (mistake !== undefined) this.#tracker.refuse(mistake);
+    }
     const slots = this.#slots;
     if (slots === undefined) return;
     for (const shape of this.#shape.entries.values()) {
-      const value = slots[shape.position];
-      // An action may assign undefined, so only a hole means that the position is untouched.
       if (!(shape.position in slots)) continue;
+      const value = slots[shape.position];
       if (shape.kind === "entry") this.#tracker.write(shape.component, untracked(value));
       else this.#reportTableWrites(shape, value);
     }
-  }
-
-  /** An ordinary object has no traps that would notice a new or a deleted key. */
-  #checkKeys(): void {
-    const keys = Object.keys(this.object);
-    const unknown = keys.find((key) => !this.#shape.entries.has(key));
-    if (unknown !== undefined) this.#refuseName(unknown);
-    if (keys.length < this.#shape.entries.size) this.#refuseChange();
   }
 
   #reportTableWrites(shape: TableShape, table: Value): void {
@@ -185,14 +185,7 @@ export class TrackedObject {
   #set(key: string | symbol, value: Value): true {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string) ?? this.#refuseName(String(key));
-    if (this.#access === "read-only") {
-      const hint = this.#isWholeState()
-        ? ""
-        : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
-      this.#tracker.refuse(
-        `changes ${shape.name} in the state that it reads: an action writes only to next${hint}`,
-      );
-    }
+    if (this.#access === "read-only") this.#tracker.refuse(describeReadOnlyWrite(this.#shape, shape));
     this.#keep(shape, value);
     return true;
   }
@@ -205,12 +198,7 @@ export class TrackedObject {
 
   #has(key: string | symbol): boolean {
     if (this.#shape.entries.has(key as string) || key in Object.prototype) return true;
-    // A failed `assert` asks whether its arguments are errors.
-    if (key === "stack") return false;
-    if (typeof key !== "string" || this.#isWholeState()) return false;
-
-    // `"s1" in table` would be false, but the model's author surely means the identity s1.
-    if (!isIdentity(key) && !this.#mayLack(key)) this.#refuseName(key);
+    if (typeof key === "string" && isMistakenTest(this.#shape, key)) this.#refuseName(key);
     return false;
   }
 
@@ -218,65 +206,23 @@ export class TrackedObject {
   #getOtherKey(key: string | symbol): unknown {
     if (key === updating) {
       return (name: string, run: () => Value): Value =>
-        this.#tracker.runUpdate(this.#shape.entries.get(name)?.variable ?? -1, run);
+        this.#tracker.runUpdate(this.#shape.entries.get(name)?.variable ?? noVariable, run);
     }
-    if (typeof key === "string" && !(key in Object.prototype) && !this.#mayLack(key)) this.#refuseName(key);
+    if (typeof key === "string" && isMistakenRead(this.#shape, key)) this.#refuseName(key);
     return Reflect.get(Object.prototype, key, this.object);
   }
 
-  /** True if reading this missing key is no sign of a mistake. */
-  #mayLack(key: string): boolean {
-    if (implicitLookups.includes(key) || this.#shape.domain.includes(key)) return true;
-    return !this.#isWholeState() && noIdentity.test(key);
-  }
-
   #checkCall(): void {
-    if (this.#call === this.#tracker.call) return;
-    const { name } = this.#shape;
-    this.#tracker.refuse(
-      `uses ${this.#isWholeState() ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
-    );
+    if (this.#call !== this.#tracker.call) this.#tracker.refuse(describeStaleUse(this.#shape));
   }
 
   #refuseName(key: string): never {
-    const { name, entries, domain } = this.#shape;
-    if (domain.includes(key))
-      this.#tracker.refuse(
-        `adds an entry to ${name} in place: assign { ...now.${name}, [key]: value } instead`,
-      );
-    const names = [...entries.keys()].map((each) => (isIdentity(each) ? nameOf(each) : each)).join(", ");
-    const wanted = isIdentity(key) ? nameOf(key) : `'${key}'`;
-    return this.#tracker.refuse(
-      this.#isWholeState()
-        ? `the state has no variable ${wanted}; it has: ${names}`
-        : `${name} has no entry for ${wanted}; it has one for each of these identities: ${names}`,
-    );
+    return this.#tracker.refuse(describeUnknownKey(this.#shape, key));
   }
 
   #refuseChange(): never {
-    return this.#tracker.refuse(
-      `changes or freezes ${this.#shape.name || "the state"} in place: only assign to its entries, or copy it first`,
-    );
+    return this.#tracker.refuse(describeReshaping(this.#shape));
   }
-}
-
-function accessorsOf(object: Record<string, Value>, key: string): PropertyDescriptor {
-  const set = (value: Value): void => {
-    object[key] = value;
-  };
-  return { get: () => object[key], set, enumerable: true, configurable: true };
-}
-
-/**
- * An ordinary object in front of a proxy, because `structuredClone` refuses proxies. A name that it lacks is
- * `undefined`.
- */
-function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): Record<string, Value> {
-  const object: Record<string, Value> = {};
-  for (const key of entries.keys()) Object.defineProperty(object, key, accessorsOf(proxy, key));
-  for (const key of [self, updating])
-    Object.defineProperty(object, key, { get: () => Reflect.get(proxy, key) as unknown });
-  return object;
 }
 
 function trackedOf(value: Value): TrackedObject | undefined {
@@ -290,7 +236,7 @@ function trackedOf(value: Value): TrackedObject | undefined {
 export function untracked(value: Value): Value {
   if (!hasTracked(value)) return value;
   if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).map(untracked);
-  if (isCollection(value)) return mapCollection(value, untracked);
+  if (value instanceof Map || value instanceof Set) return mapCollection(value, untracked);
   return Object.fromEntries(
     Object.entries(value as object).map(([name, entry]) => [name, untracked(entry as Value)]),
   );

@@ -16,8 +16,8 @@ const size = 60;
  */
 const torus = `import { isMainThread } from "node:worker_threads";
 import { vocabulary } from ${built("model/index.js")};
-import { Visited } from ${built("checkers/exploration/storage/visited.js")};
-if (!isMainThread) Object.defineProperty(Visited.prototype, "bytesGrown", { value: Infinity });
+import { VisitedSet } from ${built("checkers/exploration/storage/visited.js")};
+if (!isMainThread) Object.defineProperty(VisitedSet.prototype, "bytesGrown", { value: Infinity });
 const step = (name) => vocabulary().action(name, [[1], [${size - 1}]], (now, next, far) => {
   next[name] = (now[name] + far) % ${size};
 });
