@@ -204,8 +204,9 @@ export function refuseLockCall(
   call: Call,
   { mayShare = false }: { readonly mayShare?: boolean } = {},
 ): string | undefined {
-  // The first two are "acquire" and "release", which have no mode.
-  const known = mayShare ? lockFunctions : lockFunctions.slice(0, 2);
+  const { permits = 1 } = lockCall(call) ?? {};
+  if (!Number.isInteger(permits)) return `${call.f} needs a whole number of permits, not ${permits}`;
+  const known = mayShare ? lockFunctions : ["acquire", "release"];
   const what = lockFunction(call.f);
   if (what !== undefined && (mayShare || what.mode !== "read")) return undefined;
   return `there is no operation ${JSON.stringify(call.f)}, only ${known.join(", ")}`;
@@ -214,7 +215,9 @@ export function refuseLockCall(
 /**
  * Returns a function that infers the owner of a call that names none; undefined stands for anybody.
  *
- * If other calls name owners, it is that of the last one with the same value, or else with the same process.
+ * If other calls name owners, it is that of the last one with the same value, or else that of its process.
+ * A process that has used several names may be anybody.
+ *
  * If no call does, the process is the owner, unless one of its calls was not answered: then its client may
  * continue as another process, and release the lock from there.
  */
@@ -222,12 +225,13 @@ function ownerInference(
   calls: readonly RecordedCall[],
   parsed: readonly (LockCall | undefined)[],
 ): (call: RecordedCall) => string | undefined {
-  const byProcess = new Map<string, string>();
+  const byProcess = new Map<string, string | undefined>();
   const byValue = new Map<Json, string>();
   for (const [index, { process, argument }] of calls.entries()) {
     const owner = parsed[index]?.owner;
     if (owner === undefined) continue;
-    byProcess.set(String(process), owner);
+    const hasOtherName = byProcess.has(String(process)) && byProcess.get(String(process)) !== owner;
+    byProcess.set(String(process), hasOtherName ? undefined : owner);
     if (typeof argument === "string") byValue.set(argument, owner);
   }
   if (byProcess.size > 0)
@@ -237,7 +241,10 @@ function ownerInference(
   return ({ process }) => (crashed.has(process) ? undefined : JSON.stringify(process));
 }
 
-/** Rewrites each argument as `{lock, permits, owner}`, so that a call can be read without the others. */
+/**
+ * Rewrites each argument as `{lock, permits, owner}`, so that a call can be read without the others. A token
+ * in the argument is dropped: the client has chosen it, so it is no fencing token that the lock has issued.
+ */
 function interpretLockCalls<Recorded extends RecordedCall>(
   recorded: readonly Recorded[],
 ): readonly Recorded[] {
