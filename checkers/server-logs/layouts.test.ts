@@ -43,7 +43,11 @@ test.each([
   json({ time, "log.level": "WARN", formattedMessage: message }),
   json({ timeMillis: String(timeMs), log: { level: "WARN" }, message }),
   json({ ts: timeMs, level: "WARN", message }),
-  json({ instant: { epochSecond: timeMs / 1000 }, level: "WARN", message }),
+  json({
+    instant: { epochSecond: Math.floor(timeMs / 1000), nanoOfSecond: (timeMs % 1000) * 1e6 },
+    level: "WARN",
+    message,
+  }),
 ])("reads time, level and message of %s", (line) => {
   expect(entriesIn(line)).toMatchObject([{ line: 1, timeMs, level: "WARN", message, exceptions: [] }]);
 });

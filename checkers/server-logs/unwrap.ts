@@ -73,7 +73,10 @@ function firstField(fields: JsonObject, names: readonly string[]): Json | undefi
 function timeMsIn(fields: JsonObject): number {
   const time = firstField(fields, ["@timestamp", "timestamp", "time", "timeMillis", "ts"]);
   // Log4j 2 has none of these fields, but writes {"instant": {"epochSecond": ...}}.
-  if (time === undefined || time === null) return 1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
+  if (time === undefined || time === null) {
+    const { epochSecond, nanoOfSecond = 0 } = fieldsOf(fields["instant"]);
+    return 1000 * Number(epochSecond) + Number(nanoOfSecond) / 1e6;
+  }
   const isDate = typeof time === "string" && !/^\d+$/.test(time);
   return isDate ? (parseTime(time)?.timeMs ?? NaN) : Number(time);
 }
