@@ -166,7 +166,7 @@ function ZxidControls({
 }): ComponentChild {
   const isComparing = !Number.isNaN(since);
   // The selected zxid need not be in this source. The slider then stands at the last one before it.
-  const position = Math.max(0, firstThat(zxids.length, (index) => zxids[index]! > zxid) - 1);
+  const position = firstThat(zxids.length, (index) => zxids[index]! > zxid) - 1;
   const selectPosition = (index: number): void =>
     selectZxid(zxids[Math.max(0, Math.min(zxids.length - 1, index))]!);
   return (
@@ -179,7 +179,7 @@ function ZxidControls({
         aria-label="zxid"
         min="0"
         max={zxids.length - 1}
-        value={position}
+        value={Math.max(0, position)}
         aria-valuetext={formatZxid(zxid)}
         onInput={({ currentTarget }) => selectPosition(Number(currentTarget.value))}
       />
