@@ -117,6 +117,11 @@ class JobScheduler {
         .map((job) => ({ job, notBeforeMs: 0 }));
       await this.#work();
       return this.#close();
+    } catch (error) {
+      // The other jobs must end while the journal is still open.
+      this.#end("ended early");
+      await Promise.allSettled(this.#running.values());
+      throw error;
     } finally {
       clearTimeout(timer);
       interruption.removeEventListener("abort", interrupted);
