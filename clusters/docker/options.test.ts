@@ -10,7 +10,7 @@ test("refuses invalid options, and says what was expected", () => {
     [{ observers: -1 }, /-1 observers/],
     [{ servers: 1, observers: 2 }, /a single server cannot have observers/],
     [{ release: "newest" }, /not a release/],
-    [{ image: "x" }, /no ZooKeeper release/],
+    [{ image: "x" }, /more than one ZooKeeper release/],
     [{ release: [] }, /0 releases/],
     [{ release: ["3.9.5", "3.8.6", "3.9.5", "3.8.6"] }, /4 releases for 3 servers/],
   ];
