@@ -103,11 +103,14 @@ test("--version loads no command", async () => {
   expect(loaded.filter((url) => /\/harness\/commands\/(?!index)/.test(url))).toEqual([]);
 });
 
-test("the verdict on a stored run needs neither Docker's client nor the libraries that draw charts", async () => {
-  const packages = new Set((await loadedBy("check", storedRun)).map((url) => url.split("/")[0]));
-  expect([...packages]).toContain("zabcheck");
-  for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
-});
+largeTest(
+  "the verdict on a stored run needs neither Docker's client nor the libraries that draw charts",
+  async () => {
+    const packages = new Set((await loadedBy("check", storedRun)).map((url) => url.split("/")[0]));
+    expect([...packages]).toContain("zabcheck");
+    for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
+  },
+);
 
 largeTest("the installed command runs an ensemble and stores the run in the current folder", async () => {
   const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -88,20 +89,23 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
 
   const role = async (): Promise<string | undefined> => (await cluster.roles()).get("s1");
 
-  test("a server that was killed twice returns when both faults are undone, and is paused if another fault paused it", async () => {
-    const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
-    const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
-    const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
-    await first.undo();
-    await cluster.clock.sleep(200);
-    expect(await role()).toBe("none");
-    await second.undo();
-    await cluster.clock.sleep(1_000);
-    expect(await role()).toBe("none");
-    await pause.undo();
-    await cluster.awaitQuorum(20_000);
-    expect(await role()).not.toBe("none");
-  });
+  largeTest(
+    "a server that was killed twice returns when both faults are undone, and is paused if another fault paused it",
+    async () => {
+      const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
+      const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
+      const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
+      await first.undo();
+      await cluster.clock.sleep(200);
+      expect(await role()).toBe("none");
+      await second.undo();
+      await cluster.clock.sleep(1_000);
+      expect(await role()).toBe("none");
+      await pause.undo();
+      await cluster.awaitQuorum(20_000);
+      expect(await role()).not.toBe("none");
+    },
+  );
 
   test("a partition holds through a kill and restart of the server that it cuts off", async () => {
     const others = cluster.servers.filter((server) => server !== "s1");
@@ -118,7 +122,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
     expect(await role()).toBe("follower");
   });
 
-  test("names what hinders a server without a fault, and does not blame the server", async () => {
+  largeTest("names what hinders a server without a fault, and does not blame the server", async () => {
     const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-s2`);
     const filter = (rule: string) => () => inside(cluster, "s2", "side", `iptables ${rule}`);
     const hindrances = [
@@ -183,7 +187,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     expect(await failureOf({ release: "3.9.5", subnet: "127.0.0.0/24" })).toMatchObject({ code: "subnet" });
   });
 
-  test("if the image ignores the configuration, and starts standalone servers", async () => {
+  largeTest("if the image ignores the configuration, and starts standalone servers", async () => {
     const engine = await connectEngine();
     const tag = `zabcheck/test-standalone:${process.pid}`;
     const dockerfile = `FROM ${await imageOfRelease(engine, "3.9.5", () => {})}

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { sampled } from "../../model/testing/index.ts";
+import { largeTest, sampled } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
 import { type FaultKind } from "../../model/fault.ts";
@@ -47,7 +47,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     },
   );
 
-  test("servers of two releases form one ensemble, with an observer", async () => {
+  largeTest("servers of two releases form one ensemble, with an observer", async () => {
     const cluster = await createDockerCluster({ release: ["3.8.7", "3.9.5"], servers: 3, observers: 1 });
     try {
       await cluster.start();

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { connectEngine, imageOfRelease } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { main } from "../main.ts";
@@ -16,7 +17,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("reproduce on a user's
   const reproduce = (...words: readonly string[]): Promise<number> =>
     main(["reproduce", "truncated-commit", ...words, "--results", results]);
 
-  test("finds the defect in an image, and tells Git that the fix comes later", async () => {
+  largeTest("finds the defect in an image, and tells Git that the fix comes later", async () => {
     const image = await imageOfRelease(await connectEngine(), "3.9.6", () => {});
     expect(await reproduce("--image", image, "--bisect", "fix", "--json")).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
@@ -19,11 +20,10 @@ async function run(...words: readonly string[]): Promise<string> {
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
-  test("a search stores what it has struck", async () => {
+  largeTest("a search stores what it has struck", async () => {
     const { schedule, failpoints, command } = readRunManifest(await run("--faults", "failpoints"));
     expect(schedule[0]).toMatchObject({ family: "failpoints", plan: { role: "standalone" } });
-    // How many are reached in five seconds depends on the machine's load.
-    expect(failpoints?.run.seen).toBeGreaterThan(1);
+    expect(failpoints?.run.seen).toBeGreaterThan(10);
     expect(stdout).toMatch(/at\s+[1-9]\d*\s+of\s+\d+\s+failpoints/);
     expect(command).toMatch(/^zabcheck replay /);
   });

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { dockerForTests, engineWithout } from "../../clusters/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
@@ -47,7 +48,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("on an Engine that wit
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test("a fault that is left out is in the manifest and in every summary, with the reason", async () => {
+  largeTest("a fault that is left out is in the manifest and in every summary, with the reason", async () => {
     await useEngineWithout("SYS_ADMIN");
     await nightly("disks");
     const nightlyRun = join(folder, "nightly-plan/latest");

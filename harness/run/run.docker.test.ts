@@ -70,7 +70,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expectSameWhenChecked(directory);
   });
 
-  test("a user's zoo.cfg is in force, and a setting that stops the server gets its reason", async () => {
+  largeTest("a user's zoo.cfg is in force, and a setting that stops the server gets its reason", async () => {
     const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
     const { code, stderr } = await zabcheck(
       "--servers",

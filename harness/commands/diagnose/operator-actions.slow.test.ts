@@ -15,7 +15,7 @@ import { type OperatedServers, type StockTree, operatedServers } from "./testing
 
 const root = mkdtempSync(join(tmpdir(), "zabcheck-operators-"));
 const seed = Number(process.env["ZABCHECK_SEED"] ?? 1);
-const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? sized(3, 200));
+const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? sized(1, 200));
 const timeout = 240_000;
 let stock: OperatedServers;
 /** How many diagnoses had each kind of step. */

@@ -71,7 +71,7 @@ describe("a module with a model can", () => {
     }
   });
 
-  test("be written for `require`, and export several models as one object", async () => {
+  largeTest("be written for `require`, and export several models as one object", async () => {
     const text = counter()
       .replace(/import (.*) from (".*")/, "const $1 = require($2)")
       .replace("export const counter", "const counter");
@@ -88,7 +88,7 @@ describe("a module with a model can", () => {
     expect((await explore("./required/two.js")).stderr).toContain("choose one: required/two.js#counter, ");
   });
 
-  test("fail to be read: the message names file, line and what to do", async () => {
+  largeTest("fail to be read: the message names file, line and what to do", async () => {
     expect(await refusal("export const a = {\n  b = 3,\n};\n")).toMatch(/^zabcheck: model\.js:2:3: .*\n$/);
     expect(await refusal('import { a } from "not-there";')).toMatch(
       /imports 'not-there'.*npm install not-there/,
@@ -218,28 +218,31 @@ largeTest("parameter lists that are not lists get a readable error", async () =>
   expect(await refusal(counter("invariant: []"))).toMatch(/has a field 'invariant'.*invariants/);
 });
 
-test("a model's parameters are options, whatever their names are, and flags can be switched off", async () => {
-  const integer = `{ kind: "integer", summary: "most", default: 3, minimum: 1, maximum: 9 }`;
-  const flag = (on: boolean): string => `{ kind: "flag", summary: "it counts", default: ${on} }`;
-  const declared = (parameters: string): string =>
-    counter()
-      .replace("parameters: {},", `parameters: { ${parameters} },`)
-      .replace("build: () =>", "build: (given) =>")
-      .replace("parameters: {}, identities", "parameters: given, identities");
-  write(
-    "parameters.js",
-    declared(`N: ${integer}, max_term: ${integer}, On: ${flag(true)}, off: ${flag(false)}`),
-  );
-  const { stdout } = await explore("./parameters.js", "--n", "2", "--max-term", "4", "--no-on", "--off");
-  expect(stdout).toContain("counter: N 2, max_term 4, On false, off true\n");
-  expect((await explore("./parameters.js", "--help")).stdout).toMatch(/--no-on .*\n.*--off /);
-  write("parameters.js", declared(`time: ${integer}`));
-  expect((await explore("./parameters.js")).stderr).toMatch(
-    /whose option would be --time.*rename the parameter/,
-  );
-  write("parameters.js", declared("N: 3"));
-  expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
-});
+largeTest(
+  "a model's parameters are options, whatever their names are, and flags can be switched off",
+  async () => {
+    const integer = `{ kind: "integer", summary: "most", default: 3, minimum: 1, maximum: 9 }`;
+    const flag = (on: boolean): string => `{ kind: "flag", summary: "it counts", default: ${on} }`;
+    const declared = (parameters: string): string =>
+      counter()
+        .replace("parameters: {},", `parameters: { ${parameters} },`)
+        .replace("build: () =>", "build: (given) =>")
+        .replace("parameters: {}, identities", "parameters: given, identities");
+    write(
+      "parameters.js",
+      declared(`N: ${integer}, max_term: ${integer}, On: ${flag(true)}, off: ${flag(false)}`),
+    );
+    const { stdout } = await explore("./parameters.js", "--n", "2", "--max-term", "4", "--no-on", "--off");
+    expect(stdout).toContain("counter: N 2, max_term 4, On false, off true\n");
+    expect((await explore("./parameters.js", "--help")).stdout).toMatch(/--no-on .*\n.*--off /);
+    write("parameters.js", declared(`time: ${integer}`));
+    expect((await explore("./parameters.js")).stderr).toMatch(
+      /whose option would be --time.*rename the parameter/,
+    );
+    write("parameters.js", declared("N: 3"));
+    expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
+  },
+);
 
 largeTest(
   "a checkpoint survives a move of the model, but not a change of a function that it imports",

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -88,7 +89,7 @@ test("an exploration can continue after a violation: each property has its own s
   expect(stdout).toContain("     here nothing can happen any more\n");
 });
 
-test("a path to a witness is shown, and an expression in each of its states", async () => {
+largeTest("a path to a witness is shown, and an expression in each of its states", async () => {
   const { code, stdout } = await explore("--show", "Three", "--watch", "now.n[s1] * 10");
   expect(code).toBe(0);
   expect(stdout).toMatch(
@@ -102,7 +103,7 @@ test("a path to a witness is shown, and an expression in each of its states", as
   );
 });
 
-test("random walks are written as traces that can be replayed", async () => {
+largeTest("random walks are written as traces that can be replayed", async () => {
   const simulated = await explore("--simulate", "--property", "Grows", "--trace", "walk.json");
   expect(simulated.stdout).toContain("trace: walk.json");
   const { code, stdout } = await explore("--tests", "3", "--trace", "test.json", "--depth", "5");

@@ -105,7 +105,7 @@ largeTest("refuses an invalid plan, and one that is already running", async () =
   expect(await over).toBe(2);
 });
 
-test("the command that is printed for a plan is the plan", async () => {
+largeTest("the command that is printed for a plan is the plan", async () => {
   const { stdout, code } = await zabcheck(["nightly", "docker", "--time", "2h", "--print"]);
   expect(code).toBe(0);
   const printed = planFile(JSON.parse(stdout) as object, "docker.json");
@@ -170,16 +170,19 @@ test("gives the user's build and settings to every run of the plan docker", asyn
   expect(runs).toContainEqual(expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=100", "-Xmx1g"] }));
 });
 
-test("random walks of a model fail a nightly run if they find a counterexample, and pass otherwise", async () => {
-  const options = { simulate: true, walks: 200 };
-  const plan = planFile({
-    explorations: ["die-hard", "two-phase-commit"].map((model) => ({ model, options })),
-  });
-  const { code, stdout } = await zabcheck(["nightly", plan, "--seed", "1", "--results", results, "--json"]);
-  const { summary } = JSON.parse(stdout) as { summary: NightlySummary };
-  expect(code).toBe(1);
-  expect(summary.jobs).toMatchObject([
-    { status: "done", verdict: "violated" },
-    { status: "done", verdict: "holds" },
-  ]);
-});
+largeTest(
+  "random walks of a model fail a nightly run if they find a counterexample, and pass otherwise",
+  async () => {
+    const options = { simulate: true, walks: 200 };
+    const plan = planFile({
+      explorations: ["die-hard", "two-phase-commit"].map((model) => ({ model, options })),
+    });
+    const { code, stdout } = await zabcheck(["nightly", plan, "--seed", "1", "--results", results, "--json"]);
+    const { summary } = JSON.parse(stdout) as { summary: NightlySummary };
+    expect(code).toBe(1);
+    expect(summary.jobs).toMatchObject([
+      { status: "done", verdict: "violated" },
+      { status: "done", verdict: "holds" },
+    ]);
+  },
+);

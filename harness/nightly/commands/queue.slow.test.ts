@@ -44,7 +44,7 @@ const redisHere = redisForTests();
 describe.skipIf(redisHere.reason !== undefined)(redisHere.title("with a Redis"), () => {
   const setting = new QueueSetting();
 
-  test("if one of three workers is killed during a job, every job is still done once", async () => {
+  largeTest("if one of three workers is killed during a job, every job is still done once", async () => {
     const run = { workloads: ["register"], faults: ["kill"], rate: 200, clients: 4, time: "4s", seeds: 5 };
     const workers = ["a", "b", "c"].map((name) => setting.worker(name));
     const nightly = setting.nightly({ runs: [run], explorations: [{ model: "die-hard" }] });

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { thisOwner } from "../../../clusters/index.ts";
 import { nightlyFiles, type JobResult } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
@@ -178,7 +179,7 @@ test("keeps a violation that an interrupted job has found", async () => {
   expect([...journal.results.keys()]).toEqual(["bad"]);
 });
 
-test("starts no job that would not end in time, and ends running jobs when the time is up", async () => {
+largeTest("starts no job that would not end in time, and ends running jobs when the time is up", async () => {
   const jobs = [
     job("quick", ["sleeps", "100"]),
     job("long", ["hangs"], { expectedMs: 1000 }),

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { asTrace, replay } from "../../../checkers/exploration/index.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";
@@ -32,7 +33,7 @@ test("a model is explored by hand: steps, back, branches, and the address is the
   });
 });
 
-test("properties are checked, and a path to a violation is found and saved as a trace", async () => {
+largeTest("properties are checked, and a path to a violation is found and saved as a trace", async () => {
   await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
     await text("half of the servers count as a quorum");
     await page.getByLabel("what to look for").selectOption("Agreement");

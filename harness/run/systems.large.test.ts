@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { sampled } from "../../model/testing/index.ts";
 import { systems } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { findRun } from "../../results/index.ts";
@@ -23,7 +22,7 @@ const cases = systems
   .map(({ name, workloads }) => [name, workloads[0]!] as const);
 
 describe.skipIf(docker.reason !== undefined)(docker.title("other systems"), () => {
-  test.each(sampled(cases, ([system]) => system === "etcd"))("%s runs %s", async (system, workload) => {
+  test.each(cases)("%s runs %s", async (system, workload) => {
     const words = ["run", workload, "--system", system, "--time", "2s", "--json", "--results", results];
     expect(await main(words), stdout + stderr).toBe(0);
     const { operations } = JSON.parse(stdout) as { readonly operations: number };
