@@ -40,6 +40,8 @@ export class WatchedChanges {
   readonly #reportable = new ByKind<readonly ZnodeChange[]>();
   readonly #visible = new ByKind<readonly ZnodeChange[]>();
   readonly #unreadable: UnreadablePaths;
+  /** The cached results of `#changesByZxid`. */
+  readonly #sorted = new Map<string, readonly ZnodeChange[]>();
   /** The cached results of `isUncertain`. */
   readonly #uncertain = new Map<string, boolean>();
   /** For each path, the changed paths below it. Filled if there are recursive watches. */
@@ -104,8 +106,18 @@ export class WatchedChanges {
 
   /** The number of changes of the path itself after one zxid, up to another. */
   countBetween(path: string, after: Zxid, upTo: Zxid): number {
-    const changes = this.#changes.get(path) ?? [];
+    const changes = this.#changesByZxid(path);
     return firstAfter(changes, upTo) - firstAfter(changes, after);
+  }
+
+  /**
+   * For binary searches. The replay's own order will not do: if a read at zxid 8 shows an unanswered write,
+   * the replay makes that change at 7.5, but after those of transaction 8.
+   */
+  #changesByZxid(path: string): readonly ZnodeChange[] {
+    return getOrCreate(this.#sorted, path, () =>
+      (this.#changes.get(path) ?? []).toSorted((a, b) => a.zxid - b.zxid),
+    );
   }
 
   /**
@@ -145,7 +157,7 @@ export class WatchedChanges {
   }
 
   #timesReplayed(type: ChangeType, path: string, zxid: Zxid): number {
-    const changes = this.#changes.get(path) ?? [];
+    const changes = this.#changesByZxid(path);
     const start = searchIndex(changes, (change) => change.zxid >= zxid);
     const ofTransaction = changes.slice(start, firstAfter(changes, zxid));
     return ofTransaction.filter((change) => change.type === type).length;
