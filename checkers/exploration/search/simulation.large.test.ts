@@ -16,7 +16,7 @@ it.each<[string, Parameters]>([
   ["torn-record", {}],
   ["truncation", {}],
 ])(
-  "walks with all faults find and shorten %s in four of five seeds",
+  "walks with all faults find %s in four of five seeds, and shorten it",
   { timeout: 900_000 },
   async (id, bounds) => {
     const parameters = { ...allFaults, ...bounds, with: repairs("3.9.5", [id]) };
@@ -31,9 +31,7 @@ it.each<[string, Parameters]>([
       });
       if (counterexample !== null) lengths.push(counterexample.length);
     }
-    // Shortening is a heuristic. With seed 1, the path to ZOOKEEPER-2310 stays twice as long.
-    const lengthMax = 1.3 * defectRows.find((row) => row.id === id)!.states;
-    const shortLengths = lengths.filter((length) => length <= lengthMax);
-    expect(shortLengths.length, `lengths: ${lengths.join(", ")}`).toBeGreaterThanOrEqual(4);
+    expect(lengths.length).toBeGreaterThanOrEqual(4);
+    expect(Math.max(...lengths)).toBeLessThanOrEqual(1.3 * defectRows.find((row) => row.id === id)!.states);
   },
 );
