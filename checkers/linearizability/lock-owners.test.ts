@@ -25,6 +25,17 @@ test.each([
   expect(linearizable(events, ownedMutex({ isReentrant: false })).verdict).toBe(verdict);
 });
 
+test("a process with several names cannot release the lock of another process", () => {
+  const events = oneAfterTheOther(
+    [1, "acquire", { owner: "b" }],
+    [1, "release", null],
+    [0, "acquire", { owner: "a" }],
+    [1, "release", null],
+    [1, "acquire", { owner: "c" }],
+  );
+  expect(linearizable(events, ownedMutex({ isReentrant: false })).verdict).toBe("violated");
+});
+
 test("refuses a fraction of a permit", () => {
   const events = oneAfterTheOther([0, "acquire", { permits: 1.5 }]);
   expect(() => linearizable(events, semaphore(2))).toThrow("a whole number of permits");

@@ -216,7 +216,7 @@ export function refuseLockCall(
  * Returns a function that infers the owner of a call that names none; undefined stands for anybody.
  *
  * If other calls name owners, it is that of the last one with the same value, or else that of its process.
- * A process that has used several names may be anybody.
+ * A process may change its name. So a release gets the name that it used last, and an acquire the next one.
  *
  * If no call does, the process is the owner, unless one of its calls was not answered: then its client may
  * continue as another process, and release the lock from there.
@@ -224,21 +224,35 @@ export function refuseLockCall(
 function ownerInference(
   calls: readonly RecordedCall[],
   parsed: readonly (LockCall | undefined)[],
-): (call: RecordedCall) => string | undefined {
-  const byProcess = new Map<string, string | undefined>();
+): (call: RecordedCall, index: number) => string | undefined {
   const byValue = new Map<Json, string>();
-  for (const [index, { process, argument }] of calls.entries()) {
-    const owner = parsed[index]?.owner;
-    if (owner === undefined) continue;
-    const hasOtherName = byProcess.has(String(process)) && byProcess.get(String(process)) !== owner;
-    byProcess.set(String(process), hasOtherName ? undefined : owner);
-    if (typeof argument === "string") byValue.set(argument, owner);
+  const uses = calls.map(({ process }, index) => ({ process, owner: parsed[index]?.owner }));
+  for (const [index, { argument }] of calls.entries()) {
+    const { owner } = uses[index]!;
+    if (owner !== undefined && typeof argument === "string") byValue.set(argument, owner);
   }
-  if (byProcess.size > 0)
-    return ({ process, argument }) => byValue.get(argument) ?? byProcess.get(String(process));
+  if (uses.some(({ owner }) => owner !== undefined)) {
+    const previous = latestOwners(uses);
+    const next = latestOwners(uses.toReversed()).toReversed();
+    return ({ argument }, index) => {
+      const nearest = parsed[index]?.action === "release" ? previous[index] : next[index];
+      return byValue.get(argument) ?? nearest ?? previous[index] ?? next[index];
+    };
+  }
 
   const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
   return ({ process }) => (crashed.has(process) ? undefined : JSON.stringify(process));
+}
+
+/** For each call: the last owner that its process has named up to there. */
+function latestOwners(
+  uses: readonly (Pick<RecordedCall, "process"> & Pick<LockCall, "owner">)[],
+): readonly (string | undefined)[] {
+  const byProcess = new Map<string, string>();
+  return uses.map(({ process, owner }) => {
+    if (owner !== undefined) byProcess.set(String(process), owner);
+    return byProcess.get(String(process));
+  });
 }
 
 /**
@@ -256,7 +270,7 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   return calls.map((call, index) => {
     const lock = parsed[index];
     if (lock === undefined) return call;
-    const owner = lock.owner ?? ownerOf(call);
+    const owner = lock.owner ?? ownerOf(call, index);
     const argument = {
       ...(hasNames ? { lock: JSON.parse(lock.lock) as Json } : {}),
       permits: lock.permits,
