@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { Stat } from "../../../../model/history/index.ts";
+import { noOwner } from "../../../../model/sequential/znodes/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
@@ -8,9 +9,6 @@ import type { ZnodeDifference, TimedWatch, ZnodeState } from "../history/changes
 
 /** The reader must filter to see further rows. */
 const rowsMax = 300;
-
-/** The `ephemeralOwner` of a znode that is not ephemeral. */
-const noOwner = "0x0";
 
 interface ZnodesProps {
   readonly znodes: readonly ZnodeState[];
