@@ -93,7 +93,7 @@ export class FastLeaderElection {
 
   receive(notification: Notification): void {
     if (this.#server.zab.role !== "LOOKING") {
-      // This server has already decided. It tells the outcome to whoever is still looking.
+      // This server has already decided. It sends the outcome to each server that is still looking.
       if (notification.role === "LOOKING") this.#send(notification.from);
       return;
     }

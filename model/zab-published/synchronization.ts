@@ -46,7 +46,7 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     const ackldRecv = updateRecv(now.ackldRecv[i], { sid: j, connected: true });
     const history = now.history[i];
     if (isQuorum(sids(now.ackldRecv[i]))) {
-      // There was a quorum before this ACKLD. The latecomer is told all that has been committed by now.
+      // There was a quorum before this ACKLD. The late follower learns of all commits so far.
       if (now.zabState[i] !== "BROADCAST") violate(now, next, "stateInconsistent");
       reply(next, i, j, { mtype: "COMMITLD", mzxid: now.lastCommitted[i].zxid });
     } else {

@@ -43,7 +43,7 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
 export function narrationOf(event: Event, role: string): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
-  // Numbered processes send requests to ZooKeeper. A request is told once, at its completion.
+  // Numbered processes send requests to ZooKeeper. A request is described once, at its completion.
   const isRequest = typeof process === "number";
   if (isRequest) return type === "invoke" ? undefined : describeCompletion(event);
   if (process === watchesProcess) return { text: `receives ${f} for ${shortName(String(path))}` };

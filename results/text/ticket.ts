@@ -9,7 +9,7 @@ import { gravest, headlineOf } from "./headline.ts";
 const quotedMax = 8;
 
 /**
- * The result of a run as plain text, for a ticket. The worst verdict is told in full. Violations with the
+ * The result of a run as plain text, for a ticket. The worst verdict appears in full. Violations with the
  * same cause are only named, and every other cause gets one line.
  */
 export function ticketOf(title: string, manifest: Manifest): string {
