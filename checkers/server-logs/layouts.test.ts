@@ -44,7 +44,7 @@ test.each([
   json({ timeMillis: String(timeMs), log: { level: "WARN" }, message }),
   json({ ts: timeMs, level: "WARN", message }),
   json({
-    instant: { epochSecond: Math.floor(timeMs / 1000), nanoOfSecond: (timeMs % 1000) * 1e6 },
+    instant: { epochSecond: timeMs / 1000 },
     level: "WARN",
     message,
   }),
@@ -130,4 +130,9 @@ test("a line without a time has that of the line before it, and is cut if it is 
     level: undefined,
     message: "x".repeat(2000),
   });
+});
+
+test("a JSON entry of Log4j 2 keeps its milliseconds", () => {
+  const instant = { epochSecond: timeMs / 1000, nanoOfSecond: 89_000_000 };
+  expect(entriesIn(json({ instant, level: "WARN", message }))).toMatchObject([{ timeMs: timeMs + 89 }]);
 });

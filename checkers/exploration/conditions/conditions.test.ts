@@ -1,3 +1,4 @@
+import { runInThisContext } from "node:vm";
 import { compileFunction } from "node:vm";
 import { expect, test } from "vitest";
 import {
@@ -209,13 +210,13 @@ test("a false property names the part that is false, and its values", () => {
     return state.log.length > 5;
   };
   expect(whyFalse(early, [now], 1)).toBeUndefined();
-  const nested = (state: State): unknown => {
-    if (state.log.length > 0) {
-      if (isOdd(state)) return false;
-    }
-    return state.log.length > 5;
-  };
-  expect(whyFalse(nested, [now], 1)).toBeUndefined();
+});
+
+test("no part is blamed if a nested branch depends on a helper", () => {
+  // The function is made from text, so that no compiler changes its shape.
+  const source =
+    "(now) => { if (now.log.length > 0) { if (isOdd(now)) return false; } return now.log.length > 5; }";
+  expect(whyFalse(runInThisContext(source) as () => unknown, [now], 1)).toBeUndefined();
 });
 
 function isOdd({ log }: State): boolean {
