@@ -10,7 +10,7 @@ import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts
 import { checkGuardedWrites } from "./guarded-writes.ts";
 import { candidatesKnown, isSessionId } from "./known-sessions.ts";
 import { findOverlap } from "./overlaps.ts";
-import { type ElectionOptions, type OwnerDeletion, Ownership } from "./ownership.ts";
+import { type ElectionOptions, type OwnerDeletion, type Ownership, traceOwnership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
 /*
@@ -22,7 +22,7 @@ import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 /** Checks an application's election or lock by its traffic, which may be partial (docs/captures.md). */
 export function checkElection(history: ZookeeperHistory, options: ElectionOptions): readonly Verdict[] {
   const { election, guards = [] } = options;
-  const ownership = new Ownership(history, options);
+  const ownership = traceOwnership(history, options);
   if (ownership.candidacies.length === 0) {
     const detail = `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`;
     return [unknown(oneLeader, detail)];

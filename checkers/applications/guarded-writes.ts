@@ -81,10 +81,10 @@ function standingTest(
   const existsAt = existenceTest(history, options);
   const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
   return (write) => {
-    const { step, lowest, isPlaced, writerCandidacy } = write;
+    const { step, lowest, isLowestSurelyFirst, writerCandidacy } = write;
     const hasCandidate = writerCandidacy !== undefined;
-    // `lowest` is only the lowest candidate that we saw. `isPlaced` says that no unseen one is before it.
-    if (hasCandidate && writerCandidacy === lowest) return isPlaced ? "owner" : "unknown";
+    // `lowest` is only the lowest candidate that we saw. An unseen one may be before it.
+    if (hasCandidate && writerCandidacy === lowest) return isLowestSurelyFirst ? "owner" : "unknown";
 
     // From here on, `lowest` is not known to be the writer's. It blocks the writer only if it still existed.
     const isBehind = lowest !== undefined && existsAt(lowest, step);
@@ -103,8 +103,8 @@ function standingTest(
 }
 
 /** The id of the session that owned the election at a write, if the traffic shows it. */
-function ownerId({ lowest, isPlaced }: GuardedWrite): string | undefined {
-  return isPlaced ? [...(lowest?.sessions ?? [])].find(isSessionId) : undefined;
+function ownerId({ lowest, isLowestSurelyFirst }: GuardedWrite): string | undefined {
+  return isLowestSurelyFirst ? [...(lowest?.sessions ?? [])].find(isSessionId) : undefined;
 }
 
 /** True if a session creates an empty persistent znode before it becomes a candidate. */
@@ -129,7 +129,7 @@ function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
       step.invocation,
       writerCandidacy?.firstSighting.reply,
       lowest?.firstSighting.reply,
-      lowest?.last.reply,
+      lowest?.lastSighting.reply,
     ],
     blame: unknownBlame,
   };
@@ -147,9 +147,9 @@ function existenceTest(
   // By session: the zxid of its last successful write, because later entries replace earlier ones.
   const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));
   const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));
-  return ({ znode, last, sessions }, { zxid }) => {
+  return ({ znode, lastSighting, sessions }, { zxid }) => {
     // It was seen later, or no unknown transaction can have deleted it since it was last seen.
-    if (last.zxid >= zxid || facts.knowsAll(last.zxid, zxid)) return true;
+    if (lastSighting.zxid >= zxid || facts.knowsAll(lastSighting.zxid, zxid)) return true;
     // A missing or unanswered request may have deleted it.
     if (hasAllRequests !== true || maybeDeleted.has(znode)) return false;
     // That leaves the end of its session, which a later success of that session rules out.

@@ -3,7 +3,7 @@ import { claimDraft, clientProcess, clientSessionDraft } from "../../model/recip
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { findOverlap } from "./overlaps.ts";
-import { type ElectionOptions, Ownership } from "./ownership.ts";
+import { type ElectionOptions, traceOwnership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
 /**
@@ -13,7 +13,7 @@ import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
  */
 export function withImpliedClaims(events: readonly Event[], options: ElectionOptions): readonly Event[] {
   const history = readEvents(events);
-  const { candidacies } = new Ownership(history, options);
+  const { candidacies } = traceOwnership(history, options);
   const clients = new Map<string, number>();
   const added: Event[] = [];
   const add = ({ index, time }: Event, draft: ReturnType<typeof claimDraft>): void =>
@@ -30,11 +30,11 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
 
   // A client waits from the first sight of its znode until a response tells it that it is the owner (a
   // grant).
-  for (const { sessions, firstSighting, last, grants } of candidacies) {
+  for (const { sessions, firstSighting, lastSighting, grants } of candidacies) {
     if (!sessions.has(firstSighting.session)) continue;
     const wait = { process: clientProcess(clients.get(firstSighting.session)!), f: "lead", value: null };
     add(firstSighting.invocation.read(), { ...wait, type: "invoke" });
-    add((grants[0] ?? last).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
+    add((grants[0] ?? lastSighting).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
   }
 
   // Each time for which a session acts as the owner (a tenure) becomes a claim.

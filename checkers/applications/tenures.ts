@@ -85,13 +85,18 @@ function traceTenure(
     doubtfulZxid: initialZxid,
   };
 
-  const belief = new OwnerBelief(candidacy, options);
+  const grants = new Set(candidacy.grants);
+  let belief: OwnerBelief = { kind: "doubtful" };
   for (const moment of momentsFrom(moments, begin)) {
-    const isSure = belief.advanceTo(moment);
+    const step = answeredAt(moment);
+    if (step !== undefined && grants.has(step)) belief = { kind: "granted", server: step.server };
+    const isSure = isSureAt(moment, belief, options);
+    // The doubt begins with the next moment, so this does not change `isSure`.
+    if (raisesDoubt(moment, candidacy, options)) belief = { kind: "doubtful" };
+
     // The first moment is the grant itself. It can be a create of the znode, which `endsTenure` would take
     // for the beginning of the znode's next life.
     if (moment.index > begin.index && endsTenure(candidacy, moment, options.election)) {
-      const step = answeredAt(moment);
       if (isSure && step?.op === "delete") tenure.release = step;
       tenure.end = events.at(endIndex(moment, begin));
       break;
@@ -111,35 +116,33 @@ function* momentsFrom(moments: readonly HistoryMoment[], first: Event): Generato
   for (let position = start; position < moments.length; position++) yield moments[position]!;
 }
 
-/** Tracks whether a session surely still believes that it is the owner. */
-class OwnerBelief {
-  readonly #grants: ReadonlySet<Step>;
-  /** A notification about one of these may make the application step down. */
-  readonly #alarmingPaths: readonly string[];
-  readonly #hasAllRequests: boolean;
-  /** The server of the last grant, as long as the session cannot have learned of a loss since. */
-  #grantingServer: string | undefined;
+/** What we know about a session's belief that it is the owner. */
+type OwnerBelief =
+  /** This server gave the last grant, and nothing has raised a doubt since. */
+  | { readonly kind: "granted"; readonly server: string }
+  /** The session may have learned of a loss. Only another grant ends the doubt. */
+  | { readonly kind: "doubtful" };
 
-  constructor({ grants, znode }: SeenCandidacy, { election, hasAllRequests = false }: ElectionOptions) {
-    this.#grants = new Set(grants);
-    this.#alarmingPaths = [election, znode];
-    this.#hasAllRequests = hasAllRequests;
-  }
+/** True if the session surely believes at this moment that it is the owner. */
+function isSureAt(
+  moment: HistoryMoment,
+  belief: OwnerBelief,
+  { hasAllRequests = false }: ElectionOptions,
+): boolean {
+  if (belief.kind === "doubtful") return false;
+  // If requests are missing, a session that has moved may have learned of a loss from an unrecorded server.
+  return hasAllRequests || belief.server === connectionOf(moment).server;
+}
 
-  /** Takes the session's next moment, and returns whether the belief is sure at that moment. */
-  advanceTo(moment: HistoryMoment): boolean {
-    const step = answeredAt(moment);
-    if (step !== undefined && this.#grants.has(step)) this.#grantingServer = step.server;
-    if (this.#grantingServer === undefined) return false;
-
-    // If requests are missing, a session that has moved may have learned of a loss from an unrecorded server.
-    const isSure = this.#hasAllRequests || this.#grantingServer === connectionOf(moment).server;
-    const mayHaveMoved = "sessionEvent" in moment && !this.#hasAllRequests;
-    const isNotified = "watch" in moment && this.#alarmingPaths.includes(moment.watch.path);
-    // The doubt begins with the next moment, so this does not change `isSure`.
-    if (mayHaveMoved || isNotified) this.#grantingServer = undefined;
-    return isSure;
-  }
+/** True if the application may step down after this moment, and the traffic would not show that. */
+function raisesDoubt(
+  moment: HistoryMoment,
+  { znode }: SeenCandidacy,
+  { election, hasAllRequests = false }: ElectionOptions,
+): boolean {
+  const mayHaveMoved = "sessionEvent" in moment && !hasAllRequests;
+  const isNotified = "watch" in moment && (moment.watch.path === election || moment.watch.path === znode);
+  return mayHaveMoved || isNotified;
 }
 
 /**
