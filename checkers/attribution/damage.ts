@@ -44,68 +44,25 @@ interface Incident {
  */
 export class WrongData {
   readonly defect: ServerDefect;
-  /** When the trigger happened. */
-  readonly #triggerNs: number;
-  /** The servers that have the wrong data first, and until when. */
-  readonly #wipeNsByServer: ReadonlyMap<ServerName, number>;
-  /** From then on, any server can have them; `endOfTime` if they never spread. */
+  readonly #trigger: MetTrigger;
+  readonly #data: AffectedData;
+  readonly #holders: FirstHolders;
+  /** From then on, any server can have the wrong data; `endOfTime` if they never spread. */
   readonly #spreadNs: number;
-  /** The symptoms that name the transactions. If there are none, it may be any. */
-  readonly #symptomsWithZxids: readonly Finding[];
-  readonly #events: ListedEvents;
-  /** For each client of a recipe: when a server with the wrong data first answered it. */
-  readonly #misledNs: ReadonlyMap<Event["process"], number>;
-  /** Whether a znode can be among the wrong data. */
-  readonly #isTouched: (path: string) => boolean;
-  /** The trigger's own filter, if it has one. Findings that it rejects are never explained. */
-  readonly #concerns: MetTrigger["concerns"];
 
   constructor({ defect, trigger, symptoms }: Incident, allFindings: readonly Finding[], facts: Facts) {
-    const { server, timeNs } = trigger;
-    this.defect = defect;
-    this.#triggerNs = timeNs;
-    this.#concerns = trigger.concerns;
-    this.#events = new ListedEvents(facts.events);
-
-    // Which data are wrong.
-    this.#symptomsWithZxids = symptoms.filter(
-      ({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined,
-    );
-    this.#isTouched =
-      this.#symptomsWithZxids.length === 0
-        ? () => true
-        : touchedZnodes(this.#symptomsWithZxids, facts.events);
-
-    // Who has them. An observer that may learn from any follower (`relayed`) can get them at once.
     const surelyBlamed = symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []));
-    const servers = [...new Set([server, ...surelyBlamed])];
-    this.#wipeNsByServer = new Map(
-      [...servers, ...facts.relayed].map((name) => [name, facts.nextWipe(name, timeNs)]),
-    );
-    // These two come last, because their methods read the fields above.
-    this.#misledNs = this.#findMisled(facts.events);
-    this.#spreadNs = this.#isLostOnQuorum(allFindings) ? timeNs : this.#firstLeadNs(servers, facts);
-  }
+    const servers = [...new Set([trigger.server, ...surelyBlamed])];
+    const data = affectedData(symptoms, facts.events);
 
-  /**
-   * True if no quorum has one of the affected writes. A server that has lost a write can vote for a leader
-   * that never had it. So such a loss can spread at once, even if that server never leads.
-   */
-  #isLostOnQuorum(findings: readonly Finding[]): boolean {
-    return findings.some((finding) => finding.kind === "write-not-on-quorum" && this.#sharesZxids(finding));
-  }
-
-  /** When one of the servers first leads with the wrong data, that is, before its disk is wiped. */
-  #firstLeadNs(servers: readonly ServerName[], facts: Facts): number {
-    const times = servers.map((server) => {
-      const leadsNs = facts.leadsFrom(server, this.#triggerNs);
-      return leadsNs < this.#wipeNsByServer.get(server)! ? leadsNs : endOfTime;
-    });
-    return Math.min(...times);
-  }
-
-  #sharesZxids(finding: Finding): boolean {
-    return this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding));
+    this.defect = defect;
+    this.#trigger = trigger;
+    this.#data = data;
+    // An observer that may learn from any follower (`relayed`) can get the wrong data at once.
+    this.#holders = new FirstHolders([...servers, ...facts.relayed], trigger.timeNs, facts);
+    this.#spreadNs = isLostOnQuorum(data, allFindings)
+      ? trigger.timeNs
+      : firstLeadNs(servers, trigger.timeNs, facts);
   }
 
   /** True if servers that work correctly on these data can produce the finding. */
@@ -116,13 +73,14 @@ export class WrongData {
   /** Compares the finding's kind, time, znode and transactions with those of the wrong data. */
   #isAboutTheseData(finding: Finding): boolean {
     const { kind, path, timeNs = endOfTime } = finding;
-    if (findingKinds[kind] !== "data" || timeNs < this.#triggerNs) return false;
-    if (this.#concerns?.(finding) === false) return false;
+    if (findingKinds[kind] !== "data" || timeNs < this.#trigger.timeNs) return false;
+    if (this.#trigger.concerns?.(finding) === false) return false;
     // A defect that is only known to make replicas differ must not excuse a lost write.
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
-    if (path !== undefined && !this.#isTouched(path)) return false;
-    const hasRanges = kindsWithZxidRange.has(kind) && this.#symptomsWithZxids.length > 0;
-    return !hasRanges || this.#sharesZxids(finding);
+
+    if (this.#data.extent === "unknown") return true;
+    if (path !== undefined && !this.#data.isTouched(path)) return false;
+    return !kindsWithZxidRange.has(kind) || this.#data.sharesZxids(finding);
   }
 
   /**
@@ -136,54 +94,111 @@ export class WrongData {
     // Wrong data explain a loss on a quorum only after they have spread.
     if (quorumLosses.has(kind)) return false;
 
-    const isReached = (server: ServerName): boolean => this.#hasWrongData(server, timeNs);
+    const isReached = (server: ServerName): boolean => this.#holders.hasWrongData(server, timeNs);
     // `all` says that each of the servers is wrong, so each needs the excuse. `oneOf` says that at least one
     // is wrong, so one server with the wrong data is enough.
     if ("all" in blame) return blame.all.every(isReached);
-    return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#wasSeenIn(finding);
+    return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#holders.haveServed(finding);
+  }
+}
+
+/** Which data are wrong. */
+type AffectedData =
+  /** No symptom names the transactions, so any znode and any transaction can be affected. */
+  | { readonly extent: "unknown" }
+  | {
+      readonly extent: "zxid ranges";
+      /** Whether the transactions in the ranges can have affected a znode. */
+      readonly isTouched: (path: string) => boolean;
+      /** Whether a finding names one of those transactions. */
+      readonly sharesZxids: (finding: Finding) => boolean;
+    };
+
+function affectedData(symptoms: readonly Finding[], events: readonly Event[]): AffectedData {
+  const withZxids = symptoms.filter(({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined);
+  if (withZxids.length === 0) return { extent: "unknown" };
+  return {
+    extent: "zxid ranges",
+    isTouched: touchedZnodes(withZxids, events),
+    sharesZxids: (finding) => withZxids.some((symptom) => rangesOverlap(symptom, finding)),
+  };
+}
+
+/**
+ * True if no quorum has one of the affected writes. A server that has lost a write can vote for a leader
+ * that never had it. So such a loss can spread at once, even if that server never leads.
+ */
+function isLostOnQuorum(data: AffectedData, findings: readonly Finding[]): boolean {
+  if (data.extent === "unknown") return false;
+  return findings.some((finding) => finding.kind === "write-not-on-quorum" && data.sharesZxids(finding));
+}
+
+/** When one of the servers first leads with the wrong data, that is, before its disk is wiped. */
+function firstLeadNs(servers: readonly ServerName[], triggerNs: number, facts: Facts): number {
+  const times = servers.map((server) => {
+    const leadsNs = facts.leadsFrom(server, triggerNs);
+    return leadsNs < facts.nextWipe(server, triggerNs) ? leadsNs : endOfTime;
+  });
+  return Math.min(...times);
+}
+
+/** The servers that have the wrong data before these spread, and the clients that those servers answer. */
+class FirstHolders {
+  readonly #triggerNs: number;
+  readonly #wipeNsByServer: ReadonlyMap<ServerName, number>;
+  readonly #events: ListedEvents;
+  /** For each client of a recipe: when a server with the wrong data first answered it. */
+  readonly #misledNs: ReadonlyMap<Event["process"], number>;
+
+  constructor(servers: readonly ServerName[], triggerNs: number, facts: Facts) {
+    this.#triggerNs = triggerNs;
+    this.#wipeNsByServer = new Map(servers.map((name) => [name, facts.nextWipe(name, triggerNs)]));
+    this.#events = new ListedEvents(facts.events);
+    const responses = facts.events.filter((event) => this.#isFromHolder(event));
+    this.#misledNs = findMisled(facts.events, responses);
   }
 
-  /**
-   * For a finding that names no server: true if one of its events, or a client in them, got the wrong data.
-   */
-  #wasSeenIn({ events, timeNs = endOfTime }: Finding): boolean {
-    return events.some((index) => {
-      const event = this.#events.at(index);
-      const misledNs = this.#misledNs.get(event.process) ?? endOfTime;
-      return this.#isFromDamaged(event) || misledNs < timeNs;
-    });
-  }
-
-  #isFromDamaged({ type, server, time }: Event): boolean {
-    if (type === "invoke" || server === undefined) return false;
-    return this.#hasWrongData(server, time);
-  }
-
-  /** True for a server that got the wrong data first, between the trigger and the next wipe of its disk. */
-  #hasWrongData(server: ServerName, timeNs: number): boolean {
+  /** True for one of these servers, between the trigger and the next wipe of its disk. */
+  hasWrongData(server: ServerName, timeNs: number): boolean {
     const wipeNs = this.#wipeNsByServer.get(server);
     if (wipeNs === undefined) return false;
     return this.#triggerNs <= timeNs && timeNs <= wipeNs;
   }
 
   /**
-   * The operations of a recipe, such as holding a lock, name a session but no server. So their process counts
-   * as misled from the first response that this session got from a damaged server.
+   * For a finding that names no server: true if one of its events, or a client in them, got the wrong data.
    */
-  #findMisled(events: readonly Event[]): ReadonlyMap<Event["process"], number> {
-    const responses = groupBy(
-      events.filter((event) => event.session !== undefined && this.#isFromDamaged(event)),
-      ({ session }) => session,
-    );
-    const misled = new Map<Event["process"], number>();
-    for (const { process, type, session, server } of events) {
-      const isRecipeOperation = type === "ok" && server === undefined;
-      if (!isRecipeOperation || misled.has(process)) continue;
-      const firstResponse = responses.get(session)?.[0];
-      if (firstResponse !== undefined) misled.set(process, firstResponse.time);
-    }
-    return misled;
+  haveServed({ events, timeNs = endOfTime }: Finding): boolean {
+    return events.some((index) => {
+      const event = this.#events.at(index);
+      const misledNs = this.#misledNs.get(event.process) ?? endOfTime;
+      return this.#isFromHolder(event) || misledNs < timeNs;
+    });
   }
+
+  #isFromHolder({ type, server, time }: Event): boolean {
+    if (type === "invoke" || server === undefined) return false;
+    return this.hasWrongData(server, time);
+  }
+}
+
+/**
+ * The operations of a recipe, such as holding a lock, name a session but no server. So their process counts
+ * as misled from the first of the `suspectResponses` that this session got.
+ */
+function findMisled(
+  events: readonly Event[],
+  suspectResponses: readonly Event[],
+): ReadonlyMap<Event["process"], number> {
+  const responsesBySession = groupBy(suspectResponses, ({ session }) => session);
+  const misled = new Map<Event["process"], number>();
+  for (const { process, type, session, server } of events) {
+    const isRecipeOperation = type === "ok" && server === undefined;
+    if (!isRecipeOperation || session === undefined || misled.has(process)) continue;
+    const firstResponse = responsesBySession.get(session)?.[0];
+    if (firstResponse !== undefined) misled.set(process, firstResponse.time);
+  }
+  return misled;
 }
 
 function rangesOverlap(one: Finding, other: Finding): boolean {

@@ -36,16 +36,14 @@ function triggersInLog({ server, triggers = [] }: ReadServerLog, facts: Facts): 
   return triggers.flatMap((trigger) => resolveTrigger(trigger, server, facts));
 }
 
+type TriggerInLog = NonNullable<ReadServerLog["triggers"]>[number];
+
 /**
  * Converts a logged trigger to the history's time, and narrows it with the other evidence. The result is
  * empty if that evidence rules it out. `triggerKinds` in model/defects says what each kind means.
  */
-function resolveTrigger(
-  trigger: NonNullable<ReadServerLog["triggers"]>[number],
-  server: ServerName,
-  facts: Facts,
-): readonly MetTrigger[] {
-  const { kind, timeMs, untilMs, zxids, session, learner: learnerId } = trigger;
+function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts): readonly MetTrigger[] {
+  const { kind, timeMs, untilMs, zxids } = trigger;
   // If the clock cannot place the line in the history, the trigger counts as earlier than every finding.
   const timeNs = facts.clock(server, timeMs) ?? startOfTime;
   const untilNs = facts.clock(server, untilMs);
@@ -72,19 +70,35 @@ function resolveTrigger(
     }
     case "leads-after-diff":
       return [{ ...met, timeNs: facts.startOfTerm(server, timeNs), zxids }];
+    case "snapshot-lost":
+      if (!followsPowerCut(server, timeNs, facts)) return [];
+      return withLoggedLimits({ ...met, untilNs }, trigger, facts);
+    case "session-relayed":
+      // A leader can distinguish its own clients from those of its observers, so it is not affected.
+      return withLoggedLimits({ ...met, untilNs }, trigger, facts).filter(
+        ({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts),
+      );
     default:
-      break;
+      return withLoggedLimits({ ...met, untilNs }, trigger, facts);
   }
+}
 
-  // The other kinds keep the limits that were logged. A log names a learner only by its id.
-  if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
-  if (learnerId === undefined) return [{ ...met, untilNs, zxids }];
-  const learner = facts.logs.find((log) => log.facts?.id === learnerId)?.server;
-  if (learner === undefined) return [];
-  // A leader can distinguish its own clients from those of its observers, so it is not affected.
-  const isLearnerLeading = (): boolean => facts.leadsFrom(learner, timeNs) === timeNs;
-  if (kind === "session-relayed" && isLearnerLeading()) return [];
-  return [{ ...met, untilNs, zxids, session, learner }];
+/**
+ * Adds the limits that the server has logged. A log names a learner only by its id, so the result is empty if
+ * no server's log has that id.
+ */
+function withLoggedLimits(
+  met: MetTrigger,
+  { zxids, session, learner: learnerId }: TriggerInLog,
+  { logs }: Facts,
+): readonly MetTrigger[] {
+  if (learnerId === undefined) return [{ ...met, zxids }];
+  const learner = logs.find((log) => log.facts?.id === learnerId)?.server;
+  return learner === undefined ? [] : [{ ...met, zxids, session, learner }];
+}
+
+function isLeadingAt(server: ServerName, timeNs: number, facts: Facts): boolean {
+  return facts.leadsFrom(server, timeNs) === timeNs;
 }
 
 /** How far a server's log and what its clients see may be apart. */
