@@ -27,7 +27,7 @@ export function checkBroadcast(
     if (link?.epoch === undefined || event.action !== "pass") continue;
     // This commits a reconfiguration, by the quorums of two configurations. We do not check it, and ignore
     // the result. The call only records the commit, so that the next one does not seem to skip a transaction.
-    if (event.type === "COMMITANDACTIVATE") link.order.checkCommit(parseZxid(event.zxid ?? "0"));
+    if (event.type === "COMMITANDACTIVATE") link.order.trackCommit(parseZxid(event.zxid ?? "0"));
     const acks: NewestAcks = acksByEpoch.get(link.epoch) ?? new Map();
     acksByEpoch.set(link.epoch, acks);
     // Earlier messages are not reported, but they build the state for the later ones.
@@ -52,15 +52,15 @@ function recordMessage(
   const zxid = parseZxid(hex);
   switch (type) {
     case "PROPOSAL":
-      link.order.noteProposal(zxid);
+      link.order.trackProposal(zxid);
       return undefined;
     case "UPTODATE":
-      link.upToDate = true;
+      link.seen.upToDate = true;
       return undefined;
     case "ACK":
       return recordAck(zxid, link, acks);
     case "COMMIT":
-      return link.order.checkCommit(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
+      return link.order.trackCommit(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
     default:
       return undefined;
   }
@@ -71,7 +71,7 @@ function recordAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): Wr
   const isOfHandshake = isEpochStart(zxid);
   const newestZxid = isOfHandshake ? lastSyncedZxid(link) : zxid;
   if (isLater(newestZxid, acks.get(link.learner) ?? zeroZxid)) acks.set(link.learner, newestZxid);
-  return isOfHandshake ? undefined : link.order.checkAck(zxid);
+  return isOfHandshake ? undefined : link.order.trackAck(zxid);
 }
 
 function checkQuorum(
@@ -81,7 +81,7 @@ function checkQuorum(
   followersMin: number,
 ): WrongMessage | undefined {
   // A synchronization repeats old commits, whose ACKs need not be among those of this epoch.
-  const mayBeOfSync = !link.upToDate || epochPart(zxid) !== link.epoch;
+  const mayBeOfSync = !link.seen.upToDate || epochPart(zxid) !== link.epoch;
   if (mayBeOfSync) return undefined;
   // A follower acknowledges in order, so its newest ACK covers all earlier transactions.
   const followers = [...acks.values()].filter((newestZxid) => !isLater(zxid, newestZxid)).length;

@@ -1,5 +1,6 @@
 import type { MessageEvent } from "../../model/index.ts";
 import { isLater, isSameZxid, type ZabZxid } from "../../model/zab/index.ts";
+import { groupBy } from "../group-by.ts";
 import type { LearnerConnection } from "./links.ts";
 import { epochPart, parseZxid } from "./zxids.ts";
 
@@ -12,6 +13,7 @@ export interface DiskReport {
 
 /** What the record shows of one leader in one epoch. Moments are positions among the events. */
 export interface RecordedTerm {
+  readonly leader: number;
   readonly epoch: number;
   /** Its first LEADERINFO, and the last message to or from it. */
   readonly begin: number;
@@ -20,10 +22,21 @@ export interface RecordedTerm {
   lastCommitted: ZabZxid;
 }
 
-/** A report, or the moment from which a disk can change again. */
-type DiskMark =
-  | { readonly position: number; readonly kind: "vote" | "ACKEPOCH"; readonly report: DiskReport }
-  | { readonly position: number; readonly kind: "changes" };
+/** Something that a message reveals about one server. */
+interface Mark {
+  readonly server: number;
+  readonly position: number;
+}
+
+/** A report about a server's disk, or the moment from which that disk can change again. */
+type DiskMark = Mark &
+  ({ readonly kind: "vote" | "ACKEPOCH"; readonly report: DiskReport } | { readonly kind: "changes" });
+
+/** The highest epoch that a server can have accepted before one of its handshakes. */
+type EpochBound = Mark & { readonly epochMax: number };
+
+type LinksByName = ReadonlyMap<string, LearnerConnection>;
+type TermsByKey = ReadonlyMap<string, RecordedTerm>;
 
 /**
  * What later messages reveal. No message shows what a server wrote just before it died, but its next vote
@@ -32,39 +45,21 @@ type DiskMark =
  * For example, a follower receives the proposals 1:4 and 1:5, and dies without an ACK. It may have logged
  * none, one or both. If it later votes for itself with 1:4, the model must log exactly the first.
  *
- * The constructor reads all messages once, and the public methods only look up. A *moment* (`position`,
- * `begin`) is a position among the events.
+ * A *moment* (`position`, `begin`) is a position among the events.
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];
-  /** By leader and epoch. */
-  readonly #terms = new Map<string, RecordedTerm>();
-  /** By server, in order: what its messages reveal about its disk. */
-  readonly #diskMarks = new Map<number, DiskMark[]>();
-  /** By server, in order: the highest epoch that it can have accepted before each of its handshakes. */
-  readonly #acceptedEpochBounds = new Map<
-    number,
-    { readonly position: number; readonly epochMax: number }[]
-  >();
-  /** By server: its current epoch, as far as the constructor has read. It exposes stale votes. */
-  readonly #currentEpochs = new Map<number, number>();
+  readonly #terms: TermsByKey;
+  /** By server, in order. */
+  readonly #diskMarks: ReadonlyMap<number, readonly DiskMark[]>;
+  readonly #acceptedEpochBounds: ReadonlyMap<number, readonly EpochBound[]>;
 
-  constructor(
-    events: readonly MessageEvent[],
-    links: ReadonlyMap<string, LearnerConnection>,
-    voters: number,
-  ) {
+  constructor(events: readonly MessageEvent[], links: LinksByName, voters: number) {
+    const terms = collectTerms(events, links);
     this.#links = [...links.values()];
-    for (const [position, event] of events.entries()) {
-      const link = links.get(event.link);
-      // A message that a fault has held back still shows what the leader did. So it extends the term, too.
-      if (link !== undefined) this.#updateTerm(event, position, link);
-      if (event.action !== "pass") continue;
-      if (link !== undefined) this.#addHandshake(event, position);
-      // Votes to observers, whose ids follow those of the voters, are stale: an observer receives the vote of
-      // the previous election (`FastLeaderElection.WorkerReceiver`).
-      if (event.type === "NOTIFICATION" && event.to <= voters) this.#addVote(event, position);
-    }
+    this.#terms = terms;
+    this.#diskMarks = byServer(collectDiskMarks(events, links, terms, voters));
+    this.#acceptedEpochBounds = byServer(collectEpochBounds(events, links, terms));
   }
 
   /** Undefined if the leader never answered on this connection. */
@@ -110,62 +105,98 @@ export class Hindsight {
       return begin < position && (hasLed || hasReceived);
     });
   }
+}
 
-  /** Begins a term at its first LEADERINFO, and extends it with each later message. */
-  #updateTerm({ type, zxid: hex }: MessageEvent, position: number, link: LearnerConnection): void {
-    const { leader, epoch } = link;
-    if (epoch === undefined || hex === undefined) return;
-    const term = this.termOf(link);
+/**
+ * A term begins at its first LEADERINFO, and each later message extends it. That includes a message that a
+ * fault has held back, because it still shows what the leader did.
+ */
+function collectTerms(events: readonly MessageEvent[], links: LinksByName): TermsByKey {
+  const terms = new Map<string, RecordedTerm>();
+  for (const [position, event] of events.entries()) {
+    const link = links.get(event.link);
+    if (link?.epoch === undefined || event.zxid === undefined) continue;
+    const key = termKey(link.leader, link.epoch);
+    const term = terms.get(key);
     if (term === undefined) {
-      if (type === "LEADERINFO") this.#beginTerm(leader, epoch, position);
-      return;
+      if (event.type === "LEADERINFO") terms.set(key, newTerm(link.leader, link.epoch, position));
+      continue;
     }
 
-    const zxid = parseZxid(hex);
+    const zxid = parseZxid(event.zxid);
     term.end = position;
-    if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
+    if (event.type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
     // DIFF, TRUNC and SNAP name a committed transaction, too.
-    const namesCommitted = type === "COMMIT" || position === link.sync.begin;
+    const namesCommitted = event.type === "COMMIT" || position === link.sync.begin;
     if (namesCommitted && isLater(zxid, term.lastCommitted)) term.lastCommitted = zxid;
   }
+  return terms;
+}
 
-  #beginTerm(leader: number, epoch: number, position: number): void {
-    const start: ZabZxid = [epoch, 0];
-    this.#terms.set(termKey(leader, epoch), {
-      epoch,
-      begin: position,
-      end: position,
-      lastProposed: start,
-      lastCommitted: start,
-    });
-    add(this.#diskMarks, leader, { position, kind: "changes" });
-    // A leader chooses an epoch above the one that it has accepted.
-    add(this.#acceptedEpochBounds, leader, { position, epochMax: epoch - 1 });
-  }
+function newTerm(leader: number, epoch: number, begin: number): RecordedTerm {
+  const start: ZabZxid = [epoch, 0];
+  return { leader, epoch, begin, end: begin, lastProposed: start, lastCommitted: start };
+}
 
-  #addHandshake(event: MessageEvent, position: number): void {
-    const { type, from, to, zxid = "0" } = event;
-    const [epoch, counter] = parseZxid(zxid);
-    if (type === "FOLLOWERINFO") add(this.#acceptedEpochBounds, from, { position, epochMax: epoch });
-    if (type === "ACKEPOCH")
-      add(this.#diskMarks, from, { position, kind: type, report: parseDiskReport(event) });
-    if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
-      add(this.#diskMarks, to, { position, kind: "changes" });
-    const acknowledgesNewLeader = type === "ACK" && counter === 0;
-    if (acknowledgesNewLeader) this.#currentEpochs.set(from, epoch);
-  }
+function collectEpochBounds(
+  events: readonly MessageEvent[],
+  links: LinksByName,
+  terms: TermsByKey,
+): readonly EpochBound[] {
+  const bounds: EpochBound[] = [];
+  // A leader chooses an epoch above the one that it has accepted.
+  for (const { leader, begin, epoch } of terms.values())
+    bounds.push({ server: leader, position: begin, epochMax: epoch - 1 });
 
-  #addVote(event: MessageEvent, position: number): void {
-    const { from, details } = event;
-    // Only a server's vote for itself describes its own disk.
-    if (details?.["state"] !== "LOOKING" || details["leader"] !== String(from)) return;
-    const report = parseDiskReport(event);
-    const currentEpoch = report.currentEpoch ?? 0;
-    // A vote that could not be sent arrives after reconnecting, and may be stale.
-    if (currentEpoch < (this.#currentEpochs.get(from) ?? 0)) return;
-    this.#currentEpochs.set(from, currentEpoch);
-    add(this.#diskMarks, from, { position, kind: "vote", report });
+  for (const [position, { type, action, link, from, zxid = "0" }] of events.entries()) {
+    if (type === "FOLLOWERINFO" && action === "pass" && links.has(link))
+      bounds.push({ server: from, position, epochMax: epochPart(parseZxid(zxid)) });
   }
+  return bounds;
+}
+
+function collectDiskMarks(
+  events: readonly MessageEvent[],
+  links: LinksByName,
+  terms: TermsByKey,
+  voters: number,
+): readonly DiskMark[] {
+  const marks: DiskMark[] = [];
+  for (const { leader, begin } of terms.values())
+    marks.push({ server: leader, position: begin, kind: "changes" });
+
+  // By server: its current epoch, as far as the loop has read. It exposes stale votes.
+  const currentEpochs = new Map<number, number>();
+  for (const [position, event] of events.entries()) {
+    const { type, action, from, to, zxid = "0" } = event;
+    if (action !== "pass") continue;
+
+    if (isVoteAboutOwnDisk(event, voters)) {
+      const report = parseDiskReport(event);
+      const currentEpoch = report.currentEpoch ?? 0;
+      // A vote that could not be sent arrives after reconnecting, and may be stale.
+      if (currentEpoch < (currentEpochs.get(from) ?? 0)) continue;
+      currentEpochs.set(from, currentEpoch);
+      marks.push({ server: from, position, kind: "vote", report });
+    } else if (links.has(event.link)) {
+      const [epoch, counter] = parseZxid(zxid);
+      if (type === "ACKEPOCH")
+        marks.push({ server: from, position, kind: type, report: parseDiskReport(event) });
+      if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
+        marks.push({ server: to, position, kind: "changes" });
+      const acknowledgesNewLeader = type === "ACK" && counter === 0;
+      if (acknowledgesNewLeader) currentEpochs.set(from, epoch);
+    }
+  }
+  return marks;
+}
+
+/** Only a server's vote for itself describes its own disk. */
+function isVoteAboutOwnDisk({ type, from, to, details }: MessageEvent, voters: number): boolean {
+  // Votes to observers, whose ids follow those of the voters, are stale: an observer receives the vote of
+  // the previous election (`FastLeaderElection.WorkerReceiver`).
+  if (type !== "NOTIFICATION" || to > voters) return false;
+  return details?.["state"] === "LOOKING" && details["leader"] === String(from);
 }
 
 function termKey(leader: number, epoch: number): string {
@@ -178,7 +209,8 @@ function parseDiskReport({ zxid = "0", details }: MessageEvent): DiskReport {
   return { zxid: parseZxid(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };
 }
 
-function add<Mark>(marks: Map<number, Mark[]>, server: number, mark: Mark): void {
-  if (!marks.has(server)) marks.set(server, []);
-  marks.get(server)!.push(mark);
+/** The marks of each server, in the order of the events. */
+function byServer<Item extends Mark>(marks: readonly Item[]): ReadonlyMap<number, readonly Item[]> {
+  const inOrder = marks.toSorted((a, b) => a.position - b.position);
+  return groupBy(inOrder, ({ server }) => server);
 }

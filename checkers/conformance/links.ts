@@ -33,21 +33,28 @@ interface RecordedConnection {
 /** What a check has seen of a connection so far. The check updates it with each message. */
 interface CheckProgress {
   readonly order: MessageOrder;
+  /** The messages of the handshake that the check has handled. */
+  readonly seen: HandshakeProgress;
   /** From ACKEPOCH on: the end of the leader's history at that moment. The synchronization must reach it. */
-  requiredZxid?: ZabZxid;
+  requiredZxid: ZabZxid;
   /** From DIFF, TRUNC or SNAP on: the newest COMMIT that any leader had sent at that moment. */
   committedBeforeSync?: ZabZxid;
   /** From NEWLEADER on: the newest transaction that the leader has sent. */
-  lastProposal?: ZabZxid;
+  lastProposal: ZabZxid;
   /** The last transaction that the learner has acknowledged so far. `finalAck` is where this will end. */
   lastAck: ZabZxid;
   /** Once the learner has left the connection: the last transaction that it had logged then. */
   loggedAtEnd?: ZabZxid;
   /** Once the leader's term has ended: the last transaction that it had committed then. */
   committedAtEnd?: ZabZxid;
-  /** The check has passed the ACK of NEWLEADER. `sync.isAcknowledged` says whether it ever will. */
-  acknowledged: boolean;
-  /** The leader has sent UPTODATE. */
+}
+
+interface HandshakeProgress {
+  ackEpoch: boolean;
+  /** Stays false if the model's leader had closed the connection when NEWLEADER arrived. */
+  newLeader: boolean;
+  /** The ACK of NEWLEADER. `sync.isAcknowledged` says whether it will ever come. */
+  newLeaderAck: boolean;
   upToDate: boolean;
 }
 
@@ -109,9 +116,10 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
       isAcknowledged: false,
     },
     order: new MessageOrder(),
+    seen: { ackEpoch: false, newLeader: false, newLeaderAck: false, upToDate: false },
+    requiredZxid: zeroZxid,
+    lastProposal: zeroZxid,
     lastAck: zeroZxid,
-    acknowledged: false,
-    upToDate: false,
   };
 }
 

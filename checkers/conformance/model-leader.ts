@@ -133,8 +133,7 @@ export class ModelLeader {
     const followersAhead: Server[] = [];
     for (const [follower, link] of this.#links) {
       const message = this.#nextFrom(follower);
-      const hasShownAckEpoch = link.requiredZxid !== undefined;
-      if (message?.type !== "ACK-E" || !hasShownAckEpoch) continue;
+      if (message?.type !== "ACK-E" || !link.seen.ackEpoch) continue;
 
       if (message.promise !== null && isMoreRecent(message.promise, ownLog)) followersAhead.push(follower);
       else this.#model.take("CountPromise", this.#server, follower);

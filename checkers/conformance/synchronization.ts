@@ -4,7 +4,7 @@ import { firstSyncPacket } from "../../model/zookeeper/index.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
-import { epochPart, isEpochStart, lengthUpTo, zeroZxid } from "./zxids.ts";
+import { epochPart, isEpochStart, lengthUpTo } from "./zxids.ts";
 
 /*
  * Checks how a leader brings a learner's log in line with its own. The learner reports where its log ends
@@ -119,7 +119,7 @@ export function checkLeaderTruncation(
  */
 export function checkSyncContents(
   history: Log,
-  { learner, sync, epoch = 0, requiredZxid = zeroZxid }: LearnerConnection,
+  { learner, sync, epoch = 0, requiredZxid }: LearnerConnection,
 ): WrongMessage | undefined {
   const mode = sync.mode!;
   const omits = (zxid: ZabZxid): WrongMessage => ({

@@ -10,11 +10,9 @@ import { epochPart } from "./zxids.ts";
  * a follower to its leader. Each function throws DeviationError if the model cannot send the message.
  */
 
-/** After NEWLEADER, the proposals on a link must continue without a gap. */
-export function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+/** Advances `link.lastProposal`. After NEWLEADER, the proposals on a link must continue without a gap. */
+export function trackNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
   const { lastProposal, learner, sync } = link;
-  // The proposals before NEWLEADER are checked with the whole synchronization.
-  if (lastProposal === undefined) return;
   if (epochPart(zxid) !== epoch) rejectStep("Propose", link.leader);
 
   // After a snapshot, a leader repeats some proposals that the snapshot contains.
@@ -33,8 +31,8 @@ export function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnectio
 
 /** The model's follower must be able to log what the real one acknowledges. */
 export function onProposalAck(walk: WalkState, link: LearnerConnection, zxid: ZabZxid): void {
-  if (!link.acknowledged) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
-  rejectIfWrong(link.learner, link.order.checkAck(zxid));
+  if (!link.seen.newLeaderAck) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
+  rejectIfWrong(link.learner, link.order.trackAck(zxid));
   link.lastAck = zxid;
 
   const follower = walk.followerOf(link);
@@ -53,7 +51,7 @@ export function onCommit(walk: WalkState, leader: ModelLeader, link: LearnerConn
   if (!leader.commit(zxid)) reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
   if (isLater(zxid, walk.lastCommit)) walk.lastCommit = zxid;
   // The rest concerns the follower's side, which applies only during the broadcast on its current link.
-  if (!link.upToDate || !walk.isFollowing(link)) return;
+  if (!link.seen.upToDate || !walk.isFollowing(link)) return;
 
   // The model's leader must have sent this commit too: it is either in flight, or delivered.
   const follower = walk.followerOf(link);

@@ -147,8 +147,8 @@ export function onAckEpoch(
   currentEpoch: number,
 ): void {
   const leader = walk.leaderOf(link);
-  // The coming synchronization must include all that the leader has now. Setting this field also tells
-  // `countPromises` that the record has shown this ACKEPOCH.
+  link.seen.ackEpoch = true;
+  // The coming synchronization must include all that the leader has now.
   link.requiredZxid = leader?.history?.at(-1)?.zxid ?? zeroZxid;
 
   if (walk.isFollowing(link)) {

@@ -12,7 +12,7 @@ import {
   checkSyncMode,
   checkSyncStart,
 } from "./synchronization.ts";
-import { checkNextProposal, onCommit, onProposalAck } from "./walk-broadcast.ts";
+import { trackNextProposal, onCommit, onProposalAck } from "./walk-broadcast.ts";
 import { onAckEpoch, onFollowerInfo, onLeaderInfo } from "./walk-discovery.ts";
 import { reject, rejectIfWrong, rejectStep, rejectWithoutQuorum, WalkState } from "./walk-state.ts";
 import { epochPart, isEpochStart, parseZxid } from "./zxids.ts";
@@ -120,7 +120,7 @@ class Walker {
     const state = this.#state;
     const { action, type, from } = event;
     // This comes before the look-up of the link, because it also applies to the LEADERINFO for an observer.
-    if (type === "LEADERINFO") this.#discoveries.checkLeaderInfo(event, state.position);
+    if (type === "LEADERINFO") this.#discoveries.onLeaderInfo(event, state.position);
 
     const link = state.followerLinks.get(event.link);
     if (link === undefined) return this.#handleObserverMessage(event);
@@ -133,7 +133,7 @@ class Walker {
     if (action !== "pass" && !isHeldEpoch) return "skipped";
 
     const zxid = parseZxid(event.zxid ?? "0");
-    checkHandshakeForm(event, link, zxid);
+    trackHandshake(event, link, zxid);
     if (from === link.learner) return this.#handleFollowerMessage(event, link, zxid);
     return this.#handleLeaderMessage(event, link, zxid);
   }
@@ -201,6 +201,7 @@ class Walker {
       reject(link.leader, { kind: "wrong-leader-epoch", details: { epoch, proposed: leader.epoch } });
     rejectIfWrong(link.leader, checkSyncContents(leader.history!, link));
     this.#compareSyncMode(leader, link);
+    link.seen.newLeader = true;
     link.lastProposal = lastSyncedZxid(link);
   }
 
@@ -217,20 +218,20 @@ class Walker {
       reject(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected: link.epoch ?? 0 } });
     }
 
-    if (!link.acknowledged) this.#onNewLeaderAck(link);
-    else if (!link.upToDate) reject(link.learner, { kind: "ack-before-uptodate", details: {} });
+    if (!link.seen.newLeaderAck) this.#onNewLeaderAck(link);
+    else if (!link.seen.upToDate) reject(link.learner, { kind: "ack-before-uptodate", details: {} });
   }
 
   #onNewLeaderAck(link: LearnerConnection): void {
     const { model } = this.#state;
     const follower = this.#state.followerOf(link);
     const isLeaderConnected = this.#state.leaderOf(link) !== undefined;
-    link.acknowledged = true;
+    link.seen.newLeaderAck = true;
 
     if (this.#state.isFollowing(link)) {
       // The model's follower could take this step before the real leader has sent NEWLEADER, so we check that
       // here. We cannot if the leader has left, because its messages are skipped from then on.
-      const isEarly = isLeaderConnected && !isAfterNewLeader(link);
+      const isEarly = isLeaderConnected && !link.seen.newLeader;
       if (isEarly || !model.take("AcceptHistory", follower)) rejectStep("AcceptHistory", link.learner);
       // The real leader may have committed more than the model's when it began this synchronization.
       logUpTo(model, follower, link.sync.committedZxid);
@@ -241,24 +242,21 @@ class Walker {
 
   #onUpToDate(leader: ModelLeader, link: LearnerConnection): void {
     const state = this.#state;
-    if (!link.acknowledged || !leader.serve()) rejectWithoutQuorum(link, "UPTODATE");
+    if (!link.seen.newLeaderAck || !leader.serve()) rejectWithoutQuorum(link, "UPTODATE");
     if (state.isFollowing(link)) logUpTo(state.model, state.followerOf(link), link.lastAck);
   }
 
   #onProposal(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
     if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
-    rejectIfWrong(link.leader, this.#contents.compare(event, isAfterNewLeader(link)));
-    checkNextProposal(leader, link, zxid);
+    const phase = link.seen.newLeader ? "broadcast" : "synchronization";
+    rejectIfWrong(link.leader, this.#contents.track(event, phase));
+    // The proposals before NEWLEADER are checked with the whole synchronization.
+    if (phase === "broadcast") trackNextProposal(leader, link, zxid);
   }
 }
 
-/** `#onNewLeader` is the first to set `lastProposal`. */
-function isAfterNewLeader(link: LearnerConnection): boolean {
-  return link.lastProposal !== undefined;
-}
-
-/** The rules of the handshake that need no model. */
-function checkHandshakeForm(
+/** Advances a link's handshake, and checks the rules of the handshake that need no model. */
+function trackHandshake(
   { action, type, from, to }: MessageEvent,
   link: LearnerConnection,
   zxid: ZabZxid,
@@ -267,17 +265,17 @@ function checkHandshakeForm(
     reject(from, { kind: "malformed-epoch", details: { type: type!, zxid } });
   if (type === "NEWLEADER" && link.sync.mode === undefined)
     reject(from, { kind: "newleader-before-sync", details: { learner: link.learner } });
-  if (action === "pass" && !link.order.advance(type!))
+  if (action === "pass" && !link.order.trackHandshake(type!))
     reject(from, { kind: "handshake-out-of-order", details: { type: type!, to } });
 }
 
 /** Updates a link with a message of its leader, whether or not that leader has left meanwhile. */
 function trackLeaderMessage(type: MessageEvent["type"], link: LearnerConnection, zxid: ZabZxid): void {
-  if (type === "PROPOSAL") link.order.noteProposal(zxid);
-  if (type === "UPTODATE") link.upToDate = true;
+  if (type === "PROPOSAL") link.order.trackProposal(zxid);
+  if (type === "UPTODATE") link.seen.upToDate = true;
   if (type !== "COMMIT") return;
 
-  rejectIfWrong(link.leader, link.order.checkCommit(zxid));
+  rejectIfWrong(link.leader, link.order.trackCommit(zxid));
   // A COMMIT that arrives after its leader has left must not exceed what that leader had committed.
   if (link.committedAtEnd !== undefined && isLater(zxid, link.committedAtEnd)) {
     reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
