@@ -1,6 +1,8 @@
 import type { ServerDisk, Zxid } from "../../model/index.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
+import { newestOf } from "../zxids.ts";
 import type { StartOutlook } from "./start-outlook.ts";
 
 /** A saved response to `srvr`, `stat`, `mntr` or `conf`. */
@@ -25,6 +27,7 @@ export interface GivenServer {
   readonly status?: SavedStatus | undefined;
 }
 
+/** A given server, with what follows from its files. */
 export interface ExaminedServer extends GivenServer {
   readonly id: number | undefined;
   /** The release for which `start` holds. */
@@ -35,35 +38,44 @@ export interface ExaminedServer extends GivenServer {
   readonly newestZxid: Zxid | undefined;
 }
 
+/** The newest zxid in a valid snapshot or a log. It includes intact records behind damage (`salvaged`). */
 export function newestOnDisk(disk: ServerDisk): Zxid {
   const inLogs = runsOf(disk).flatMap(({ runs, end }) => [
     ...runs.map(({ to }) => to),
     ...(end.salvaged?.records ?? []).map(({ transaction }) => transaction.header.zxid),
   ]);
-  return [
-    ...inLogs,
-    ...disk.snapshots.filter(({ invalid }) => invalid === undefined).map(({ zxid }) => zxid),
-  ].reduce((most, zxid) => Math.max(most, zxid), 0);
+  const validSnapshots = disk.snapshots.filter(({ invalid }) => invalid === undefined);
+  return newestOf([...inLogs, ...validSnapshots.map(({ zxid }) => zxid)]);
 }
 
-/** Undefined if the text is none of these responses. */
+/** Undefined if the text is not a response to `srvr`, `stat`, `mntr` or `conf`. */
 export function parseSavedStatus(text: string): SavedStatus | undefined {
-  // Matches "Mode: leader" (srvr, stat), "zk_server_state<tab>leader" (mntr) and "serverId=1" (conf).
-  const field = (names: string): string | undefined =>
-    new RegExp(`^(?:${names})(?:: *|\\t+| +|=)(\\S+)`, "m").exec(text)?.[1];
-  const number = (names: string): number | undefined =>
-    field(names) === undefined ? undefined : Number(field(names));
-  const status = {
-    role: /^This ZooKeeper instance is not currently serving requests/m.test(text)
-      ? "none"
-      : field("Mode|zk_server_state"),
-    zxid: number("Zxid"),
-    nodes: number("Node count|zk_znode_count"),
-    release: /^\d+\.\d+\.\d+/.exec(field("Zookeeper version|zk_version") ?? "")?.[0],
-    id: number("serverId"),
+  const isNotServing = /^This ZooKeeper instance is not currently serving requests/m.test(text);
+  const role = isNotServing ? "none" : fieldIn(text, ["Mode", "zk_server_state"]);
+  const id = numberIn(text, ["serverId"]);
+  // `conf` names the id, and the other responses name the role.
+  if (role === undefined && id === undefined) return undefined;
+
+  const version = fieldIn(text, ["Zookeeper version", "zk_version"]);
+  return omitUndefined({
+    role,
+    zxid: numberIn(text, ["Zxid"]),
+    nodes: numberIn(text, ["Node count", "zk_znode_count"]),
+    release: version?.match(/^\d+\.\d+\.\d+/)?.[0],
+    id,
     configuration: text.match(/^(server\.\d+|version)=.*$/gm)?.join("\n"),
-  };
-  return status.role === undefined && status.id === undefined
-    ? undefined
-    : Object.fromEntries(Object.entries(status).filter(([, value]) => value !== undefined));
+  });
+}
+
+/**
+ * The first word of the field with one of these names. The responses have three formats: "Mode: leader"
+ * (srvr, stat), "zk_server_state<tab>leader" (mntr) and "serverId=1" (conf).
+ */
+function fieldIn(text: string, names: readonly string[]): string | undefined {
+  return new RegExp(`^(?:${names.join("|")})(?:: *|\\t+| +|=)(\\S+)`, "m").exec(text)?.[1];
+}
+
+function numberIn(text: string, names: readonly string[]): number | undefined {
+  const field = fieldIn(text, names);
+  return field === undefined ? undefined : Number(field);
 }

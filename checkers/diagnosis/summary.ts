@@ -5,6 +5,12 @@ import { type Verdict, outcomeOfSeverity, worst } from "../verdict.ts";
 import type { GivenServer } from "./server.ts";
 import { isServing } from "./service.ts";
 
+/*
+ * Chooses the one sentence with which `diagnose` begins. It takes the checks with the worst verdict, picks
+ * the most important of them, and then that check's main finding. An *outage* is a server that does not
+ * serve, which the check "serves" reports.
+ */
+
 /** The properties that matter most, in this order: the first violated one gives the summary. */
 const checksByImportance = [
   "one-history",
@@ -89,16 +95,23 @@ function withFullStop(text: string): string {
   return /[.?]$/.test(text) ? text : `${text}.`;
 }
 
+/** The words before a check's own text. `isAboutAll` says that it has a finding for every server. */
 function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
   if (verdict === "known-defect") return "A server showed a known defect: ";
-  if (name === "serves") return isAboutAll && verdict === "violated" ? "No server serves; " : "";
-  if (verdict === "unknown" && name === "server-logs")
-    return "Inconclusive: a log reports a problem that the other files do not confirm. ";
-  if (verdict === "unknown") return name === "warnings" ? "" : "Inconclusive: ";
+  if (verdict === "unknown") return prefixOfDoubt(name);
 
+  // The check is violated.
+  if (name === "serves") return isAboutAll ? "No server serves; " : "";
   const missing = counts?.["missing"] ?? 0;
   if (missing === 0) return "";
   return missing === 1 ? "1 transaction is missing: " : `${missing} transactions are missing: `;
+}
+
+function prefixOfDoubt(checkName: string): string {
+  if (checkName === "serves" || checkName === "warnings") return "";
+  if (checkName === "server-logs")
+    return "Inconclusive: a log reports a problem that the other files do not confirm. ";
+  return "Inconclusive: ";
 }
 
 function describeService(servers: readonly GivenServer[]): string {
@@ -118,7 +131,7 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
 
 /** Cuts a text so that it fills at most two lines, if they are broken at spaces. */
 export function inTwoLines(whole: string): string {
-  // A word of 80 characters or more, such as a path, loses its middle.
+  // A word of 80 characters or more, such as a path, keeps only its first 30 and its last 40.
   const text = whole.replaceAll(/\s+/g, " ").replaceAll(/(\S{30})\S{10,}(\S{40})/g, "$1…$2");
   // The first line ends at its last space. The rest of its width is lost, so less than two full lines fit.
   const secondLineStart = text.lastIndexOf(" ", columnsMax) + 1;
