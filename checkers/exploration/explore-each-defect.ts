@@ -5,7 +5,7 @@ import { explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { completeParameters } from "./input/parameters.ts";
-import type { ExplorationOptions } from "./options.ts";
+import { afterSpending, type ExplorationOptions } from "./options.ts";
 
 /**
  * Continues after a violation, with the known defect behind it repaired, and finds a shortest counterexample
@@ -17,13 +17,13 @@ export async function exploreEachDefect(
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
   const initialParameters = completeParameters(definition, options.parameters ?? {}, options.variant);
-  const endAtMs = performance.now() + (options.timeMs ?? Number.POSITIVE_INFINITY);
+  const startMs = performance.now();
   const counterexamples: Counterexample[] = [];
   const violatedVerdicts: Verdict[] = [];
   let parameters = initialParameters;
   for (;;) {
-    const timeLeft = options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) };
-    const unattributed = await explore(definition, { ...options, ...timeLeft, parameters });
+    const withTimeLeft = afterSpending(options, performance.now() - startMs);
+    const unattributed = await explore(definition, { ...withTimeLeft, parameters });
     const { result, defects } = await withDefects(definition, unattributed, options);
     const { counterexample } = result;
     if (counterexample !== null) {
@@ -32,23 +32,28 @@ export async function exploreEachDefect(
     }
 
     const [defectToRepair] = defects;
-    if (defectToRepair !== undefined && options.signal?.aborted !== true) {
-      parameters = defectToRepair.repaired;
-      continue;
+    if (defectToRepair === undefined || options.signal?.aborted === true) {
+      return {
+        ...result,
+        parameters: initialParameters,
+        verdicts: result.verdicts.map((last) => overallVerdict(last, violatedVerdicts)),
+        counterexample: counterexamples[0] ?? null,
+        counterexamples,
+      };
     }
-
-    const verdicts = result.verdicts.map((last): Verdict => {
-      const violations = violatedVerdicts.filter(({ name }) => name === last.name);
-      const issues = violations.flatMap((verdict) => verdict.issues ?? []);
-      if (violations.length === 0) return last;
-      return issues.length === 0 ? violations[0]! : { ...violations[0]!, issues };
-    });
-    return {
-      ...result,
-      parameters: initialParameters,
-      verdicts,
-      counterexample: counterexamples[0] ?? null,
-      counterexamples,
-    };
+    // These are the current parameters with one more repair, so the earlier repairs stay.
+    parameters = defectToRepair.repaired;
   }
+}
+
+/**
+ * A property's verdict over all explorations. If any has violated it, that is the first violation, with the
+ * defects behind all of them. Otherwise it is the verdict of the last exploration.
+ */
+function overallVerdict(last: Verdict, violatedVerdicts: readonly Verdict[]): Verdict {
+  const violations = violatedVerdicts.filter(({ name }) => name === last.name);
+  const [first] = violations;
+  if (first === undefined) return last;
+  const issues = violations.flatMap((verdict) => verdict.issues ?? []);
+  return issues.length === 0 ? first : { ...first, issues };
 }

@@ -5,7 +5,13 @@ import { buildModel, explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { propertiesOf } from "./input/select-properties.ts";
-import type { ExplorationOptions } from "./options.ts";
+import { afterSpending, type ExplorationOptions } from "./options.ts";
+
+/** What the explorations so far have found, in the order in which they found it. */
+interface Violations {
+  readonly verdicts: Verdict[];
+  readonly counterexamples: Counterexample[];
+}
 
 /**
  * Continues after a violation, and finds a shortest counterexample of each property. After each violation the
@@ -17,41 +23,51 @@ export async function exploreEach(
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
   const model = buildModel(definition, options);
-  const order = options.properties ?? propertiesOf(model);
-  const endAtMs = performance.now() + (options.timeMs ?? 0);
-  const violatedVerdicts: Verdict[] = [];
-  const counterexamples: Counterexample[] = [];
-  let { deadlock = false } = options;
+  const properties = options.properties ?? propertiesOf(model);
+  const startMs = performance.now();
+  const found: Violations = { verdicts: [], counterexamples: [] };
 
   for (;;) {
-    const broken = violatedVerdicts.map(({ name }) => name);
+    const hasFoundDeadlock = found.counterexamples.some(({ kind }) => kind === "deadlock");
     const result = await explore(definition, {
-      ...options,
-      deadlock,
-      properties: order.filter((name) => !broken.includes(name)),
-      ...(options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) }),
+      ...afterSpending(options, performance.now() - startMs),
+      deadlock: options.deadlock === true && !hasFoundDeadlock,
+      properties: properties.filter((name) => !isViolated(name, found)),
     });
 
-    const { counterexample, verdicts } = result;
-    const newlyViolated = verdicts.filter(({ name }) => name === counterexample?.property);
-    violatedVerdicts.push(...newlyViolated);
-    if (counterexample !== null) counterexamples.push(counterexample);
-    if (counterexample?.kind === "deadlock") deadlock = false;
+    const { counterexample, verdicts, ending } = result;
+    if (counterexample !== null) {
+      found.counterexamples.push(counterexample);
+      found.verdicts.push(...verdicts.filter(({ name }) => name === counterexample.property));
+    }
 
-    // "No property" is not reported if the properties are gone only because they were violated.
-    const otherVerdicts = verdicts.filter(
-      (verdict) =>
-        !newlyViolated.includes(verdict) && (violatedVerdicts.length === 0 || verdict.name !== noProperty),
-    );
+    const otherVerdicts = verdicts.filter(({ name }) => name !== counterexample?.property);
     // A complete search can violate several properties of the whole graph, but has only one counterexample.
-    const isLast =
-      result.ending !== "violation" && otherVerdicts.every(({ verdict }) => verdict !== "violated");
-    if (!isLast) continue;
-
-    const position = ({ name }: Verdict): number => order.indexOf(name);
-    const allVerdicts = [...violatedVerdicts, ...otherVerdicts].toSorted((a, b) => position(a) - position(b));
-    const [first = null] = counterexamples;
-    const notChecked = result.notChecked.filter(({ name }) => !broken.includes(name));
-    return { ...result, verdicts: allVerdicts, notChecked, counterexample: first, counterexamples };
+    const lacksCounterexample = otherVerdicts.some(({ verdict }) => verdict === "violated");
+    if (ending !== "violation" && !lacksCounterexample)
+      return withViolations({ ...result, verdicts: otherVerdicts }, found, properties);
   }
+}
+
+function isViolated(property: string, found: Violations): boolean {
+  return found.verdicts.some(({ name }) => name === property);
+}
+
+/** Adds all violations to the last result, and sorts the verdicts in the order of `properties`. */
+function withViolations(
+  last: ExplorationResult,
+  found: Violations,
+  properties: readonly string[],
+): ExplorationResult {
+  // "No property" is not reported if the properties are gone only because they were violated.
+  const lastVerdicts = last.verdicts.filter(({ name }) => name !== noProperty || found.verdicts.length === 0);
+  const position = ({ name }: Verdict): number => properties.indexOf(name);
+  return {
+    ...last,
+    verdicts: [...found.verdicts, ...lastVerdicts].toSorted((a, b) => position(a) - position(b)),
+    // The last exploration lists the properties that were violated earlier as not selected.
+    notChecked: last.notChecked.filter(({ name }) => !isViolated(name, found)),
+    counterexample: found.counterexamples[0] ?? null,
+    counterexamples: found.counterexamples,
+  };
 }

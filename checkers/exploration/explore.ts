@@ -65,8 +65,9 @@ export async function explore(
 }
 
 /**
- * The engine stores a record whose keys are identities as a table with fixed keys. If that guess proves wrong
- * for a variable, this calls itself again, with `depths` that make the record one value.
+ * The engine stores a record whose keys are identities as a *table*: each entry is packed by itself, and the
+ * first initial state fixes the keys. If an action later adds or removes a key, the search throws. This
+ * function then calls itself again, with `depths` that make the engine store that record as one value.
  */
 async function exploreWithTableDepths(
   subject: ModelDefinition | Model<unknown>,
@@ -138,7 +139,10 @@ async function runSearch(
   spill: string | null,
 ): Promise<ExplorationResult> {
   const { view, symmetry, deadlock, workers, audit } = settingsOf(options);
-  const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
+  const threads: SearchThreads =
+    workers === 1
+      ? { kind: "this thread" }
+      : { kind: "workers", reference: await referenceOf(subject, model, options) };
   const identity = (): ExplorationIdentity => identityOf(model, { ...options, symmetry, view, deadlock });
 
   const values = makeValueLog();
@@ -163,8 +167,13 @@ async function runSearch(
     frontierBytesMax: frontierShare * memoryMax(options),
   });
   const secondsBefore = resumed?.seconds ?? 0;
-  return searchBreadthFirst({ program, memory, identity, reference, spill, secondsBefore }, options);
+  return searchBreadthFirst({ program, memory, identity, threads, spill, secondsBefore }, options);
 }
+
+/** Where a search runs. A worker cannot be sent functions, so it builds the model again from `reference`. */
+type SearchThreads =
+  | { readonly kind: "this thread" }
+  | { readonly kind: "workers"; readonly reference: ModelReference };
 
 /** What a breadth-first search needs besides the user's options. */
 interface SearchSetup {
@@ -172,8 +181,7 @@ interface SearchSetup {
   readonly memory: SharedMemory;
   /** Computed on demand, because only checkpoints need it. */
   readonly identity: () => ExplorationIdentity;
-  /** How workers find the model; undefined if the search runs on this thread. */
-  readonly reference: ModelReference | undefined;
+  readonly threads: SearchThreads;
   /** The folder for what does not fit into memory, if there is one. */
   readonly spill: string | null;
   /** The time that a resumed search had taken up to its checkpoint. */
@@ -184,7 +192,7 @@ async function searchBreadthFirst(
   setup: SearchSetup,
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const { program, memory, identity, reference, spill, secondsBefore } = setup;
+  const { program, memory, identity, threads, spill, secondsBefore } = setup;
   const started = performance.now();
   const checkpoints =
     options.checkpoint === undefined
@@ -214,9 +222,13 @@ async function searchBreadthFirst(
   let findings: readonly ViolatingStep[];
   try {
     findings =
-      reference === undefined
+      threads.kind === "this thread"
         ? await searchOnThisThread(mainSearch)
-        : await searchInWorkers(mainSearch, { ...setup, reference, searchOptions }, options);
+        : await searchInWorkers(
+            mainSearch,
+            { ...setup, reference: threads.reference, searchOptions },
+            options,
+          );
   } finally {
     stopWatching();
     mainSearch.close();
@@ -401,6 +413,7 @@ async function referenceOf(
 }
 
 async function isBuiltIn(name: string): Promise<boolean> {
+  // The registry loads every shipped model, so it is imported only when this question arises.
   const { models } = await import("../../model/registry.ts");
   return models.some((definition) => definition.name === name);
 }
