@@ -43,10 +43,11 @@ export class ListedEvents implements RecordedEvents {
   }
 
   at(index: number): Event {
-    const straight = this.#events[index];
-    if (straight?.index === index) return straight;
     const events = this.#events;
-    return events[firstThat(events.length, (at) => (events[at] as Event).index >= index)] as Event;
+    // In a complete history, an event's index is its position. Otherwise we must search for it.
+    const atSamePosition = events[index];
+    if (atSamePosition?.index === index) return atSamePosition;
+    return events[firstThat(events.length, (position) => events[position]!.index >= index)]!;
   }
 
   timeAt(index: number): number {
