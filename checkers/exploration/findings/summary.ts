@@ -6,6 +6,7 @@ import {
   type Model,
   type Now,
 } from "../../../model/index.ts";
+import { witnessFlag } from "../properties/property-flags.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
 import { pathTo, type Path } from "../search/paths.ts";
@@ -98,12 +99,10 @@ function actionCoverage(
 
 function witnessCoverage(endedExploration: EndedExploration): WitnessCoverage[] {
   const { model, knowledge } = endedExploration.program;
-  // The flags of witnesses follow those of invariants.
-  const firstFlag = (model.invariants ?? []).length;
   return (model.witnesses ?? []).map(({ name, meaning }, index) => ({
     name,
     ...(meaning === undefined ? {} : { meaning }),
-    seen: knowledge.flag(firstFlag + index),
+    seen: knowledge.flag(witnessFlag(model, index)),
   }));
 }
 

@@ -2,7 +2,7 @@ import { plural, type Model, type Property } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import { deadlockName } from "../input/check-model.ts";
-import { stepFlags } from "../properties/step-predicates.ts";
+import { invariantFlag, stepPropertyFlags } from "../properties/property-flags.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";
@@ -58,13 +58,7 @@ function checkProperties(
   bounds: string,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { model, knowledge, predicates } = endedExploration.program;
-  const {
-    invariants = [],
-    witnesses = [],
-    stepProperties = [],
-    recoverable = [],
-    temporalProperties = [],
-  } = model;
+  const { invariants = [], stepProperties = [], recoverable = [], temporalProperties = [] } = model;
   const rules = new VerdictRules(endedExploration, counted, bounds);
 
   const verdicts: Verdict[] = [];
@@ -83,12 +77,9 @@ function checkProperties(
     else add(property, unknown(`not checked: ${unchecked.reason}`));
   };
 
-  // The workers set a flag in `knowledge` when they exercise a property. There is one flag for each
-  // invariant, then one for each witness, then `stepFlags` for each step property.
-  const firstStepFlag = invariants.length + witnesses.length;
-  for (const [index, property] of invariants.entries()) addSafety(property, index);
+  for (const [index, property] of invariants.entries()) addSafety(property, invariantFlag(index));
   for (const [index, property] of stepProperties.entries())
-    addSafety(property, firstStepFlag + stepFlags * index);
+    addSafety(property, stepPropertyFlags(model, index).exercised);
   if (endedExploration.deadlock)
     add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
   for (const [index, property] of recoverable.entries()) {

@@ -16,6 +16,7 @@ import { missing, Trie } from "../steps/trie.ts";
 import { EffectLists } from "./effect-lists.ts";
 import { Projections } from "./checked-projections.ts";
 import { outcome, Outcomes, resultNumber } from "./outcomes.ts";
+import { invariantFlag, witnessFlag } from "./property-flags.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 
 /*
@@ -287,12 +288,12 @@ export class Predicates {
   }
 }
 
-/**
- * The model's invariants and witnesses as predicates. Each property has one flag; flags are numbered from 0.
- */
-export function statePredicates({ invariants = [], witnesses = [] }: Model<unknown>): Predicate[] {
+/** The model's invariants and witnesses as predicates. */
+export function statePredicates(model: Model<unknown>): Predicate[] {
+  const { invariants = [], witnesses = [] } = model;
   const predicates: Predicate[] = [];
-  for (const [trueFlag, { name, parameters, holds }] of invariants.entries()) {
+  for (const [position, { name, parameters, holds }] of invariants.entries()) {
+    const trueFlag = invariantFlag(position);
     const condition: Condition = { name, author: holds, parameters, test: holds };
     for (const list of parameters) {
       const evaluate: Predicate["evaluate"] = (now) => holds(now, ...list);
@@ -300,8 +301,8 @@ export function statePredicates({ invariants = [], witnesses = [] }: Model<unkno
     }
   }
 
-  for (const [index, { name, seen }] of witnesses.entries()) {
-    predicates.push({ ...plainPredicate("witness", name, seen), trueFlag: invariants.length + index });
+  for (const [position, { name, seen }] of witnesses.entries()) {
+    predicates.push({ ...plainPredicate("witness", name, seen), trueFlag: witnessFlag(model, position) });
   }
   return predicates;
 }

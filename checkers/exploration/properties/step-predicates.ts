@@ -12,6 +12,7 @@ import {
 } from "../../../model/specification/index.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import type { Predicate } from "./predicates.ts";
+import { stepPropertyFlags, type StepPropertyFlags } from "./property-flags.ts";
 
 /*
  * If a step writes nothing that a step property reads, the states before and after look the same to that
@@ -32,27 +33,18 @@ export interface StepPredicate {
   /** True if it takes the action, and the possible actions cannot be listed in advance. */
   readonly needsAllSteps: boolean;
   /** The numbers of the property's flags in `Knowledge`. */
-  readonly flags: {
-    readonly exercised: number;
-    readonly stutteringExercises: number;
-    readonly stutteringViolates: number;
-  };
+  readonly flags: StepPropertyFlags;
 }
 
-/** The number of flags for each step property. The first one means "exercised". */
-export const stepFlags = 3;
-
-/** `firstIndex` and `firstFlag` are the first numbers that belong to step properties in `Knowledge`. */
-export function stepPredicatesOf(
-  { actions, stepProperties = [] }: Model<unknown>,
-  { firstIndex, firstFlag }: { firstIndex: number; firstFlag: number },
-): StepPredicate[] {
+/** `firstIndex` is the first number of a predicate that belongs to step properties in `Knowledge`. */
+export function stepPredicatesOf(model: Model<unknown>, firstIndex: number): StepPredicate[] {
+  const { actions, stepProperties = [] } = model;
   const hasComputedParameters = actions.some((action) => parameterFunctions(action) !== undefined);
   const predicates: StepPredicate[] = [];
 
   for (const [position, property] of stepProperties.entries()) {
     const hasActionArgument = takesActionArgument(property);
-    const flag = firstFlag + stepFlags * position;
+    const flags = stepPropertyFlags(model, position);
     for (const list of property.parameters) {
       predicates.push({
         name: property.name,
@@ -61,7 +53,7 @@ export function stepPredicatesOf(
         hasActionArgument,
         index: firstIndex + predicates.length,
         needsAllSteps: hasActionArgument && hasComputedParameters,
-        flags: { exercised: flag, stutteringExercises: flag + 1, stutteringViolates: flag + 2 },
+        flags,
       });
     }
   }

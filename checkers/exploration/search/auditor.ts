@@ -13,7 +13,7 @@ import {
 import type { Predicates } from "../properties/predicates.ts";
 import type { Knowledge } from "../properties/property-knowledge.ts";
 import type { StepProperties } from "../properties/step-properties.ts";
-import { numberOfPair, pairNumbers, pairsOf, type FieldPair } from "../states/field-orders.ts";
+import { pairsOf, type FieldPair } from "../states/field-orders.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
 import { tableDepthsOf, type Layout } from "../states/layout.ts";
 import type { Ids, Packing } from "../states/packing.ts";
@@ -22,6 +22,7 @@ import type { Urgency } from "../steps/firsts.ts";
 import { placeOfError, placeOfFunction } from "../steps/source-place.ts";
 import type { Rows, Steps } from "../steps/step-finder.ts";
 import type { Instance, Transitions } from "../steps/transitions.ts";
+import { FieldOrderCheck } from "./field-order-check.ts";
 import { Revisits } from "./revisits.ts";
 
 /*
@@ -53,13 +54,6 @@ export interface AuditedProgram {
 export const comparesByIdentity =
   "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
 
-/**
- * The number of flags in `Knowledge`: for each pair of fields, whether its order varies and whether it
- * matters.
- */
-export const orderFlags: number = 2 * pairNumbers;
-const orderFlag = { varies: 0, matters: pairNumbers } as const;
-
 /** Looking at this many rows costs about as much as one unit of `PlainRun.work`. */
 const rowsPerWork = 200;
 
@@ -89,13 +83,11 @@ export class Auditor {
   readonly #random: Random = new Random(0);
   /** Only under symmetry. */
   readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
-  readonly #firstFlag: number;
+  readonly #fieldOrders: FieldOrderCheck;
   /** What the running audit has asked. `#tryAudit` may ask it again in a wide check. */
   readonly #recentChecks: { readonly state: unknown; readonly questions: readonly AuditQuestion[] }[] = [];
-  /** For each number of a pair whose order matters: the pair, and the function that showed it. */
-  readonly #orderSensitivePairs: Map<number, { pair: FieldPair; question: AuditQuestion }> = new Map();
 
-  /** `firstFlag`: where its `orderFlags` begin in `Knowledge`, the memory in which workers share facts. */
+  /** `firstFlag`: where the flags of `FieldOrderCheck` begin in `Knowledge`, which workers share. */
   constructor(
     program: AuditedProgram,
     options: { scope: AuditScope; hasSymmetry: boolean; firstFlag: number },
@@ -104,7 +96,7 @@ export class Auditor {
     this.#scope = options.scope;
     this.#audit = new Audit(program.model, options.hasSymmetry, tableDepthsOf(program.model));
     this.#revisits = options.hasSymmetry ? new Revisits(program.layout) : undefined;
-    this.#firstFlag = options.firstFlag;
+    this.#fieldOrders = new FieldOrderCheck(program.knowledge, options.firstFlag);
   }
 
   /**
@@ -180,42 +172,13 @@ export class Auditor {
 
   /** Notes that the engine has merged values in which these fields have different orders. */
   noteReordered(pairs: readonly FieldPair[]): void {
-    for (const pair of pairs) this.#program.knowledge.setFlag(this.#flagOf("varies", numberOfPair(pair)));
-  }
-
-  #flagOf(fact: keyof typeof orderFlag, pairNumber: number): number {
-    return this.#firstFlag + orderFlag[fact] + pairNumber;
-  }
-
-  /**
-   * Throws ModelError if the order of two fields both varies and matters. Either alone is harmless. The two
-   * can be found at different times, by different workers, and in different variables, because records are
-   * copied.
-   */
-  #checkOrders(numbers: Iterable<number>): void {
-    const { knowledge } = this.#program;
-    for (const number of numbers) {
-      const isHarmful =
-        knowledge.flag(this.#flagOf("varies", number)) && knowledge.flag(this.#flagOf("matters", number));
-      if (!isHarmful) continue;
-
-      // If another worker has found that the order matters, we have only its flag, and cannot name the
-      // function.
-      const { pair, question } = this.#orderSensitivePairs.get(number) ?? {};
-      const culprit = question === undefined ? "a function" : `${question.name}:`;
-      const varies = pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`;
-      throw new ModelError(
-        `${culprit} depends on the order of a record's fields${varies}: sort the keys, compare with equal(a, b), or keep the order in a list`,
-        { place: placeOfFunction(question?.author) },
-      );
-    }
+    this.#fieldOrders.noteVaries(pairs);
   }
 
   /** The last checks, when the search has ended. */
   finish(): void {
     this.#report(this.#audit.finish());
-    // This worker's own pairs come first, because for them the error can name the function and the fields.
-    this.#checkOrders([...this.#orderSensitivePairs.keys(), ...Array(pairNumbers).keys()]);
+    this.#fieldOrders.checkAllPairs();
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
@@ -330,11 +293,8 @@ export class Auditor {
   #report(differences: Iterable<AuditFinding>): void {
     for (const { question, cause } of differences) {
       if (cause.kind !== "order") throw toError(this.#program.model, question, cause);
-      for (const pair of cause.kinds.flatMap(pairsOf)) {
-        this.#orderSensitivePairs.set(numberOfPair(pair), { pair, question });
-        this.#program.knowledge.setFlag(this.#flagOf("matters", numberOfPair(pair)));
-      }
-      this.#checkOrders(this.#orderSensitivePairs.keys());
+      this.#fieldOrders.noteMatters(cause.kinds.flatMap(pairsOf), question);
+      this.#fieldOrders.checkOwnPairs();
     }
   }
 }

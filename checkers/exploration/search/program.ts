@@ -6,10 +6,12 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import { Effects } from "../steps/effects.ts";
-import { Auditor, orderFlags, type AuditScope } from "./auditor.ts";
+import { Auditor, type AuditScope } from "./auditor.ts";
+import { orderFlags } from "./field-order-check.ts";
 import type { FieldPair } from "../states/field-orders.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
+import { propertyFlagCount } from "../properties/property-flags.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
 import { layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
 import { componentsMax } from "../steps/effect-record.ts";
@@ -26,7 +28,7 @@ import {
 import { observerPredicate, Predicates, statePredicates } from "../properties/predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
-import { stepFlags, stepPredicatesOf, stutteringPredicates } from "../properties/step-predicates.ts";
+import { stepPredicatesOf, stutteringPredicates } from "../properties/step-predicates.ts";
 import { StepProperties } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
 import { firstInteger } from "../states/value-bodies.ts";
@@ -58,8 +60,12 @@ export interface ProgramOptions {
  *
  * The store gives each value a small id. A row holds the ids of a state in bit fields, and a packing says how
  * wide these are. Workers must agree on the numbers of instances (actions with parameters) and of packings,
- * so these go through the store as values, too. A packing is *announced* when it appears there, and *adopted*
- * later, when no rows are being expanded.
+ * so these go through the store as values, too. A new packing takes three steps:
+ *
+ * 1. One worker *publishes* its widths in the store (`#publishPacking`).
+ * 2. Each worker *queues* the packing when it reads the widths there, possibly in the middle of a chunk of
+ *    rows (`#queuePacking`).
+ * 3. Each worker *adopts* the queued packings when it is not expanding rows (`#adoptPackings`).
  */
 export class Program {
   readonly model: Model<unknown>;
@@ -77,7 +83,7 @@ export class Program {
   /** The store numbers values separately for each *kind*: each variable, then instances, then packings. */
   readonly #instanceKind: number;
   readonly #packingKind: number;
-  /** Packings that were read from the log but are not used yet. */
+  /** Packings that are queued, but not adopted yet. */
   #pendingPackings: Packing[] = [];
   readonly #ids: Ids;
 
@@ -113,9 +119,11 @@ export class Program {
 
     const stateChecks = statePredicates(model);
     if (options.observe !== undefined) stateChecks.push(observerPredicate(options.observe));
-    const { firstStepFlag, firstOrderFlag, flagCount } = flagLayoutOf(model);
-    const stepChecks = stepPredicatesOf(model, { firstIndex: stateChecks.length, firstFlag: firstStepFlag });
+    const stepChecks = stepPredicatesOf(model, stateChecks.length);
     const predicates = [...stateChecks, ...stutteringPredicates(model, stepChecks, recorder)];
+    // The auditor's flags follow those of the properties.
+    const firstOrderFlag = propertyFlagCount(model);
+    const flagCount = firstOrderFlag + orderFlags;
     // The constraint needs one more predicate.
     const knowledge = new Knowledge(predicates.length + 1, components, flagCount, options.knowledge);
     this.knowledge = knowledge;
@@ -130,9 +138,9 @@ export class Program {
     this.#adoptFirstPacking(packing, isUnpacked);
   }
 
-  /** Announces the first packing, unless another worker or a checkpoint has announced one. */
+  /** Publishes the first packing, unless another worker or a checkpoint has published one. */
   #adoptFirstPacking(first: Packing, isUnpacked: boolean): void {
-    // The widest packing is used directly, and is never announced.
+    // The widest packing is used directly, and is never published.
     if (isUnpacked) this.packings.push(first);
     this.store.catchUp();
     if (!isUnpacked && this.#pendingPackings.length === 0) this.#publishPacking([...first.bits]);
@@ -213,7 +221,7 @@ export class Program {
     const before = this.packing;
     this.#publishPacking(widenFields(before.bits, counts));
     this.catchUp();
-    // If no field could get wider, the store knew these widths already, and has announced nothing.
+    // If no field could get wider, the store knew these widths already, and no packing was queued.
     if (this.packing === before) {
       throw new ModelError(`one variable has more than ${2 ** fieldBitsMax} values, which is the limit`);
     }
@@ -274,35 +282,23 @@ export class Program {
 
   #onValueAdded(kind: number, id: number, hash: Hash): void {
     const value = (): Value => this.store.value(kind, id);
-    if (kind === this.#packingKind) this.#announce(value() as readonly number[]);
+    if (kind === this.#packingKind) this.#queuePacking(value() as readonly number[]);
     else if (kind === this.#instanceKind) this.transitions.addInstance(value());
     else this.fingerprints.add(kind, id, hash, value);
   }
 
-  #announce(announced: readonly number[]): void {
+  #queuePacking(publishedBits: readonly number[]): void {
     // Two workers can widen different fields at the same time. No field may get narrower.
     const before = (this.#pendingPackings.at(-1) ?? this.packings.at(-1))?.bits ?? [];
-    const bits = announced.map((width, variable) => Math.max(width, before[variable] ?? 0));
+    const bits = publishedBits.map((width, variable) => Math.max(width, before[variable] ?? 0));
     this.#pendingPackings.push(new Packing(this.layout, bits));
   }
 
-  /** Starts to use the packings that were announced. New rows have the last one. */
+  /** Starts to use the queued packings. New rows have the last one. */
   #adoptPackings(): void {
     if (this.#pendingPackings.length === 0) return;
     this.packings.push(...this.#pendingPackings);
     this.#pendingPackings = [];
     this.transitions.repack(this.packing);
   }
-}
-
-/** The flags of `Knowledge` are in this order: invariants, witnesses, step properties, orders of fields. */
-function flagLayoutOf(model: Model<unknown>): {
-  firstStepFlag: number;
-  firstOrderFlag: number;
-  flagCount: number;
-} {
-  const { invariants = [], witnesses = [], stepProperties = [] } = model;
-  const firstStepFlag = invariants.length + witnesses.length;
-  const firstOrderFlag = firstStepFlag + stepFlags * stepProperties.length;
-  return { firstStepFlag, firstOrderFlag, flagCount: firstOrderFlag + orderFlags };
 }
