@@ -1,4 +1,11 @@
-/** A read or a flag is `set` first, and `counted` once the version has changed for it. */
+/**
+ * Each fact has one byte, its *mark*. A worker notes a fact in three steps: it makes the mark `set`, raises
+ * the version, and makes the mark `counted`.
+ *
+ * Two values would not do. If worker A had set a mark but not yet raised the version, worker B could note the
+ * same fact, find it known, and keep the caches that the fact has made stale. So B repeats all three steps
+ * unless the mark is `counted`.
+ */
 const mark = { none: 0, set: 1, counted: 2 } as const;
 
 /** The buffer begins with the version. A mark for each read and for each flag follows. */
@@ -6,14 +13,16 @@ const headerBytes = 8;
 
 /**
  * What all workers have found out about a model's properties: which components each predicate has read, and
- * flags, such as which properties were exercised.
+ * flags, such as which properties were exercised (see property-flags.ts). A *component* is a variable or an
+ * entry of a table. A *predicate* is a property with one of its parameter lists. Both are given by number.
  *
  * Workers must share what properties read, because a state that one worker has checked can be expanded by
  * another. A worker that takes a chunk sees everything that was learnt before the chunk was handed over.
  */
 export class Knowledge {
   readonly buffer: SharedArrayBuffer;
-  readonly #words: Int32Array;
+  /** A single integer. `Atomics` needs it in an array. */
+  readonly #version: Int32Array;
   readonly #reads: Uint8Array;
   readonly #flags: Uint8Array;
   readonly #components: number;
@@ -23,14 +32,14 @@ export class Knowledge {
     const reads = predicates * components;
     this.buffer = buffer ?? new SharedArrayBuffer(headerBytes + reads + flags);
     this.#components = components;
-    this.#words = new Int32Array(this.buffer, 0, 1);
+    this.#version = new Int32Array(this.buffer, 0, 1);
     this.#reads = new Uint8Array(this.buffer, headerBytes, reads);
     this.#flags = new Uint8Array(this.buffer, headerBytes + reads, flags);
   }
 
   /** Changes whenever something new is noted. */
   get version(): number {
-    return Atomics.load(this.#words, 0);
+    return Atomics.load(this.#version, 0);
   }
 
   reads(predicate: number, component: number): boolean {
@@ -56,7 +65,7 @@ export class Knowledge {
   #note(marks: Uint8Array, at: number): void {
     if (marks[at] === mark.counted) return;
     Atomics.store(marks, at, mark.set);
-    Atomics.add(this.#words, 0, 1);
+    Atomics.add(this.#version, 0, 1);
     Atomics.store(marks, at, mark.counted);
   }
 }
