@@ -23,6 +23,7 @@ export interface ModelReference {
 
 /** What a worker gets when it starts. */
 export interface WorkerOrder {
+  /** The `engineVersion` of the main thread. The worker refuses to run with another. */
   readonly engine: string;
   readonly model: ModelReference;
   readonly memory: SharedMemory;
@@ -43,29 +44,38 @@ export interface WorkerOrder {
   } | null;
 }
 
-export type WorkerReport =
-  | { readonly type: "done"; readonly findings: readonly ViolatingStep[] }
-  | { readonly type: "failed"; readonly kind: "other"; readonly message: string }
+/** The report of a worker that has finished its part of the search. */
+interface DoneReport {
+  readonly type: "done";
+  readonly findings: readonly ViolatingStep[];
+}
+
+/**
+ * An error as plain data. An error that is sent between threads would lose its class and its own fields, so
+ * the worker takes it apart, and `errorOf` builds it again.
+ */
+export type WorkerFailure =
+  | { readonly type: "other error"; readonly message: string }
   | {
-      readonly type: "failed";
-      readonly kind: "model";
+      readonly type: "model error";
       readonly message: string;
       readonly place: string | undefined;
       readonly state: readonly string[];
-      readonly cause: { readonly tableDepths: TableDepths | undefined };
+      /** The depths with which the error would not have happened, if any (see `depthsAvoiding`). */
+      readonly tableDepths: TableDepths | undefined;
     }
   | {
-      readonly type: "failed";
-      readonly kind: "operation";
+      readonly type: "operation error";
       readonly code: OperationErrorCode;
       readonly message: string;
       readonly hint: string;
     };
 
+/** The only message that a worker sends. */
+export type WorkerReport = DoneReport | WorkerFailure;
+
 /** Runs the workers until all have reported. Throws ModelError if the model fails in one of them. */
-export async function runWorkers(
-  orders: readonly WorkerOrder[],
-): Promise<Extract<WorkerReport, { type: "done" }>[]> {
+export async function runWorkers(orders: readonly WorkerOrder[]): Promise<DoneReport[]> {
   const threads = orders.map((order) => new Worker(workerFile(), { workerData: order, stderr: false }));
   try {
     return await Promise.all(threads.map(reportOf));
@@ -75,18 +85,29 @@ export async function runWorkers(
   }
 }
 
-function reportOf(thread: Worker): Promise<Extract<WorkerReport, { type: "done" }>> {
+function reportOf(thread: Worker): Promise<DoneReport> {
   return new Promise((resolve, reject) => {
     thread.once("message", (report: WorkerReport) => {
       if (report.type === "done") resolve(report);
-      else if (report.kind === "operation")
-        reject(new OperationError(report.code, report.message, report.hint));
-      else if (report.kind === "model") reject(new ModelError(report.message, report));
-      else reject(new Error(`a worker failed: ${report.message}`));
+      else reject(errorOf(report));
     });
     thread.once("error", reject);
     thread.once("exit", (code) => reject(new Error(`a worker ended early, with code ${code}`)));
   });
+}
+
+function errorOf(failure: WorkerFailure): Error {
+  switch (failure.type) {
+    case "operation error":
+      return new OperationError(failure.code, failure.message, failure.hint);
+    case "model error": {
+      const { message, place, state, tableDepths } = failure;
+      // `depthsAvoiding` looks for the depths in the cause.
+      return new ModelError(message, { place, state, cause: { tableDepths } });
+    }
+    case "other error":
+      return new Error(`a worker failed: ${failure.message}`);
+  }
 }
 
 /** Worker threads need compiled code, because Node 20 cannot run TypeScript in them. */

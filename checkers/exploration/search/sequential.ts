@@ -38,10 +38,9 @@ export interface PathNode {
 /**
  * Takes and checks the steps of one path at a time. The subclass `Simulation` chooses them.
  *
- * A path begins with `initial`. `enabledEffects` lists the possible steps of a node, and `step` takes one.
- * These three check the properties: the first violation is stored in `finding`, and stops the search. `add`
- * and `count` keep the statistics, and `audit` compares the engine's steps with a plain execution of the
- * model.
+ * A path begins with `startPath`, and grows by `takeStep`. These two and `checkDeadlock` check the
+ * properties: the first violation is stored in `finding`, and stops the search. `markVisited` and `countStep`
+ * keep the statistics, and `audit` compares the engine's steps with a plain execution of the model.
  *
  * An *instance* is an action with its parameters. Its *effect* is what it writes in a certain state, and
  * `record` is the position of that effect in `transitions.effects`. A *row* is a packed state.
@@ -86,7 +85,7 @@ export abstract class Sequential {
   }
 
   /** Checks an initial state, and returns its node; undefined if it is outside the constraint. */
-  protected initial(index: number): PathNode | undefined {
+  protected startPath(index: number): PathNode | undefined {
     const row = this.program.rowOf(this.program.model.initial[index]);
     const node: PathNode = { row, depth: 1, initial: index };
 
@@ -97,14 +96,10 @@ export abstract class Sequential {
     return this.locateError(node, () => predicates.constraint(ids)) ? node : undefined;
   }
 
-  /**
-   * The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next
-   * call.
-   */
-  protected enabledEffects(node: PathNode): Int32Array {
-    const { effects, count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
-    if (count === 0 && this.options.deadlock) this.#reportViolation("deadlock", "Deadlock", node);
-    return effects.subarray(0, count);
+  /** Reports a deadlock if no step at all is enabled in a node. */
+  protected checkDeadlock(node: PathNode): void {
+    const { count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
+    if (count === 0) this.#reportViolation("deadlock", "Deadlock", node);
   }
 
   /** Audits a node after its steps were taken. */
@@ -122,12 +117,12 @@ export abstract class Sequential {
   }
 
   /** Takes a step, checks it, and returns the next node; undefined if the constraint ends the path. */
-  protected step(node: PathNode, record: number): PathNode | undefined {
+  protected takeStep(node: PathNode, record: number): PathNode | undefined {
     const { program } = this;
     const { effects } = program.transitions;
     const row = node.row.slice();
     effects.replay(record, row);
-    const lastStep = { from: node, instance: this.instanceOf(record) };
+    const lastStep = { from: node, instance: effects.instanceOf(record) };
     const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, lastStep };
 
     // Earlier steps may have made a property read something new. The checks below must not skip that.
@@ -158,7 +153,7 @@ export abstract class Sequential {
   }
 
   /** Adds a state to the visited ones. Returns false if it is known, or the search has stopped. */
-  protected add(node: PathNode): boolean {
+  protected markVisited(node: PathNode): boolean {
     const { program, visited } = this;
     this.#makeRoom();
     if (this.stopped) return false;
@@ -175,14 +170,12 @@ export abstract class Sequential {
     return true;
   }
 
-  protected count(instance: number, isNew: boolean): void {
+  /** `isNew`: the step has led to a state that was not visited before. */
+  protected countStep(record: number, isNew: boolean): void {
+    const instance = this.program.transitions.effects.instanceOf(record);
     const counts = { generated: 1, distinct: isNew ? 1 : 0 };
     this.#coverage.add(instance, counts);
     this.program.transitions.noteSteps(instance, counts.generated);
-  }
-
-  protected instanceOf(record: number): number {
-    return this.program.transitions.effects.instanceOf(record);
   }
 
   #reportViolation(kind: ViolatingStep["kind"], property: string, node: PathNode): void {

@@ -10,27 +10,25 @@ import { Checkpoints } from "../storage/checkpoint.ts";
 import { engineVersion } from "../storage/exploration-identity.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { BreadthFirst } from "./breadth-first.ts";
-import type { ModelReference, WorkerOrder, WorkerReport } from "./run-workers.ts";
+import type { ModelReference, WorkerFailure, WorkerOrder, WorkerReport } from "./run-workers.ts";
 import { Program } from "./program.ts";
 
 /** A worker thread. `runWorkers` starts it with its order and waits for its report. */
 try {
   report(await work(workerData as WorkerOrder));
 } catch (error) {
+  report(toFailure(error));
+}
+
+function toFailure(error: unknown): WorkerFailure {
   const message = messageOf(error);
-  if (error instanceof OperationError) {
-    report({ type: "failed", kind: "operation", code: error.code, message, hint: error.hint });
-  } else if (error instanceof ModelError) {
+  if (error instanceof OperationError)
+    return { type: "operation error", code: error.code, message, hint: error.hint };
+  if (error instanceof ModelError) {
     const { place, state } = error;
-    report({
-      type: "failed",
-      kind: "model",
-      message,
-      place,
-      state,
-      cause: { tableDepths: depthsAvoiding(error) },
-    });
-  } else report({ type: "failed", kind: "other", message });
+    return { type: "model error", message, place, state, tableDepths: depthsAvoiding(error) };
+  }
+  return { type: "other error", message };
 }
 
 function report(message: WorkerReport): void {
@@ -40,10 +38,10 @@ function report(message: WorkerReport): void {
 async function work(order: WorkerOrder): Promise<WorkerReport> {
   if (order.engine !== engineVersion)
     throw new Error("the compiled code is from another version: run npm run build");
-  const found = await find(order.model).catch((error: unknown) => {
+  const builtModel = await buildReferencedModel(order.model).catch((error: unknown) => {
     throw failureOf(error, "building it in a worker", undefined);
   });
-  const model = { ...found, [tableDepths]: order.model.tableDepths };
+  const model = { ...builtModel, [tableDepths]: order.model.tableDepths };
   const program = new Program(model, order.memory.values, {
     view: order.view,
     audit: order.audit,
@@ -63,13 +61,14 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
   return { type: "done", findings: search.findings };
 }
 
-async function find({
+async function buildReferencedModel({
   module,
   name,
   parameters,
   variant,
   properties,
 }: ModelReference): Promise<Model<unknown>> {
+  // The registry is imported on demand, so that a worker for a user's model does not load the built-in ones.
   const knownDefinitions: readonly ModelDefinition[] =
     module === null
       ? (await import("../../../model/registry.ts")).models
