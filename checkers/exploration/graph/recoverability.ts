@@ -1,5 +1,6 @@
 import type { Recoverable } from "../../../model/index.ts";
 import type { Path } from "../search/paths.ts";
+import { conditionOn, type GraphCondition } from "./graph-condition.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /** The result for one `recoverable` property. */
@@ -18,27 +19,30 @@ export interface Recovery {
   readonly trap: { readonly path: Path; readonly states: number } | undefined;
 }
 
+const everywhere: GraphCondition = { holdsIn: () => true, reads: new Set() };
+
 /**
  * Checks a `recoverable` property: from every reachable state that satisfies `from`, can a state that
  * satisfies `to` be reached? A backward search finds all states that can reach the goal.
  */
 export function checkRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
-  const isGoal = graph.predicate(name, to);
-  const isRequired = from === undefined ? () => true : graph.predicate(name, from);
+  const goal = conditionOn(graph, name, to);
+  const premise = from === undefined ? everywhere : conditionOn(graph, name, from);
   const { steps } = graph;
-  const canReachGoal = steps.ancestorsOf(graph.statesWhere(isGoal).toArray());
+  const canReachGoal = steps.ancestorsOf(graph.statesWhere(goal.holdsIn).toArray());
 
   // A state that can leave the constraint might reach the goal out there, so it does not count as a trap.
   const exits = graph.statesWhere((state) => !canReachGoal.has(state) && steps.hasStepOutside(state));
   const canLeave = steps.ancestorsOf(exits.toArray());
 
-  const requiredStates = graph.statesWhere(isRequired);
+  const requiredStates = graph.statesWhere(premise.holdsIn);
   const failingStates = requiredStates.toArray().filter((state) => !canReachGoal.has(state));
   const cutOff = failingStates.filter((state) => canLeave.has(state)).length;
   const firstTrap = failingStates.find((state) => !canLeave.has(state));
 
   graph.audit();
-  const result = { name, requiredStates: requiredStates.size, cutOff, reads: [...graph.readBy.get(name)!] };
+  const reads = [...new Set([...goal.reads, ...premise.reads])];
+  const result = { name, requiredStates: requiredStates.size, cutOff, reads };
   if (firstTrap === undefined) return { ...result, trap: undefined };
   return {
     ...result,

@@ -1,14 +1,8 @@
-import { truthOf, type Now, type Value } from "../../../model/specification/index.ts";
-import type { Condition } from "../audit/questions.ts";
-import { outcome, Outcomes, resultNumber } from "../properties/outcomes.ts";
 import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { BitSet } from "../states/bit-set.ts";
-import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
-import { attempt } from "../steps/attempt.ts";
-import { Firsts } from "../steps/firsts.ts";
-import { missing, Trie } from "../steps/trie.ts";
+import { PackingOutgrown, type Ids, type Packing, type Row } from "../states/packing.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import { linkInts, ParentLinks } from "../storage/parent-links.ts";
 import type { VisitedSet } from "../storage/visited.ts";
@@ -39,13 +33,10 @@ export class StateGraph {
   readonly steps: StepGraph;
   readonly parents: ParentLinks;
   states = 0;
-  /** For each property: the components that its conditions have read. */
-  readonly readBy: Map<string, Set<number>> = new Map();
 
   readonly #visited: VisitedSet;
   readonly #bytesMax: number;
   readonly #finder: StepFinder;
-  readonly #trie: Trie = new Trie();
   /** All states, each as a row without fingerprints. */
   #rows: Row;
   #packing: Packing;
@@ -83,6 +74,11 @@ export class StateGraph {
     return BitSet.where(this.states, test);
   }
 
+  /** The ids of a state's components. They are valid until the next call of `Program.idsOf`. */
+  idsOf(state: number): Ids {
+    return this.program.idsOf(this.#rows, state * this.#packing.wordCount);
+  }
+
   /** The path on which the state was found: a shortest one. */
   pathTo(state: number): Path {
     return pathTo(this.program, this.parents, state);
@@ -102,7 +98,7 @@ export class StateGraph {
       // `rowOf` may have widened the packing. And a state is new exactly if it gets the next free number.
       this.#adoptPacking();
       const nextNumber = this.states;
-      if (this.#numberOf(row, stateBySlot) === nextNumber) this.parents.setInitial(nextNumber, index);
+      if (this.#findOrAdd(row, stateBySlot) === nextNumber) this.parents.setInitial(nextNumber, index);
     }
 
     for (let state = 0; state < this.states; state++) {
@@ -121,7 +117,7 @@ export class StateGraph {
       effects.replay(record, this.#successorRow);
 
       const nextNumber = this.states;
-      const target = this.#numberOf(this.#successorRow, stateBySlot);
+      const target = this.#findOrAdd(this.#successorRow, stateBySlot);
       if (target === nextNumber) this.parents.set(target, state, instance);
       // A step that changes nothing is stuttering. It neither enables nor satisfies a fairness condition.
       if (target === state) continue;
@@ -152,7 +148,7 @@ export class StateGraph {
   }
 
   /** The number of a state, which is added if it is new; `outside` if the exploration has not stored it. */
-  #numberOf(row: Row, stateBySlot: Int32Array): number {
+  #findOrAdd(row: Row, stateBySlot: Int32Array): number {
     const { wordCount } = this.#packing;
     // Under symmetry, a row has one fingerprint for each permutation. The least one stands for all of them.
     const { lo, hi } = leastFingerprint(row, wordCount, this.program.fingerprints.width);
@@ -185,42 +181,6 @@ export class StateGraph {
     this.#packing = packing;
     this.#currentRow = new Int32Array(stride);
     this.#successorRow = new Int32Array(stride);
-  }
-
-  /**
-   * Returns a function that evaluates a condition of the property `name` on a state. `author` is the
-   * condition as the model wrote it. Its results are kept in a trie, by the values that it has read. So it
-   * runs, and is offered to the audit, only for a state that differs from all earlier ones in those values.
-   */
-  predicate(
-    name: string,
-    author: (now: Now<unknown>, ...parameters: readonly Value[]) => boolean,
-    parameters: readonly Value[] = [],
-  ): (state: number) => boolean {
-    const { recorder, auditor, layout } = this.program;
-    const outcomes = new Outcomes(this.#trie);
-    const firsts = new Firsts(layout.components.length, author);
-    const test = (now: Now<unknown>): boolean => truthOf(author(now, ...parameters));
-    // `test` has its parameters already, so the audit calls it once, with an empty list.
-    const condition: Condition = { name, author, parameters: [[]], test };
-    const readComponents = this.readBy.get(name) ?? new Set<number>();
-    this.readBy.set(name, readComponents);
-
-    return (state) => {
-      const ids = this.program.idsOf(this.#rows, state * this.#packing.wordCount);
-      const cachedResult = outcomes.find(ids);
-      if (cachedResult !== missing) return cachedResult === outcome.true;
-
-      this.steps.throwIfStopped();
-      const seesGhosts = true;
-      const result = attempt(name, author, () => outcomes.learn(recorder, ids, seesGhosts, test));
-      for (const component of recorder.reads) readComponents.add(component);
-
-      // The first evaluation of its kind is more urgent for the audit than one that resembles earlier ones.
-      const urgency = firsts.note(recorder, resultNumber(result));
-      auditor.condition(condition, ids, urgency, recorder.reads);
-      return result === outcome.true;
-    };
   }
 
   /** Audits the conditions that were evaluated so far in further states, as far as symmetry calls for it. */

@@ -4,6 +4,7 @@ import { BitSet } from "../states/bit-set.ts";
 import { fairComponents } from "./fair-components.ts";
 import { shortestFairLoop, type GraphLoop } from "./fair-loop.ts";
 import { GraphFairness, type Conditions } from "./fairness.ts";
+import { conditionOn } from "./graph-condition.ts";
 import { SearchTree } from "./search-tree.ts";
 import type { StateGraph } from "./state-graph.ts";
 import { outside } from "./step-graph.ts";
@@ -79,7 +80,7 @@ function checkForParameters(
   property: TemporalProperty<unknown>,
   parameters: readonly Value[],
 ): Omit<TemporalOutcome, "name"> {
-  const isFulfilled = graph.predicate(property.name, property.to, parameters);
+  const isFulfilled = conditionOn(graph, property.name, property.to, parameters).holdsIn;
   const mustStayTrue = property.operator === "eventually always";
   const triggers = findTriggers(graph, property, parameters);
   const pendingRegion = new PendingRegion(graph, triggers, (state) => mustStayTrue || !isFulfilled(state));
@@ -102,7 +103,7 @@ function findTriggers(
   { name, operator, from }: TemporalProperty<unknown>,
   parameters: readonly Value[],
 ): BitSet {
-  if (from !== undefined) return graph.statesWhere(graph.predicate(name, from, parameters));
+  if (from !== undefined) return graph.statesWhere(conditionOn(graph, name, from, parameters).holdsIn);
   if (operator === "eventually") return graph.statesWhere((state) => graph.parents.isInitial(state));
   return graph.statesWhere(() => true);
 }
