@@ -36,18 +36,33 @@ export const deadlockName = "Deadlock";
 
 type Kind = "list" | "function" | "text" | "flag" | "record" | "integer" | "anything";
 
-/** What each field of a declaration must be. A question mark makes it optional. */
-type Fields<T> = { readonly [K in keyof Required<T>]: Kind | `${Kind}?` };
+/** What a field must be. A question mark makes it optional. */
+type Rule = Kind | `${Kind}?`;
 
-const kinds: { readonly [K in Kind]: readonly [description: string, test: (value: unknown) => boolean] } = {
-  list: ["a list", Array.isArray],
-  function: ["a function", (value) => typeof value === "function"],
-  text: ["a text", (value) => typeof value === "string"],
-  flag: ["true or false", (value) => typeof value === "boolean"],
-  record: ["a record", isRecord],
-  integer: ["a whole number", Number.isInteger],
-  anything: ["given", (value) => value !== undefined],
+/** The rule for each field that a declaration may have. */
+type Rules = { readonly [field: string]: Rule };
+
+/** Rules for exactly the fields of a type. */
+type Fields<T> = { readonly [K in keyof Required<T>]: Rule };
+
+interface KindTest {
+  /** Completes the message "its field 'name' must be ...". */
+  readonly description: string;
+  readonly test: (value: unknown) => boolean;
+}
+
+const kinds: { readonly [K in Kind]: KindTest } = {
+  list: { description: "a list", test: Array.isArray },
+  function: { description: "a function", test: (value) => typeof value === "function" },
+  text: { description: "a text", test: (value) => typeof value === "string" },
+  flag: { description: "true or false", test: (value) => typeof value === "boolean" },
+  record: { description: "a record", test: isRecord },
+  integer: { description: "a whole number", test: Number.isInteger },
+  anything: { description: "given", test: (value) => value !== undefined },
 };
+
+/** How messages refer to the model itself. */
+const theModel = "it";
 
 const property = { name: "text", meaning: "text?" } as const;
 const parameter = { kind: "text", summary: "text" } as const;
@@ -65,7 +80,7 @@ const fields = {
     build: "function",
   } satisfies Fields<ModelDefinition>,
   exploration: { symmetry: "flag?", recoverability: "flag?", liveness: "flag?" } satisfies Fields<
-    ModelDefinition["exploration"]
+    NonNullable<ModelDefinition["exploration"]>
   >,
   variant: {
     summary: "text?",
@@ -141,7 +156,7 @@ const fields = {
   } satisfies Fields<Presentation<unknown>>,
 } as const;
 
-const parameterFields: { readonly [K in ParameterDeclaration["kind"]]: object } = {
+const parameterFields: { readonly [K in ParameterDeclaration["kind"]]: Rules } = {
   integer: { ...parameter, default: "integer", minimum: "integer", maximum: "integer" },
   flag: { ...parameter, default: "flag" },
   choice: { ...parameter, default: "anything", choices: "list" },
@@ -172,7 +187,7 @@ export function checkModel(model: Model<unknown>): void {
   // What an instance inherits would be lost when the model is copied.
   if (![Object.prototype, null].includes(Object.getPrototypeOf(model) as object | null))
     refuse("it must be a plain record, not an instance of a class");
-  checkFields("it", model, fields.model);
+  checkFields(theModel, model, fields.model);
   const { initial, actions, identities, history } = model;
   if (!Array.isArray(initial) || initial.length === 0) refuse("it has no initial state");
   if (!initial.every(isRecord))
@@ -206,18 +221,21 @@ function duplicateIn(names: readonly string[]): string | undefined {
   return names.find((name, index) => names.indexOf(name) < index);
 }
 
-function checkFields(what: string, declared: unknown, expected: object): void {
-  const names = Object.keys(expected);
+/** `what` names the declaration in messages: "the action Crash". */
+function checkFields(what: string, declared: unknown, rules: Rules): void {
+  const names = Object.keys(rules);
   if (!isRecord(declared)) refuse(`${what} must be a record with the fields ${names.join(", ")}`);
   const given = declared as { readonly [name: string]: unknown };
   // A field whose value is undefined counts as absent, so even an unknown one does no harm.
   const unknown = Object.keys(given).find((name) => !names.includes(name) && given[name] !== undefined);
   if (unknown !== undefined)
     refuse(`${what} has a field '${unknown}', which it cannot have; it can have: ${names.join(", ")}`);
-  for (const [name, kind] of Object.entries(expected) as [string, string][]) {
-    const [description, test] = kinds[kind.replace("?", "") as Kind];
-    if (given[name] === undefined && kind.endsWith("?")) continue;
-    const prefix = what === "it" ? "" : `${what}: `;
+
+  const prefix = what === theModel ? "" : `${what}: `;
+  for (const [name, rule] of Object.entries(rules)) {
+    const isOptional = rule.endsWith("?");
+    if (isOptional && given[name] === undefined) continue;
+    const { description, test } = kinds[rule.replace("?", "") as Kind];
     if (!test(given[name])) refuse(`${prefix}its field '${name}' must be ${description}`);
   }
 }
@@ -274,21 +292,14 @@ const operators: readonly unknown[] = ["eventually", "always eventually", "event
 
 function checkProperties(model: Model<unknown>): void {
   const { invariants = [], stepProperties = [], temporalProperties = [] } = model;
-  const check = (kind: string, all: readonly { readonly name: string }[] = [], expected: object): void => {
-    for (const each of all)
-      checkFields(
-        typeof each?.name === "string" ? `the ${kind} ${each.name}` : `each ${kind}`,
-        each,
-        expected,
-      );
-  };
-  check("invariant", invariants, fields.invariant);
-  check("step property", stepProperties, fields.invariant);
-  check("witness", model.witnesses, fields.witness);
-  check("recoverable property", model.recoverable, fields.recoverable);
-  check("temporal property", temporalProperties, fields.temporal);
-  check("measure", model.measures, fields.measure);
-  check("guarantee", model.history?.guarantees, fields.guarantee);
+  const { witnesses = [], recoverable = [], measures = [], history } = model;
+  checkEach("invariant", invariants, fields.invariant);
+  checkEach("step property", stepProperties, fields.invariant);
+  checkEach("witness", witnesses, fields.witness);
+  checkEach("recoverable property", recoverable, fields.recoverable);
+  checkEach("temporal property", temporalProperties, fields.temporal);
+  checkEach("measure", measures, fields.measure);
+  checkEach("guarantee", history?.guarantees ?? [], fields.guarantee);
 
   for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
     checkLists(name, parameters);
@@ -299,6 +310,14 @@ function checkProperties(model: Model<unknown>): void {
     const hasFrom = from !== undefined;
     if (hasFrom !== needsFrom)
       refuse(`${name}: a temporal property has a function 'from' exactly if its operator is "leads to"`);
+  }
+}
+
+function checkEach(noun: string, declarations: readonly { readonly name: string }[], rules: Rules): void {
+  for (const declared of declarations) {
+    // The declaration is not validated yet. It may lack its name, or even be undefined.
+    const hasName = typeof declared?.name === "string";
+    checkFields(hasName ? `the ${noun} ${declared.name}` : `each ${noun}`, declared, rules);
   }
 }
 
