@@ -21,7 +21,7 @@ export function decodePath({ initial, steps }: Counterexample): {
   };
 }
 
-/** The first step at which a variant does something else than its model. */
+/** The first step at which a *variant*, such as a model with a seeded defect, differs from its original. */
 export interface Departure {
   /** From 1. */
   readonly step: number;
@@ -29,47 +29,68 @@ export interface Departure {
   readonly sentence: string;
 }
 
+/** What the original model does with one step of the variant. */
+type Comparison =
+  | { readonly kind: "same" }
+  | { readonly kind: "disabled" }
+  /** `words` describe the original's step, if the model has any that distinguish it from the variant's. */
+  | { readonly kind: "other state"; readonly words: string | undefined };
+
+interface DifferingStep {
+  /** From 1. */
+  readonly step: number;
+  readonly comparison: Comparison;
+}
+
 /**
  * Takes each step of a path again, without the variant. Undefined if there is no variant, or no step differs.
  */
 export function departureOf(model: Model<unknown>, path: Counterexample): Departure | undefined {
-  if (model.original === undefined) return undefined;
+  const [first, ...later] = findDifferingSteps(model, path);
+  if (first === undefined) return undefined;
+
+  const { step, comparison } = first;
+  const laterNumbers = later.map((each) => String(each.step));
+  const again = later.length === 0 ? "" : `, and again at ${inWords(laterNumbers)}`;
+  const sentences = [`The variant departs here${again}.`];
+  if (comparison.kind === "disabled") sentences.push("Without it, this step is not possible.");
+  if (comparison.kind === "other state" && comparison.words !== undefined)
+    sentences.push(`Without it: ${comparison.words}`);
+  return { step, sentence: sentences.join(" ").trim() };
+}
+
+function findDifferingSteps(model: Model<unknown>, path: Counterexample): readonly DifferingStep[] {
+  if (model.original === undefined) return [];
   const { states, taken } = decodePath(path);
-  const differences: Departure[] = [];
+  const differingSteps: DifferingStep[] = [];
   try {
     const original = model.original();
     for (const [index, step] of taken.entries()) {
-      const sentence = differenceIn(original, states[index]!, states[index + 1]!, step);
-      if (sentence !== undefined) differences.push({ step: index + 1, sentence });
+      const comparison = compareStep(original, states[index]!, states[index + 1]!, step);
+      if (comparison.kind !== "same") differingSteps.push({ step: index + 1, comparison });
     }
   } catch {
     // A variant may reach states that the model cannot read. Its counterexample must not be lost.
   }
-  const [first, ...laterDepartures] = differences;
-  const again =
-    laterDepartures.length === 0
-      ? ""
-      : `, and again at ${inWords(laterDepartures.map(({ step }) => String(step)))}`;
-  return (
-    first && { step: first.step, sentence: `The variant departs here${again}. ${first.sentence}`.trim() }
-  );
+  return differingSteps;
 }
 
-/** What the model does instead; "" if it has no words for that, and undefined if it does the same. */
-function differenceIn(
+function compareStep(
   original: Model<unknown>,
   before: Now<unknown>,
   after: Now<unknown>,
   taken: Taken,
-): string | undefined {
+): Comparison {
   const expected = successors(original, before).find(
     ({ action, parameters }) => action === taken.action && equal(parameters, taken.parameters),
   )?.state as Now<unknown> | undefined;
-  if (expected === undefined) return "Without it, this step is not possible.";
-  if (stateKey(expected) === stateKey(after)) return undefined;
+  if (expected === undefined) return { kind: "disabled" };
+  if (stateKey(expected) === stateKey(after)) return { kind: "same" };
+
   const { explanation, step } = original.presentation ?? {};
-  const [right, wrong] = [expected, after].map(
-    (state) => explanation?.(before, state, taken) ?? step?.(before, state, taken),
-  );
-  return right === undefined || right === wrong ? "" : `Without it: ${right}`;
+  const describeStepTo = (state: Now<unknown>): string | undefined =>
+    explanation?.(before, state, taken) ?? step?.(before, state, taken);
+  const originalWords = describeStepTo(expected);
+  const variantWords = describeStepTo(after);
+  return { kind: "other state", words: originalWords === variantWords ? undefined : originalWords };
 }

@@ -7,7 +7,7 @@ import {
 } from "../../../model/specification/index.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
-import { layoutOf } from "../states/layout.ts";
+import { layoutOf, type Layout } from "../states/layout.ts";
 
 /** A graph of states for Graphviz, and whether it contains all states. */
 export interface Dot {
@@ -16,46 +16,44 @@ export interface Dot {
   readonly complete: boolean;
 }
 
+/** How a state was first reached. */
+type Origin = { readonly kind: "initial" } | { readonly kind: "step"; readonly before: unknown };
+
 /**
  * A graph of a model's states, breadth-first up to `statesMax`. A node shows what the step that found it
  * changed; an edge is an action. A counterexample's path is red.
  */
 export function dotOf(model: Model<unknown>, counterexample: Counterexample | null, statesMax: number): Dot {
   const layout = layoutOf(model);
+  const keysOnPath = pathKeys(counterexample);
+  // A state's id is its index in `states`, which also serves as the queue of the search.
+  const states: unknown[] = [];
   const ids = new Map<string, number>();
   const lines: string[] = [];
-  const queue: unknown[] = [];
-  const onPath = pathKeys(counterexample);
 
-  const visit = (state: unknown, from: unknown): number | undefined => {
+  /** The id of a state. A new state gets a node; undefined if there is no room for it. */
+  const findOrAdd = (state: unknown, origin: Origin): number | undefined => {
     const key = stateKey(state);
-    const known = ids.get(key);
-    if (known !== undefined || ids.size >= statesMax) return known;
-    const id = ids.size;
+    if (ids.has(key)) return ids.get(key);
+    if (states.length >= statesMax) return undefined;
+
+    const id = states.length;
     ids.set(key, id);
-    queue.push(state);
-    const label =
-      from === undefined
-        ? JSON.stringify(encodeValue(state as Value))
-        : changesBetween(layout, from, state)
-            .map(({ entry, after }) => `${entry} = ${JSON.stringify(after)}`)
-            .join("\n");
-    const red = onPath.has(encodedKey(encodeValue(state as Value))) ? ", color=red" : "";
-    lines.push(`  ${id} [label=${quote(label)}${from === undefined ? ", peripheries=2" : ""}${red}];`);
+    states.push(state);
+    const attributes = [`label=${quote(nodeLabel(layout, state, origin))}`];
+    if (origin.kind === "initial") attributes.push("peripheries=2");
+    if (keysOnPath.has(encodedKey(encodeValue(state as Value)))) attributes.push("color=red");
+    lines.push(`  ${id} [${attributes.join(", ")}];`);
     return id;
   };
 
-  for (const state of model.initial) visit(state, undefined);
+  for (const state of model.initial) findOrAdd(state, { kind: "initial" });
   let complete = true;
-  for (let next = 0; next < queue.length; next++) {
-    const state = queue[next];
-    for (const { action, parameters, state: after } of successors(model, state)) {
-      const to = visit(after, state);
+  for (const [from, before] of states.entries()) {
+    for (const { action, parameters, state } of successors(model, before)) {
+      const to = findOrAdd(state, { kind: "step", before });
       if (to === undefined) complete = false;
-      else {
-        const call = `${action}(${parameters.map(canonical).join(", ").replaceAll("@", "")})`;
-        lines.push(`  ${next} -> ${to} [label=${quote(call)}];`);
-      }
+      else lines.push(`  ${from} -> ${to} [label=${quote(edgeLabel(action, parameters))}];`);
     }
   }
 
@@ -69,6 +67,17 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
   return { text, states: ids.size, complete };
 }
 
+/** An initial state is shown whole. Any other state shows only what its step has changed. */
+function nodeLabel(layout: Layout, state: unknown, origin: Origin): string {
+  if (origin.kind === "initial") return JSON.stringify(encodeValue(state as Value));
+  const changes = changesBetween(layout, origin.before, state);
+  return changes.map(({ entry, after }) => `${entry} = ${JSON.stringify(after)}`).join("\n");
+}
+
+function edgeLabel(action: string, parameters: readonly Value[]): string {
+  return `${action}(${parameters.map(canonical).join(", ").replaceAll("@", "")})`;
+}
+
 function pathKeys(counterexample: Counterexample | null): ReadonlySet<string> {
   if (counterexample === null) return new Set();
   return new Set([counterexample.initial, ...counterexample.steps.map(({ state }) => state)].map(encodedKey));
@@ -78,6 +87,7 @@ function encodedKey(encoded: unknown): string {
   return JSON.stringify(encoded);
 }
 
+/** A string in the DOT language. There, `\l` ends a line and aligns it to the left. */
 function quote(text: string): string {
   return `"${text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\l")}"`;
 }

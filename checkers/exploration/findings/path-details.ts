@@ -2,7 +2,6 @@ import {
   toPropertyResult,
   vacuous,
   type BreachDescription,
-  type PropertyResult,
   type Model,
   type Picture,
   type Source,
@@ -59,6 +58,16 @@ export interface PathDetails {
 type Condition = (...args: readonly unknown[]) => unknown;
 type ParameterLists = readonly (readonly Value[])[];
 
+/** What a property says of one state or step. */
+interface Evaluation {
+  /** Null if the property is vacuous there. */
+  readonly value: boolean | null;
+  /** Why an invariant or a step property is false. */
+  readonly broken?: BrokenFor;
+}
+
+const vacuousEvaluation: Evaluation = { value: null };
+
 /** Checks every state of a path, and says why each step was possible. */
 export function detailsOf(model: Model<unknown>, path: Counterexample): PathDetails {
   const { states, taken } = decodePath(path);
@@ -93,17 +102,14 @@ function checkProperties(
   const evaluateOnPath = (
     { name, meaning }: { readonly name: string; readonly meaning?: string },
     kind: CheckedProperty["kind"],
-    evaluate: (step: number) => PropertyResult | BrokenFor,
+    evaluate: (step: number) => Evaluation,
   ): CheckedProperty => {
     const broken: { [step: number]: BrokenFor } = {};
     const values = states.map((_, step) => {
       const evaluation = unlessFailing(() => evaluate(step));
-      if (typeof evaluation === "boolean") return evaluation;
-      // What is neither a boolean nor an object is `vacuous`.
-      if (typeof evaluation !== "object") return null;
-      // An object says why the property is false.
-      broken[step] = evaluation;
-      return false;
+      if (evaluation === vacuous) return null;
+      if (evaluation.broken !== undefined) broken[step] = evaluation.broken;
+      return evaluation.value;
     });
     return { name, ...(meaning === undefined ? {} : { meaning }), kind, values, broken };
   };
@@ -123,43 +129,52 @@ function checkProperties(
     ),
     ...stepProperties.map((property) =>
       evaluateOnPath(property, "step", (step) => {
-        if (step === 0) return vacuous;
+        if (step === 0) return vacuousEvaluation;
         const beforeAndAfter = [states[step - 1], states[step]];
         return evaluateForAllLists(property.holds as Condition, property.parameters, beforeAndAfter, [
           taken[step - 1],
         ]);
       }),
     ),
-    ...recoverable.map((goal) => evaluateOnPath(goal, "goal", (step) => goal.to(states[step]!))),
+    ...recoverable.map((goal) =>
+      evaluateOnPath(goal, "goal", (step) => evaluationOf(goal.to(states[step]!))),
+    ),
     ...temporalProperties.map((goal) =>
       evaluateOnPath(goal, "goal", (step) =>
-        goal.parameters.every((list) => goal.to(states[step]!, ...list)),
+        evaluationOf(goal.parameters.every((list) => goal.to(states[step]!, ...list))),
       ),
     ),
-    ...witnesses.map((witness) => evaluateOnPath(witness, "witness", (step) => witness.seen(states[step]!))),
+    ...witnesses.map((witness) =>
+      evaluateOnPath(witness, "witness", (step) => evaluationOf(witness.seen(states[step]!))),
+    ),
   ];
 }
 
+/** The evaluation of a goal or a witness. A result that is not a boolean counts as vacuous. */
+function evaluationOf(result: unknown): Evaluation {
+  return typeof result === "boolean" ? { value: result } : vacuousEvaluation;
+}
+
 /**
- * The result for all parameter lists; or why it is false for the first such list. `states` are the arguments
- * before the list. `taken` follows it, and is empty except for a step property.
+ * Evaluates a property for each parameter list, up to the first for which it is false. `states` are the
+ * arguments before the list. `taken` follows it, and is empty except for a step property.
  */
 function evaluateForAllLists(
   holds: Condition,
   lists: ParameterLists,
   states: readonly unknown[],
   taken: readonly unknown[],
-): PropertyResult | BrokenFor {
+): Evaluation {
   let isTested = false;
   for (const list of lists) {
     const args = [...states, ...list, ...taken];
-    const evaluation = toPropertyResult(holds(...args));
-    if (evaluation === false) {
+    const result = toPropertyResult(holds(...args));
+    if (result === false) {
       const of = list.map((value) => showValue(encodeValue(value))).join(", ");
-      return { of, ...whyFalse(holds, args, states.length) };
+      return { value: false, broken: { of, ...whyFalse(holds, args, states.length) } };
     }
-    isTested ||= evaluation === true;
+    isTested ||= result === true;
   }
   // One list with a true result is enough. The property is vacuous only if it is so for every list.
-  return isTested ? true : vacuous;
+  return isTested ? { value: true } : vacuousEvaluation;
 }
