@@ -3,6 +3,7 @@ import {
   evaluateInvariant,
   evaluateStepProperty,
   stateKey,
+  successors,
   take,
   ModelError,
   type Model,
@@ -183,9 +184,10 @@ function isBroken(
       const witness = model.witnesses?.find(({ name }) => name === property);
       return witness?.seen(after as never) === true;
     }
+    case "deadlock":
+      return successors(model, after).length === 0;
     default:
-      // For deadlocks and `recoverable` properties only the steps are compared. More would need an
-      // exploration.
+      // For a `recoverable` property only the steps are compared. More would need an exploration.
       return true;
   }
 }
