@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder } from "../../../model/index.ts";
+import { HistoryBuilder, register } from "../../../model/index.ts";
+import { linearizable } from "../linearizable.ts";
 import { operationsOf } from "../operations.ts";
 import { distinctRegister } from "./registers.ts";
 
@@ -10,4 +11,12 @@ test("rejects a value that only a cycle of unanswered cas operations can have wr
     verdict: "violated",
     involved: [0, 2, 1],
   });
+});
+
+test("accepts a read of false after a write whose completion repeats the value false", () => {
+  const history = new HistoryBuilder();
+  // A value is written twice, so the algorithm for distinct values does not apply.
+  for (const value of [false, true, false]) history.invoke(0, "write", value).ok(0, value);
+  history.invoke(0, "read").ok(0, false);
+  expect(linearizable(history.events, register()).verdict).toBe("holds");
 });

@@ -22,7 +22,8 @@ function findUnwritten(
   const firstCall = [-1];
   ids.idOf(initial);
   for (const { f, argument, result, call } of operations) {
-    if (f === "read" || result === false) continue;
+    // Only a cas fails with the result false. The completion of `write false` may repeat its value.
+    if (f === "read" || (f === "cas" && result === false)) continue;
     const id = ids.idOf(f === "cas" ? ((argument as readonly Json[])[1] as Json) : argument);
     if (id === firstCall.length) firstCall.push(call);
   }
