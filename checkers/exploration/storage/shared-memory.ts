@@ -63,6 +63,11 @@ function ensureBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
   return growTo(buffer, rounded) || growTo(buffer, bytes);
 }
 
+/** A shift cannot replace the division: it would turn the largest size, 2^32, into 0. */
+function intCountOf(buffer: SharedArrayBuffer): number {
+  return buffer.byteLength / Int32Array.BYTES_PER_ELEMENT;
+}
+
 /** The ints of a growing buffer. The array is replaced only if it has become too short. */
 export class GrowingInts {
   ints: Int32Array;
@@ -70,14 +75,14 @@ export class GrowingInts {
 
   constructor(buffer: SharedArrayBuffer) {
     this.#buffer = buffer;
-    this.ints = new Int32Array(buffer, 0, buffer.byteLength >>> 2);
+    this.ints = new Int32Array(buffer, 0, intCountOf(buffer));
   }
 
   /** The array, with at least `length` ints. Undefined if there is no memory or address space. */
   ensureLength(length: number): Int32Array | undefined {
     if (length > this.ints.length) {
-      if (!ensureBytes(this.#buffer, 4 * length)) return undefined;
-      this.ints = new Int32Array(this.#buffer, 0, this.#buffer.byteLength >>> 2);
+      if (!ensureBytes(this.#buffer, Int32Array.BYTES_PER_ELEMENT * length)) return undefined;
+      this.ints = new Int32Array(this.#buffer, 0, intCountOf(this.#buffer));
     }
     return this.ints;
   }
@@ -100,6 +105,6 @@ export class GrowingInts {
 
   /** An array of the whole buffer, including what others have added. */
   get whole(): Int32Array {
-    return this.ensureLength(this.#buffer.byteLength >>> 2)!;
+    return this.ensureLength(intCountOf(this.#buffer))!;
   }
 }
