@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder } from "./order-search.ts";
 import { DequeueOrder } from "./queue-by-dequeues.ts";
@@ -20,49 +20,75 @@ export const growingList: SpecialisedAlgorithm = {
   decide: decideList,
 };
 
+/** An enqueue or a dequeue. Its values are JSON texts, so that even the element null differs from `empty`. */
+interface QueueOperation extends TimedOperation {
+  /** The index of the append or the read that it was made from. */
+  readonly origin: number;
+}
+
+/** The result of a dequeue that finds the queue empty. */
+const empty = null;
+
 function decideList(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined {
-  const reads = [...operations.keys()].filter((at) => {
-    const { f, return: end } = operations[at]!;
-    return f === "read" && end !== Infinity;
-  });
-  const shownBy = (read: number): readonly Json[] => operations[read]!.result as readonly Json[];
-  reads.sort((a, b) => shownBy(a).length - shownBy(b).length || a - b);
+  const dequeues = readsAsDequeues(operations, initial);
+  if ("involved" in dequeues) return { verdict: "violated", involved: dequeues.involved };
+  const queueOperations = [...appendsAsEnqueues(operations), ...dequeues];
 
-  const dequeues: Dequeue[] = [];
-  let list = (initial as readonly Json[]).map((element) => JSON.stringify(element));
-  let previousRead: number | undefined;
-  for (const read of reads) {
-    const shown = shownBy(read).map((element) => JSON.stringify(element));
-    const extendsList = list.every((element, index) => element === shown[index]);
-    if (!extendsList)
-      return { verdict: "violated", involved: previousRead === undefined ? [read] : [previousRead, read] };
-    // Elements are JSON texts, so even the element null differs from the null of the empty dequeue.
-    for (const element of [...shown.slice(list.length), null])
-      dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result: element, read });
-    list = shown;
-    previousRead = read;
-  }
-
-  const appends = operations.flatMap((operation, append): Append[] =>
-    operation.f === "append"
-      ? [{ ...operation, f: "enqueue", argument: JSON.stringify(operation.argument), append }]
-      : [],
-  );
-  const all = [...appends, ...dequeues];
   // All dequeues are in one sequence, so they keep the order in which they were listed.
-  const decision = decideByOrder(new DequeueOrder(all, () => 0), all.length, stepsMax);
+  const onlySequence = 0;
+  const ordering = new DequeueOrder(queueOperations, () => onlySequence);
+  const decision = decideByOrder(ordering, queueOperations.length, stepsMax);
   if (decision?.verdict !== "holds") return decision;
 
-  const found = decision.order.map((at) => all[at] as Append | Dequeue);
-  const order: number[] = [];
-  for (const operation of found) {
-    if ("append" in operation) order.push(operation.append);
-    // A read takes effect with its last dequeue, which finds the queue empty.
-    else if (operation.result === null) order.push(operation.read);
-  }
+  // An append takes effect with its enqueue, and a read with its last dequeue.
+  const order = decision.order
+    .map((index) => queueOperations[index]!)
+    .filter(({ f, result }) => f === "enqueue" || result === empty)
+    .map(({ origin }) => origin);
   return { verdict: "holds", order };
 }
 
-/** An element that a read was the first to show, or null for its end. */
-type Dequeue = TimedOperation & { readonly read: number };
-type Append = TimedOperation & { readonly append: number };
+function appendsAsEnqueues(operations: readonly TimedOperation[]): QueueOperation[] {
+  const enqueues: QueueOperation[] = [];
+  for (const [origin, operation] of operations.entries()) {
+    if (operation.f !== "append") continue;
+    enqueues.push({ ...operation, f: "enqueue", argument: JSON.stringify(operation.argument), origin });
+  }
+  return enqueues;
+}
+
+/**
+ * The dequeues of all answered reads, beginning with the shortest read. If a read does not extend the list
+ * before it, the result names the reads that contradict each other instead.
+ */
+function readsAsDequeues(
+  operations: readonly TimedOperation[],
+  initial: Json,
+): QueueOperation[] | { readonly involved: readonly number[] } {
+  const dequeues: QueueOperation[] = [];
+  let list = (initial as readonly Json[]).map((element) => JSON.stringify(element));
+  let previousRead: number | undefined;
+  for (const { read, elements } of readsByLength(operations)) {
+    const shown = elements.map((element) => JSON.stringify(element));
+    const extendsList = list.every((element, index) => element === shown[index]);
+    if (!extendsList) return { involved: previousRead === undefined ? [read] : [previousRead, read] };
+
+    const newElements = shown.slice(list.length);
+    for (const result of [...newElements, empty]) {
+      dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result, origin: read });
+    }
+    list = shown;
+    previousRead = read;
+  }
+  return dequeues;
+}
+
+/** The answered reads. Those of equal length stay in call order. */
+function readsByLength(operations: readonly TimedOperation[]): { read: number; elements: readonly Json[] }[] {
+  const reads = [];
+  for (const [read, operation] of operations.entries()) {
+    if (operation.f !== "read" || !isAnswered(operation)) continue;
+    reads.push({ read, elements: operation.result as readonly Json[] });
+  }
+  return reads.sort((a, b) => a.elements.length - b.elements.length || a.read - b.read);
+}

@@ -23,6 +23,8 @@ export const growingSet: SpecialisedAlgorithm = {
 
 /** What is known about one element. */
 interface Element {
+  /** True if the set began with it. */
+  readonly isInitial: boolean;
   /** The answered operations on only this element. */
   readonly operations: number[];
   /**
@@ -48,7 +50,7 @@ const lookupOffset = { absent: -0.5, present: 0.25 };
  */
 class GrowingSet {
   readonly #operations: readonly TimedOperation[];
-  readonly #elements: Map<string, Element> = new Map();
+  readonly #elements: ReadonlyMap<string, Readonly<Element>>;
   readonly #initial: ReadonlySet<string>;
   /** The elements whose addition has been placed. */
   readonly #present: Set<string> = new Set();
@@ -61,11 +63,7 @@ class GrowingSet {
   constructor(operations: readonly TimedOperation[], initial: readonly Json[]) {
     this.#operations = operations;
     this.#initial = new Set(initial.map((value) => JSON.stringify(value)));
-    for (const key of this.#initial) this.#elements.set(key, newElement({ until: rankBeforeAll }));
-
-    for (const [index, operation] of operations.entries()) {
-      if (operation.f !== "read") this.#recordOperation(operation, index);
-    }
+    this.#elements = collectElements(operations, this.#initial);
   }
 
   decide(): SpecialisedDecision {
@@ -75,35 +73,6 @@ class GrowingSet {
       this.#placeUnreadAdditions() ??
       this.#linearize()
     );
-  }
-
-  /** Narrows the interval in which an element was added, by one `add` or `contains`. */
-  #recordOperation(operation: TimedOperation, index: number): void {
-    const { f, argument, result, call } = operation;
-    const key = JSON.stringify(argument);
-    const element = this.#elements.get(key) ?? newElement({ until: Infinity });
-    this.#elements.set(key, element);
-
-    if (isAnswered(operation)) {
-      element.operations.push(index);
-      // The element was still absent when a miss was called, and is present after any other operation.
-      if (isMiss(operation)) element.from = Math.max(element.from, call);
-      else element.until = Math.min(element.until, operation.return);
-    }
-
-    // Neither a lookup nor an `add` that found the element can have added it.
-    if (f === "contains" || result === false) return;
-
-    if (result === true && isAnswered(operation)) {
-      // It found the element missing. Two such additions contradict each other, and leave no possible rank.
-      if (element.isAdderCertain) element.until = rankBeforeAll;
-      element.isAdderCertain = true;
-      element.adder = index;
-      element.from = Math.max(element.from, call);
-    } else if (!this.#initial.has(key)) {
-      // Operations come in call order, so the first candidate allows the earliest rank.
-      element.adder ??= index;
-    }
   }
 
   /** Orders the whole reads, and puts before each one the additions that it shows. */
@@ -148,7 +117,7 @@ class GrowingSet {
       const { adder, operations, from, until } = element;
       const call = adder === undefined ? rankBeforeAll : this.#operation(adder).call;
       const rank = Math.max(startRank, from, call);
-      const wasNeverAdded = adder === undefined && !this.#initial.has(key);
+      const wasNeverAdded = adder === undefined && !element.isInitial;
       if (wasNeverAdded || rank > until) return this.#violated(...operations, adder, predecessor, read);
 
       this.#present.add(key);
@@ -211,8 +180,52 @@ class GrowingSet {
   }
 }
 
-function newElement({ until }: { until: number }): Element {
-  return { operations: [], adder: undefined, isAdderCertain: false, from: rankBeforeAll, until };
+/** What the `add` and `contains` operations say about each element, by its JSON. */
+function collectElements(
+  operations: readonly TimedOperation[],
+  initial: ReadonlySet<string>,
+): Map<string, Element> {
+  const elements = new Map<string, Element>();
+  for (const key of initial) elements.set(key, newElement({ isInitial: true }));
+
+  for (const [index, operation] of operations.entries()) {
+    if (operation.f === "read") continue;
+    const key = JSON.stringify(operation.argument);
+    const element = elements.get(key) ?? newElement({ isInitial: false });
+    elements.set(key, element);
+    recordOperation(element, operation, index);
+  }
+  return elements;
+}
+
+function newElement({ isInitial }: { isInitial: boolean }): Element {
+  const until = isInitial ? rankBeforeAll : Infinity;
+  return { isInitial, operations: [], adder: undefined, isAdderCertain: false, from: rankBeforeAll, until };
+}
+
+/** Narrows the interval in which an element was added, by one `add` or `contains`. */
+function recordOperation(element: Element, operation: TimedOperation, index: number): void {
+  const { f, result, call } = operation;
+  if (isAnswered(operation)) {
+    element.operations.push(index);
+    // The element was still absent when a miss was called, and is present after any other operation.
+    if (isMiss(operation)) element.from = Math.max(element.from, call);
+    else element.until = Math.min(element.until, operation.return);
+  }
+
+  // Neither a lookup nor an `add` that found the element can have added it.
+  if (f === "contains" || result === false) return;
+
+  if (result === true && isAnswered(operation)) {
+    // It found the element missing. Two such additions contradict each other, and leave no possible rank.
+    if (element.isAdderCertain) element.until = rankBeforeAll;
+    element.isAdderCertain = true;
+    element.adder = index;
+    element.from = Math.max(element.from, call);
+  } else if (!element.isInitial) {
+    // Operations come in call order, so the first candidate allows the earliest rank.
+    element.adder ??= index;
+  }
 }
 
 /** True for a lookup that did not find its element. */

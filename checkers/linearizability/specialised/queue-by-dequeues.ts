@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import { partOfDrain } from "../../../model/sequential/data-types/index.ts";
+import { isInUnorderedDrain, partOfDrain } from "../../../model/sequential/data-types/index.ts";
 import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder, type Ordering } from "./order-search.ts";
@@ -21,17 +21,22 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
   decide: (operations, initial) => {
-    // A *drain* empties the queue, and was split into dequeues. The place -1 means that their order is
-    // unknown.
-    const hasUnorderedDrain = operations.some((operation) => partOfDrain(operation)?.place === -1);
-    if ((initial as readonly Json[]).length > 0 || hasUnorderedDrain) return undefined;
+    if ((initial as readonly Json[]).length > 0 || operations.some(isInUnorderedDrain)) return undefined;
+    // A *drain* empties the queue, and was split into dequeues. Those of one drain keep their order.
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
     return decideByOrder(order, operations.length, stepsMax);
   },
 };
 
-/** Values are compared as JSON. This is that of a dequeue that found nothing, or whose result is unknown. */
-const noValue = "null";
+/** The value of an operation, as JSON: what an enqueue has put in, or a dequeue has returned. */
+function valueOf({ f, argument, result }: TimedOperation): string {
+  return JSON.stringify(f === "enqueue" ? argument : (result ?? null));
+}
+
+/** The value of an answered dequeue that found the queue empty. */
+const foundEmpty = "null";
+/** The value of an unanswered dequeue whose result is unknown. The two kinds are kept in separate pools. */
+const unknownResult = "null";
 
 /** A dequeue and the enqueue of its value. */
 interface Choice {
@@ -73,11 +78,9 @@ export class DequeueOrder implements Ordering<Choice> {
 
   constructor(
     operations: readonly TimedOperation[],
-    sequenceOf: (dequeue: TimedOperation) => number | undefined = () => undefined,
+    sequenceOf: (dequeue: TimedOperation) => number | undefined,
   ) {
     this.#operations = operations;
-    const valueOf = ({ f, argument, result }: TimedOperation): string =>
-      JSON.stringify(f === "enqueue" ? argument : (result ?? null));
     const isOpen = (operation: TimedOperation): boolean =>
       operation.f === "dequeue" && !isAnswered(operation);
 
@@ -116,8 +119,8 @@ export class DequeueOrder implements Ordering<Choice> {
     const steps: Choice[] = [];
     for (const dequeue of this.#dequeues.possible(this.#dequeueRank())) {
       const value = this.#dequeues.valueOf(dequeue);
-      if (value !== noValue) {
-        for (const enqueue of this.#enqueues.possible(this.#enqueueRank(), value))
+      if (value !== foundEmpty) {
+        for (const enqueue of this.#enqueues.possibleWithValue(this.#enqueueRank(), value))
           steps.push({ dequeue, enqueue });
         continue;
       }
@@ -141,12 +144,12 @@ export class DequeueOrder implements Ordering<Choice> {
 
   /** Adds the steps in which an unanswered dequeue removes the value whose enqueue returns first. */
   #addUnansweredDequeues(steps: Choice[]): readonly Choice[] {
-    const blocking = this.#enqueues.next;
+    const blocking = this.#enqueues.firstToReturn;
     // An unanswered enqueue need not have happened, so its value blocks nothing.
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
     // The dequeue's result must be unknown, or be this very value.
-    for (const value of [noValue, this.#enqueues.valueOf(blocking)]) {
-      const [dequeue] = this.#unanswered.possible(this.#dequeueRank(), value);
+    for (const value of [unknownResult, this.#enqueues.valueOf(blocking)]) {
+      const [dequeue] = this.#unanswered.possibleWithValue(this.#dequeueRank(), value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
     }
     return steps;

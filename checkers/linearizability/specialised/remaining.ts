@@ -5,9 +5,10 @@ import { TakenPlaces } from "./taken-places.ts";
 interface Item extends Pick<TimedOperation, "call" | "return"> {
   readonly index: number;
   readonly value: string;
+  readonly kind: "free" | "in-sequence";
   isTaken: boolean;
   positionByReturn: number;
-  /** The call lists that contain it. An item of a sequence is in none. */
+  /** For a free item: the call lists that contain it. */
   listings: readonly { readonly list: CallList; readonly position: number }[];
   nextInSequence: Item | undefined;
 }
@@ -48,11 +49,16 @@ export class Remaining {
     const lastBySequence = new Map<number, Item>();
     for (const [index, operation] of operations.entries()) {
       if (!wants(operation)) continue;
-      const item = newItem(index, operation, valueOf(operation));
+      const sequence = sequenceOf?.(operation);
+      const item = newItem(
+        index,
+        operation,
+        valueOf(operation),
+        sequence === undefined ? "free" : "in-sequence",
+      );
       items.push(item);
       this.#itemsByIndex[index] = item;
 
-      const sequence = sequenceOf?.(operation);
       if (sequence === undefined) {
         this.#addFree(item);
         continue;
@@ -77,7 +83,7 @@ export class Remaining {
   }
 
   /** The operation that returns first; undefined when nothing is left. */
-  get next(): number | undefined {
+  get firstToReturn(): number | undefined {
     return this.#byReturn[this.#takenPositions.firstFree]?.index;
   }
 
@@ -95,18 +101,16 @@ export class Remaining {
     return this.#itemsByIndex[operation]!.value;
   }
 
-  /**
-   * The operations that may be next; with `value`, only the free ones of that value. `time` is the rank that
-   * the search has reached.
-   */
-  possible(time: number, value?: string): readonly number[] {
-    if (value !== undefined) {
-      const list = this.#freeItemsByValue.get(value);
-      return list === undefined ? [] : this.#candidatesIn(list, time).map(({ index }) => index);
-    }
-
+  /** The operations that may be next. `time` is the rank that the search has reached. */
+  possible(time: number): readonly number[] {
     const heads = [...this.#sequenceHeads].filter(({ call }) => call <= this.deadline);
     return [...heads, ...this.#candidatesIn(this.#freeItems, time)].map(({ index }) => index);
+  }
+
+  /** Like `possible`, but only the free operations that have this value. */
+  possibleWithValue(time: number, value: string): readonly number[] {
+    const list = this.#freeItemsByValue.get(value);
+    return list === undefined ? [] : this.#candidatesIn(list, time).map(({ index }) => index);
   }
 
   /**
@@ -156,16 +160,16 @@ export class Remaining {
     // `#candidatesIn` may have moved the start of a list past this item while it was taken.
     for (const { list, position } of item.listings) list.start = Math.min(list.start, position);
 
-    const isInSequence = item.listings.length === 0;
-    if (isInSequence) this.#sequenceHeads.add(item);
+    if (item.kind === "in-sequence") this.#sequenceHeads.add(item);
     if (item.nextInSequence !== undefined) this.#sequenceHeads.delete(item.nextInSequence);
   }
 }
 
-function newItem(index: number, operation: TimedOperation, value: string): Item {
+function newItem(index: number, operation: TimedOperation, value: string, kind: Item["kind"]): Item {
   return {
     index,
     value,
+    kind,
     call: operation.call,
     return: operation.return,
     isTaken: false,

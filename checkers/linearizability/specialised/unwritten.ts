@@ -1,5 +1,5 @@
 import type { Json } from "../../../model/index.ts";
-import type { TimedOperation } from "../operations.ts";
+import { isAnswered, rankBeforeAll, type TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { ValueIds } from "./value-ids.ts";
 
@@ -18,20 +18,27 @@ function findUnwritten(
   initial: Json,
 ): SpecialisedDecision | undefined {
   const ids = new ValueIds();
-  // By the id of a value: the rank of the first call that writes it. The initial value precedes all calls.
-  const firstCall = [-1];
-  ids.idOf(initial);
-  for (const { f, argument, result, call } of operations) {
-    // Only a cas fails with the result false. The completion of `write false` may repeat its value.
-    if (f === "read" || (f === "cas" && result === false)) continue;
-    const id = ids.idOf(f === "cas" ? ((argument as readonly Json[])[1] as Json) : argument);
-    if (id === firstCall.length) firstCall.push(call);
+  // By the id of a value: the rank of the first call that writes it. Operations come in call order.
+  const firstWriteCalls: number[] = [];
+  firstWriteCalls[ids.idOf(initial)] = rankBeforeAll;
+  for (const operation of operations) {
+    const value = writtenValueOf(operation);
+    if (value !== undefined) firstWriteCalls[ids.idOf(value)] ??= operation.call;
   }
-  for (let at = 0; at < operations.length; at++) {
-    const { f, result, return: returned } = operations[at]!;
-    if (f !== "read" || returned === Infinity) continue;
-    const id = ids.find(result as Json);
-    if (id === undefined || firstCall[id]! > returned) return { verdict: "violated", involved: [at] };
-  }
-  return undefined;
+
+  const read = operations.findIndex((operation) => {
+    if (operation.f !== "read" || !isAnswered(operation)) return false;
+    const id = ids.find(operation.result as Json);
+    return id === undefined || firstWriteCalls[id]! > operation.return;
+  });
+  return read === -1 ? undefined : { verdict: "violated", involved: [read] };
+}
+
+/** The value that an operation may have written; undefined for a read or a failed cas. */
+function writtenValueOf({ f, argument, result }: TimedOperation): Json | undefined {
+  if (f === "read") return undefined;
+  // Only a cas fails with the result false. The completion of `write false` may repeat its value.
+  if (f !== "cas") return argument;
+  const [, replacement] = argument as readonly [Json, Json];
+  return result === false ? undefined : replacement;
 }

@@ -16,7 +16,7 @@ export {
 export { mutex, ownedMutex, semaphore } from "./locks.ts";
 export { keyValue } from "./key-value.ts";
 export { appendList, uniqueIds } from "./lists.ts";
-export { fifoQueue, partOfDrain } from "./queue.ts";
+export { fifoQueue, isInUnorderedDrain, partOfDrain } from "./queue.ts";
 export { readWriteLock } from "./read-write-lock.ts";
 export { type PerhapsKnown, withNullAtFirst, withUnknownValue } from "./unknown-value.ts";
 export { versionedRegister } from "./versioned-register.ts";

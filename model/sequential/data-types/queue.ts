@@ -85,6 +85,11 @@ export function partOfDrain({ f, argument }: Call): PartOfDrain | undefined {
   return "drain" in argument ? (argument as unknown as PartOfDrain) : undefined;
 }
 
+/** True for a dequeue that took an element in a drain whose order is unknown. */
+export function isInUnorderedDrain(call: Call): boolean {
+  return partOfDrain(call)?.place === anyPlace;
+}
+
 /** Replaces each drain by the dequeues that it consists of. */
 function expandDrains<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
