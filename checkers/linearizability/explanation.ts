@@ -1,7 +1,7 @@
 import type { SequentialSpecification } from "../../model/index.ts";
 import type { DetailsOf, NamedCall } from "../sentences/index.ts";
 import { minimise } from "./minimise.ts";
-import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
+import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { confirmImpossible } from "./verify.ts";
@@ -58,7 +58,7 @@ const verifierStepsMax = 300_000;
  * the read of its value as impossible. Here an operation that is left out may still have happened, at any
  * time.
  */
-export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding): Explanation {
+export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFinding): Explanation {
   const oracle = new Oracle(check.specification, performance.now() + timeMs);
   const { operations, specification } = check;
   const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
@@ -120,7 +120,7 @@ function confirmFrom<State>(
  */
 function findEarliestFailure(
   operations: readonly TimedOperation[],
-  finding: ObjectFinding,
+  finding: ViolatedFinding,
   oracle: Oracle<unknown>,
 ): { readonly earliest: number; readonly isEarliest: boolean } {
   const returnOf = (index: number): number => operations[index]!.return;

@@ -184,9 +184,13 @@ export function decideAll<State>(
 
     // An object that lacked memory gets a larger share once others are decided. If all lacked memory, their
     // shares stay the same, and another round cannot help.
-    const isStuck = pending.every(({ index }) => findings[index]?.ranOut === "memory");
+    const isStuck = pending.every(({ index }) => lacksMemory(findings[index]));
     if (performance.now() >= deadline || isStuck) break;
     pending = pending.filter(({ index }) => findings[index]?.verdict === "unknown");
   }
   return findings;
+}
+
+function lacksMemory(finding: ObjectFinding | undefined): boolean {
+  return finding?.verdict === "unknown" && finding.ranOut === "memory";
 }

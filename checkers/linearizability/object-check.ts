@@ -1,27 +1,40 @@
 import type { SequentialSpecification } from "../../model/index.ts";
-import type { Outcome } from "../verdict.ts";
 import type { TimedOperation } from "./operations.ts";
 import { buildProblem } from "./problem.ts";
 import { Search } from "./search.ts";
-import type { Budget, SearchResult } from "./strategy.ts";
+import type { Budget } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
 import { refuteOrder } from "./verify.ts";
 
 /** The result for one object: one key, or the whole history if it can't be split. */
-export interface ObjectFinding {
-  readonly verdict: Outcome;
+export type ObjectFinding = LinearizedFinding | ViolatedFinding | UndecidedFinding;
+
+interface FindingOrigin {
   readonly algorithm: Algorithm;
   /** Configurations that the search visited; 0 for the other algorithms. */
   readonly configurations: number;
-  /** For `holds`: a linearization, as indexes of the object's operations; verified. */
-  readonly order?: readonly number[];
-  /** For `violated`: the operation whose completion can't be explained, if the algorithm knows it. */
+}
+
+interface LinearizedFinding extends FindingOrigin {
+  readonly verdict: "holds";
+  /** A linearization, as indexes of the object's operations; verified. */
+  readonly order: readonly number[];
+}
+
+/** An object's operations have no linearization. They are given by their indexes. */
+export interface ViolatedFinding extends FindingOrigin {
+  readonly verdict: "violated";
+  /** The operation whose completion can't be explained, if the algorithm knows it. */
   readonly unexplained?: number;
-  /** For `violated`: operations that contain the contradiction, if the algorithm knows them. */
+  /** Operations that contain the contradiction, if the algorithm knows them. */
   readonly involved?: readonly number[];
-  /** For `unknown`: what ran out, and how many of the answered operations were passed. */
-  readonly ranOut?: "time" | "memory";
-  readonly passed?: number;
+}
+
+interface UndecidedFinding extends FindingOrigin {
+  readonly verdict: "unknown";
+  readonly ranOut: "time" | "memory";
+  /** The number of completions that the search has explained. */
+  readonly passed: number;
 }
 
 const searchAlgorithm: Algorithm = {
@@ -29,7 +42,21 @@ const searchAlgorithm: Algorithm = {
   source: "Wing & Gong, JPDC 1993; Lowe, Concurrency & Computation 29, 2017",
 };
 
-interface PreparedCheck {
+/**
+ * Where a check stands between two calls of `run`. If the initial state is unknown, each state that it may be
+ * is a *beginning*, and has a check of its own.
+ *
+ *     new ──> searching ──> decided      a specialised algorithm goes from new straight to decided
+ *     trying-beginnings ──> decided
+ */
+type Phase =
+  | { readonly kind: "new" }
+  | Searching
+  | { readonly kind: "trying-beginnings"; readonly unrefuted: readonly ObjectCheck<unknown>[] }
+  | { readonly kind: "decided"; readonly finding: ObjectFinding };
+
+interface Searching {
+  readonly kind: "searching";
   readonly search: Search;
   /** For each operation of the search: its index among the object's operations. */
   readonly indexes: Int32Array;
@@ -39,12 +66,8 @@ interface PreparedCheck {
 export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
   readonly specification: SequentialSpecification<State>;
-  #prepared: PreparedCheck | undefined;
-  #lastFinding: ObjectFinding | undefined;
-  /** True until the specialised algorithms have had their one try. */
-  #useSpecialised: boolean;
-  /** If the initial state is unknown: one check for each possibility that is not yet refuted. */
-  #beginnings: readonly ObjectCheck<unknown>[] | undefined;
+  readonly #useSpecialised: boolean;
+  #phase: Phase;
 
   constructor(
     operations: readonly TimedOperation[],
@@ -54,9 +77,10 @@ export class ObjectCheck<State> {
     this.operations = operations;
     this.specification = specification;
     this.#useSpecialised = useSpecialised;
-    this.#beginnings = specification
+    const unrefuted = specification
       .beginnings?.(operations)
       .map((variant) => new ObjectCheck(operations, variant, useSpecialised));
+    this.#phase = unrefuted === undefined ? { kind: "new" } : { kind: "trying-beginnings", unrefuted };
   }
 
   /**
@@ -64,37 +88,53 @@ export class ObjectCheck<State> {
    * repeats its decision.
    */
   run(budget: Budget): ObjectFinding {
-    if (this.#lastFinding === undefined || this.#lastFinding.verdict === "unknown")
-      this.#lastFinding = this.#continue(budget);
-    return this.#lastFinding;
+    const finding = this.#continue(this.#phase, budget);
+    if (finding.verdict !== "unknown") this.#phase = { kind: "decided", finding };
+    return finding;
   }
 
-  #continue(budget: Budget): ObjectFinding {
-    if (this.#beginnings !== undefined) return this.#runEach(this.#beginnings, budget);
-    if (this.#useSpecialised) {
-      this.#useSpecialised = false;
-      const finding = this.#runSpecialised();
-      if (finding !== undefined) return finding;
+  #continue(phase: Phase, budget: Budget): ObjectFinding {
+    switch (phase.kind) {
+      case "new":
+        return this.#start(budget);
+      case "searching":
+        return this.#runSearch(phase, budget);
+      case "trying-beginnings":
+        return this.#tryBeginnings(phase.unrefuted, budget);
+      case "decided":
+        return phase.finding;
     }
-    this.#prepared ??= this.#prepare();
-    return this.#toFinding(this.#prepared.search.run(budget));
+  }
+
+  /** Gives the specialised algorithms their one try. If they do not decide, it starts the search. */
+  #start(budget: Budget): ObjectFinding {
+    const finding = this.#useSpecialised ? this.#runSpecialised() : undefined;
+    if (finding !== undefined) return finding;
+
+    const { problem, indexes } = buildProblem(this.operations, this.specification);
+    const searching: Searching = {
+      kind: "searching",
+      search: new Search(problem, { exact: false }),
+      indexes,
+    };
+    this.#phase = searching;
+    return this.#runSearch(searching, budget);
   }
 
   /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
-  #runEach(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
-    const undecidedChecks: ObjectCheck<unknown>[] = [];
-    let findingSoFar: ObjectFinding | undefined;
+  #tryBeginnings(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
+    const unrefuted: ObjectCheck<unknown>[] = [];
+    const findings: ObjectFinding[] = [];
     for (const [index, check] of checks.entries()) {
       const share = (deadline - performance.now()) / (index === checks.length - 1 ? 1 : 2);
       const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
       if (finding.verdict === "holds") return finding;
-      if (finding.verdict === "unknown") undecidedChecks.push(check);
-      // The history is violated only if every beginning is, so `unknown` takes precedence.
-      if (finding.verdict === "unknown" || findingSoFar?.verdict !== "unknown") findingSoFar = finding;
+      if (finding.verdict === "unknown") unrefuted.push(check);
+      findings.push(finding);
     }
-    // Refuted beginnings need no further turn. If none is left, the finding is final, and `run` repeats it.
-    this.#beginnings = undecidedChecks;
-    return findingSoFar as ObjectFinding;
+    this.#phase = { kind: "trying-beginnings", unrefuted };
+    // The history is violated only if every beginning is, so `unknown` takes precedence.
+    return findings.findLast(({ verdict }) => verdict === "unknown") ?? findings.at(-1)!;
   }
 
   /**
@@ -112,13 +152,8 @@ export class ObjectCheck<State> {
     return { ...decision, algorithm, configurations: 0 };
   }
 
-  #prepare(): PreparedCheck {
-    const { problem, indexes } = buildProblem(this.operations, this.specification);
-    return { search: new Search(problem), indexes };
-  }
-
-  #toFinding(result: SearchResult): ObjectFinding {
-    const { indexes, search } = this.#prepared as PreparedCheck;
+  #runSearch({ search, indexes }: Searching, budget: Budget): ObjectFinding {
+    const result = search.run(budget);
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {
       const order = result.order.map((at) => indexes[at]!);
@@ -130,7 +165,7 @@ export class ObjectCheck<State> {
     }
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
-    const unexplained = indexes[search.returning(result.level)]!;
+    const unexplained = indexes[result.unexplained]!;
     return { verdict: "violated", unexplained, ...common };
   }
 }

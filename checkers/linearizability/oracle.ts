@@ -1,8 +1,7 @@
 import type { SequentialSpecification } from "../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
 import { buildProblem } from "./problem.ts";
-import { Search } from "./search.ts";
-import type { SearchResult } from "./strategy.ts";
+import { Search, type SearchResult } from "./search.ts";
 import { decideSpecialised } from "./specialised/index.ts";
 
 const oneQuestionMs = 400;
@@ -69,9 +68,9 @@ export class Oracle<State> {
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
       restrictedTo: { value: undefined },
     });
-    const { search, result } = this.#search(operations, plain, { exact: true });
+    const { result } = this.#search(operations, plain, { exact: true });
     if (result.outcome !== "violated") return undefined;
-    return search.statesByLevel() as ReadonlyMap<number, ReadonlySet<State>>;
+    return result.statesByLevel() as ReadonlyMap<number, ReadonlySet<State>>;
   }
 
   /**
@@ -96,14 +95,12 @@ export class Oracle<State> {
   ): OracleSearch {
     const { problem, indexes } = buildProblem(operations, specification);
     const deadline = Math.min(this.#deadline, performance.now() + oneQuestionMs);
-    const search = new Search(problem, exact);
-    const result = search.run({ deadline, bytesMax });
-    return { search, result, indexes };
+    const result = new Search(problem, { exact }).run({ deadline, bytesMax });
+    return { result, indexes };
   }
 }
 
 interface OracleSearch {
-  readonly search: { statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> };
   readonly result: SearchResult;
   /** For each operation of the search, its index among the given ones. */
   readonly indexes: Int32Array;

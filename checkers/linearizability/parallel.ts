@@ -40,25 +40,37 @@ export async function linearizableInParallel<State>(
   // One short round on this thread decides the easy objects.
   const roundsMax = 1;
   const findings = decideAll(objects, deadline, options, roundsMax);
-  const ended = options.allKeys !== true && findings.some((finding) => finding?.verdict === "violated");
-  const open = ended ? [] : [...objects.keys()].filter((at) => findings[at]?.verdict === "unknown");
-  if (open.length === 0) return buildVerdict(objects, findings, specification, operations.length);
+  const undecided = objectsToContinue(findings, options);
+  if (undecided.length === 0) return buildVerdict(objects, findings, specification, operations.length);
 
   const file = workerFile();
-  const workers = Math.min(open.length, availableParallelism());
-  if (workers < 2 || file === undefined) {
+  const workerCount = Math.min(undecided.length, availableParallelism());
+  if (workerCount < 2 || file === undefined) {
+    // Each check continues where the short round stopped, or repeats its decision.
     return buildVerdict(objects, decideAll(objects, deadline, options), specification, operations.length);
   }
-  const taskFor = (at: number): WorkerTask => ({
+
+  const taskFor = (object: number): WorkerTask => ({
     specification: named.name,
     initial: named.initial,
-    operations: objects[at]!.check.operations,
+    operations: objects[object]!.check.operations,
     useSpecialised: options.algorithm !== "search",
     timeMs: Math.max(0, deadline - performance.now()),
-    bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workers,
+    bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workerCount,
   });
-  await decideInWorkers(file, workers, open, taskFor, findings, options.allKeys === true);
-  return buildVerdict(objects, findings, specification, operations.length);
+  const allKeys = options.allKeys === true;
+  const fromWorkers = await decideInWorkers(undecided, { file, workerCount, taskFor, allKeys });
+  const latestFindings = findings.map((finding, object) => fromWorkers.get(object) ?? finding);
+  return buildVerdict(objects, latestFindings, specification, operations.length);
+}
+
+/** The indexes of the undecided objects; none if a violation has ended the check. */
+function objectsToContinue(
+  findings: readonly (ObjectFinding | undefined)[],
+  { allKeys }: LinearizabilityOptions,
+): number[] {
+  if (allKeys !== true && findings.some((finding) => finding?.verdict === "violated")) return [];
+  return [...findings.keys()].filter((object) => findings[object]?.verdict === "unknown");
 }
 
 /** The compiled worker: beside this file, or in `dist` when tests run the source. */
@@ -67,33 +79,47 @@ function workerFile(): URL | undefined {
   return places.map((place) => new URL(place, import.meta.url)).find((file) => existsSync(file));
 }
 
-/** Decides the objects whose indexes are `open`, and writes their results into `findings`. */
+interface WorkerPlan {
+  readonly file: URL;
+  readonly workerCount: number;
+  /** Called when a worker begins an object, so that the task has the time that is left then. */
+  readonly taskFor: (object: number) => WorkerTask;
+  /** False if the first violation stops all workers. */
+  readonly allKeys: boolean;
+}
+
+/**
+ * Returns the findings by the index of their object. Each worker takes one waiting object after the other. An
+ * object has no finding if its worker failed or was stopped, or if no worker took it.
+ */
 async function decideInWorkers(
-  file: URL,
-  count: number,
-  open: readonly number[],
-  taskFor: (at: number) => WorkerTask,
-  findings: (ObjectFinding | undefined)[],
-  allKeys: boolean,
-): Promise<void> {
+  objects: readonly number[],
+  { file, workerCount, taskFor, allKeys }: WorkerPlan,
+): Promise<ReadonlyMap<number, ObjectFinding>> {
+  // A check that needs no worker does not load this module.
   const { Worker } = await import("node:worker_threads");
-  const waiting = [...open];
-  const workers = Array.from({ length: count }, () => new Worker(file));
-  let isOver = false;
+  const workers = Array.from({ length: workerCount }, () => new Worker(file));
+  const waiting = [...objects];
+  const findings = new Map<number, ObjectFinding>();
+
+  const stopAll = async (): Promise<void> => {
+    waiting.length = 0;
+    await Promise.all(workers.map((worker) => worker.terminate()));
+  };
   const work = async (worker: Worker): Promise<void> => {
-    for (let at = waiting.shift(); at !== undefined && !isOver; at = waiting.shift()) {
-      const finding = await responseOf(worker, taskFor(at));
+    for (let object = waiting.shift(); object !== undefined; object = waiting.shift()) {
+      const finding = await responseOf(worker, taskFor(object));
       if (finding === undefined) return;
-      findings[at] = finding;
-      if (finding.verdict !== "violated" || allKeys) continue;
-      isOver = true;
-      await Promise.all(workers.map((worker) => worker.terminate()));
+      findings.set(object, finding);
+      if (finding.verdict === "violated" && !allKeys) await stopAll();
     }
   };
+
   try {
     await Promise.all(workers.map(work));
+    return findings;
   } finally {
-    await Promise.all(workers.map((worker) => worker.terminate()));
+    await stopAll();
   }
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import {
   HistoryBuilder,
   casRegister,
@@ -82,8 +82,8 @@ test.each([
 test("a search from an unknown value continues with the beginnings that it has not refuted", () => {
   const operations = operationsOf(rounds(1, "cas").invoke(0, "read").ok(0, 9).events);
   const check = new ObjectCheck(operations, withUnknownValue(casRegister()), false);
-  assert.equal(check.run({ deadline: 0, bytesMax: Infinity }).ranOut, "time");
-  assert.equal(check.run({ deadline: Infinity, bytesMax: 1 }).ranOut, "memory");
+  expect(check.run({ deadline: 0, bytesMax: Infinity })).toMatchObject({ ranOut: "time" });
+  expect(check.run({ deadline: Infinity, bytesMax: 1 })).toMatchObject({ ranOut: "memory" });
   assert.equal(check.run({ deadline: Infinity, bytesMax: Infinity }).verdict, "violated");
 });
 

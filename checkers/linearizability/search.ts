@@ -1,9 +1,26 @@
 import type { Problem, UnansweredClass } from "./problem.ts";
-import { type Budget, type SearchResult, SearchStrategy } from "./strategy.ts";
+import {
+  type Budget,
+  type SearchInterruption,
+  type SearchRefutation,
+  SearchStrategy,
+  type TurnResult,
+} from "./strategy.ts";
 import { DepthFirstAgenda, BreadthFirstAgenda } from "./agenda.ts";
 
 /** The number of configurations that a strategy may expand in its first turn. Each later turn doubles it. */
 const firstTurn = 2_000;
+
+interface SearchSuccess {
+  readonly outcome: "holds";
+  /** A linearization, as indexes into the problem's operations. */
+  readonly order: readonly number[];
+}
+
+/** How a search has ended, and how many configurations it has visited. */
+export type SearchResult = (SearchSuccess | SearchRefutation | SearchInterruption) & {
+  readonly configurations: number;
+};
 
 /**
  * Searches for a linearization (Wing & Gong, JPDC 1993) among configurations that hold only the state and the
@@ -33,11 +50,10 @@ export class Search {
   /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
 
-  /** `countsAll` never abstracts, so that `longest` and `level` are exact. */
-  constructor(problem: Problem<unknown>, countsAll: boolean = false) {
+  /** An `exact` search counts all classes, so its refutation describes only paths that really exist. */
+  constructor(problem: Problem<unknown>, { exact }: { readonly exact: boolean }) {
     this.#problem = problem;
-    this.#mayAbstract =
-      !countsAll && problem.unansweredClasses.some(({ isInexhaustible }) => isInexhaustible);
+    this.#mayAbstract = !exact && problem.unansweredClasses.some(({ isInexhaustible }) => isInexhaustible);
     this.#turnBudget = Math.max(firstTurn, 2 * problem.levels.length);
     this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#uncountedClasses);
   }
@@ -46,32 +62,28 @@ export class Search {
   run(budget: Budget): SearchResult {
     for (;;) {
       const { strategy, result } = this.#takeTurns(budget);
-      if (result === undefined) {
+      if (result.outcome === "turn-over") {
         if (this.#mayAbstract) this.#restartWithoutCounting();
         else this.#turnBudget *= 2;
         continue;
       }
 
-      const configurations = this.#configurationsBefore + result.configurations;
-      if (result.outcome !== "holds") return { ...result, configurations };
+      const configurations = this.#configurationsBefore + strategy.configurations;
+      if (result.outcome !== "found-goal") return { ...result, configurations };
 
-      const overusedClasses = strategy.overusedClasses();
-      if (overusedClasses.length === 0) return { ...result, order: strategy.linearization(), configurations };
+      const overusedClasses = strategy.overusedClasses(result.goal);
+      if (overusedClasses.length === 0) {
+        return { outcome: "holds", order: strategy.linearizationOf(result.goal), configurations };
+      }
       for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
       this.#restart();
     }
   }
 
-  /** After a violation: for each level, the states that the refuting strategy has visited. */
-  statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
-    const exhausted = this.#depthFirst.isExhausted ? this.#depthFirst : this.#breadthFirst!;
-    return exhausted.statesByLevel();
-  }
-
   /** Gives each strategy one turn, until one has a result. */
-  #takeTurns(budget: Budget): { strategy: SearchStrategy<unknown>; result: SearchResult | undefined } {
+  #takeTurns(budget: Budget): { strategy: SearchStrategy<unknown>; result: TurnResult } {
     const result = this.#depthFirst.run(this.#turnBudget, budget);
-    if (result !== undefined) return { strategy: this.#depthFirst, result };
+    if (result.outcome !== "turn-over") return { strategy: this.#depthFirst, result };
 
     this.#breadthFirst ??= new SearchStrategy(
       this.#problem,
@@ -94,10 +106,5 @@ export class Search {
     this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#uncountedClasses);
     this.#breadthFirst = undefined;
     this.#turnBudget = firstTurn;
-  }
-
-  /** The operation whose completion ends a level. */
-  returning(level: number): number {
-    return this.#problem.levels[level]!.completing.index;
   }
 }

@@ -30,29 +30,31 @@ export interface Budget {
   readonly bytesMax: number;
 }
 
-export type SearchResult =
-  | {
-      readonly outcome: "holds";
-      /** Indexes into the problem's operations. A strategy leaves it empty, and `Search` fills it in. */
-      readonly order: readonly number[];
-      readonly configurations: number;
-    }
-  | {
-      readonly outcome: "violated";
-      /**
-       * The completion that ends this level cannot be explained. An earlier one may be unexplainable, too.
-       */
-      readonly level: number;
-      /** The longest linearizations found up to there, one for each state. */
-      readonly longest: readonly (readonly number[])[];
-      readonly configurations: number;
-    }
-  | {
-      readonly outcome: "unknown";
-      readonly level: number;
-      readonly reason: "time" | "memory";
-      readonly configurations: number;
-    };
+/** The agenda has run empty, so there is no linearization. Operations are indexes into the problem's. */
+export interface SearchRefutation {
+  readonly outcome: "violated";
+  /** The operation whose completion no configuration has passed. An earlier one may be unexplainable, too. */
+  readonly unexplained: number;
+  /** The longest linearizations found up to there, one for each state. */
+  readonly longest: readonly (readonly number[])[];
+  /** Collects the states that the strategy has visited at each level. */
+  readonly statesByLevel: () => ReadonlyMap<number, ReadonlySet<unknown>>;
+}
+
+/** The budget has run out. The search can be continued. */
+export interface SearchInterruption {
+  readonly outcome: "unknown";
+  /** The deepest level so far. */
+  readonly level: number;
+  readonly reason: "time" | "memory";
+}
+
+/** How a strategy's turn ends. A *goal* is a configuration that has passed all completions. */
+export type TurnResult =
+  | { readonly outcome: "found-goal"; readonly goal: number }
+  | { readonly outcome: "turn-over" }
+  | SearchRefutation
+  | SearchInterruption;
 
 const expansionsPerBudgetCheck = 256;
 
@@ -61,9 +63,6 @@ const expansionsPerBudgetCheck = 256;
  * the moves that are worth trying, and `SuccessorBuilder` computes where they lead.
  */
 export class SearchStrategy<State> {
-  /** True once the agenda is empty, which refutes the history. */
-  isExhausted: boolean = false;
-
   readonly #problem: Problem<State>;
   readonly #agenda: Agenda;
   /** The classes that may be used any number of times. */
@@ -103,10 +102,10 @@ export class SearchStrategy<State> {
     return this.#store.size;
   }
 
-  /** Expands up to `turn` configurations; undefined when neither decided nor out of budget. */
-  run(turn: number, budget: Budget): SearchResult | undefined {
+  /** Expands up to `turn` configurations. */
+  run(turn: number, budget: Budget): TurnResult {
     for (let remaining = turn; remaining > 0; remaining--) {
-      if (this.#goal !== undefined) return { outcome: "holds", order: [], configurations: this.#store.size };
+      if (this.#goal !== undefined) return { outcome: "found-goal", goal: this.#goal };
 
       const configuration = this.#agenda.pop();
       if (configuration === noConfiguration) return this.#refute();
@@ -119,21 +118,17 @@ export class SearchStrategy<State> {
         if (this.#store.bytes > budget.bytesMax) return this.#giveUp("memory");
       }
     }
-    return undefined;
+    return { outcome: "turn-over" };
   }
 
-  /** After `holds`: the linearization. */
-  linearization(): number[] {
-    return this.#paths.linearizationOf(this.#goal!);
+  /** The operations on the path to a goal. They are a linearization unless the path overuses a class. */
+  linearizationOf(goal: number): number[] {
+    return this.#paths.linearizationOf(goal);
   }
 
-  /** After `holds`: the classes that the linearization uses more often than they were called by then. */
-  overusedClasses(): UnansweredClass[] {
-    return this.#paths.overusedClasses(this.#goal!);
-  }
-
-  statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
-    return this.#paths.statesByLevel();
+  /** The classes that the path to a goal uses more often than they were called by then. */
+  overusedClasses(goal: number): UnansweredClass[] {
+    return this.#paths.overusedClasses(goal);
   }
 
   /** Adds three kinds of successors: by passing, by an open operation, and by an unanswered one. */
@@ -246,15 +241,15 @@ export class SearchStrategy<State> {
     if (level === this.#problem.levels.length) this.#goal = successor;
   }
 
-  #refute(): SearchResult {
-    this.isExhausted = true;
+  #refute(): SearchRefutation {
     // Without counting, a path may use operations that do not exist, so none is shown.
     const longest = this.#uncountedClasses.size === 0 ? this.#paths.longestAt(this.#deepestLevel) : [];
-    return { outcome: "violated", level: this.#deepestLevel, longest, configurations: this.#store.size };
+    const unexplained = this.#problem.levels[this.#deepestLevel]!.completing.index;
+    return { outcome: "violated", unexplained, longest, statesByLevel: () => this.#paths.statesByLevel() };
   }
 
-  #giveUp(reason: "time" | "memory"): SearchResult {
-    return { outcome: "unknown", level: this.#deepestLevel, reason, configurations: this.#store.size };
+  #giveUp(reason: "time" | "memory"): SearchInterruption {
+    return { outcome: "unknown", level: this.#deepestLevel, reason };
   }
 }
 

@@ -32,6 +32,15 @@ export interface ObjectVerdict {
   readonly explanation?: Explanation;
 }
 
+interface ViolatedVerdict extends ObjectVerdict {
+  readonly explanation: Explanation;
+}
+
+/** It tests the verdict, because reading `explanation` would compute that. */
+function isViolated(object: ObjectVerdict): object is ViolatedVerdict {
+  return object.verdict === "violated";
+}
+
 export interface LinearizabilityVerdict extends Verdict {
   /** One for each violated object, in the order of `objects`; computed on first access. */
   readonly findings: readonly Finding[];
@@ -101,13 +110,13 @@ function objectVerdict<State>(
     const detail = `a linearization of ${operationsText(check.operations.length)} was found (${algorithm}) and verified`;
     const verdict: ObjectVerdict = { ...common, verdict: "holds", algorithm, detail };
     return defineLazy(verdict, "linearization", () =>
-      (finding.order ?? []).map((at) => check.operations[at]!.invocation),
+      finding.order.map((at) => check.operations[at]!.invocation),
     );
   }
   if (finding.verdict === "unknown") {
     const answered = check.operations.filter(isAnswered).length;
     const detail =
-      `${String(finding.ranOut)} ran out after ${finding.configurations} configurations; ` +
+      `${finding.ranOut} ran out after ${finding.configurations} configurations; ` +
       `explained up to ${finding.passed} of ${answered} completions`;
     return { ...common, verdict: "unknown", algorithm, detail };
   }
@@ -138,29 +147,29 @@ function operationsText(count: number): string {
 
 const keysNamedMax = 20;
 
-/** The part of a verdict's detail that follows the name of the specification. */
-function describeObjects(objects: readonly ObjectVerdict[], operations: number): string {
+/** The detail of the whole verdict, such as "kv, 3 independent keys: key 7: not linearizable: ...". */
+function describeObjects(name: string, objects: readonly ObjectVerdict[], operations: number): string {
   const isIndependent = objects.some((object) => object.isIndependent);
   const noun = objects.length === 1 ? "key" : "keys";
   const keys = isIndependent ? `${objects.length} independent ${noun}` : `${objects.length} ${noun}`;
   const describe = ({ key, detail }: ObjectVerdict): string =>
     key === undefined ? detail : `key ${key}: ${detail}`;
 
-  const [violatedVerdict, ...otherVerdicts] = objects.filter(({ verdict }) => verdict === "violated");
+  const [violatedVerdict, ...otherVerdicts] = objects.filter(isViolated);
   if (violatedVerdict !== undefined) {
     const scope = isIndependent ? `, ${keys}` : "";
-    return `${scope}: ${describe(violatedVerdict)}${describeOtherViolations(otherVerdicts)}`;
+    return `${name}${scope}: ${describe(violatedVerdict)}${describeOtherViolations(otherVerdicts)}`;
   }
 
   const undecidedVerdicts = objects.filter(({ verdict }) => verdict === "unknown");
   if (undecidedVerdicts[0] !== undefined) {
     const total = isIndependent ? keys : objects.length;
-    return `: ${undecidedVerdicts.length} of ${total} undecided; ${describe(undecidedVerdicts[0])}`;
+    return `${name}: ${undecidedVerdicts.length} of ${total} undecided; ${describe(undecidedVerdicts[0])}`;
   }
 
   const scope = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
   const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ") || "nothing to do";
-  return `: ${operationsText(operations)}${scope} can be linearized; the order was found (${algorithms}) and verified`;
+  return `${name}: ${operationsText(operations)}${scope} can be linearized; the order was found (${algorithms}) and verified`;
 }
 
 function describeOtherViolations(otherVerdicts: readonly ObjectVerdict[]): string {
@@ -177,15 +186,14 @@ function combineVerdicts<State>(
   untested: UntestedResult | undefined,
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
-  const violatedVerdicts = objects.filter((object) => object.verdict === "violated");
-  const [brokenVerdict] = violatedVerdicts;
+  const violatedVerdicts = objects.filter(isViolated);
   const undecidedVerdicts = objects.filter((object) => object.verdict === "unknown");
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
     meaning:
       "The history is linearizable: some order of the operations explains all responses, and respects real time.",
     verdict: outcome,
-    detail: `${specification.name}${describeObjects(objects, operations)}`,
+    detail: describeObjects(specification.name, objects, operations),
     // This comes after `verdict` and `detail`, because it replaces them if nothing was tested.
     ...(outcome === "holds" ? untested : {}),
     findings: [],
@@ -202,9 +210,11 @@ function combineVerdicts<State>(
     objects,
   };
   defineLazy(verdict, "evidence", () => ({ objects: objects.map(toEvidence) }));
-  if (brokenVerdict !== undefined) {
-    defineLazy(verdict, "findings", () => violatedVerdicts.map(findingOf));
-    defineLazy(verdict, "violation", () => violationOf(brokenVerdict));
+
+  const [firstViolated] = violatedVerdicts;
+  if (firstViolated !== undefined) {
+    defineLazy(verdict, "findings", () => violatedVerdicts.map(({ explanation }) => findingOf(explanation)));
+    defineLazy(verdict, "violation", () => violationOf(firstViolated.explanation));
   }
   return verdict;
 }
@@ -243,21 +253,20 @@ function operationsIn(objects: readonly ObjectVerdict[]): number {
   return objects.reduce((sum, { operations }) => sum + operations, 0);
 }
 
-function findingOf(brokenVerdict: ObjectVerdict): Finding {
-  const { events, earliest } = violationOf(brokenVerdict);
+function findingOf(explanation: Explanation): Finding {
+  const { events, earliest } = violationOf(explanation);
   // The responses contradict each other, but any one of them may be the wrong one.
   const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
   return toFinding({
     kind: "not-linearizable",
-    details: brokenVerdict.explanation!.details,
+    details: explanation.details,
     at: earliest,
     with: events,
     blame: blameOneOf(servers),
   });
 }
 
-function violationOf(brokenVerdict: ObjectVerdict): Violation {
-  const explanation = brokenVerdict.explanation as Explanation;
+function violationOf(explanation: Explanation): Violation {
   const events = explanation.minimal.flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );
