@@ -30,11 +30,12 @@ export function swappedFields(one: Value, other: Value): FieldPair[] {
     const others = partsOf(other as Value & object);
     return partsOf(one).flatMap((part, index) => swappedFields(part, others[index]!));
   }
-  const [fields, others] = [one, other] as Record<string, Value>[];
+  const fields = one as Record<string, Value>;
+  const otherFields = other as Record<string, Value>;
   const keys = Object.keys(one);
   return [
-    ...swappedKeys(keys, Object.keys(others!)),
-    ...keys.flatMap((key) => swappedFields(fields![key]!, others![key]!)),
+    ...swappedKeys(keys, Object.keys(otherFields)),
+    ...keys.flatMap((key) => swappedFields(fields[key]!, otherFields[key]!)),
   ];
 }
 

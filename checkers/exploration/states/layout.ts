@@ -34,6 +34,8 @@ interface Part {
 /** A table with an entry (or another table) for each identity. The whole state is a table of variables. */
 export interface TableShape extends Part {
   readonly kind: "table";
+  /** `msgs` is a table at depth 0 of its variable, and `msgs[s1]` is one at depth 1. */
+  readonly nesting: "whole-state" | { readonly variableName: string; readonly depth: number };
   readonly entries: ReadonlyMap<string, Shape>;
   /** All members of the sets of identities that its keys come from. */
   readonly domain: readonly unknown[];
@@ -123,6 +125,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
     return {
       kind: "table",
       ...part,
+      nesting: { variableName: variable.name, depth: path.length },
       entries,
       domain: sets.flatMap(({ members }) => members),
     };
@@ -143,6 +146,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
     position: 0,
     variable: -1,
     isGhost: false,
+    nesting: "whole-state",
     entries,
     domain: [],
   } as const;
@@ -176,16 +180,14 @@ export function hasKeysOf({ entries }: TableShape, value: unknown): value is Rec
   return keys.length === entries.size && keys.every((key) => entries.has(key));
 }
 
-function otherKeysError({ name }: TableShape, value: Value): ModelError {
-  if (name === "") return new ModelError("initial states must all have the same variables");
-  // The name is a `componentName`: "msgs[s1]" is a table at depth 1 of the variable msgs.
-  const [variable = "", ...path] = name.split("[");
+function otherKeysError({ name, nesting }: TableShape, value: Value): ModelError {
+  if (nesting === "whole-state") return new ModelError("initial states must all have the same variables");
   // Another table or an empty value means that the keys are meant to vary, so the search may start again with
   // a smaller depth. Anything else is probably a forgotten index: `next.role = "leader"`.
   const isIntended = isTable(value) || equal(value ?? {}, {});
   return new ModelError(
     `${name} must have an entry for each of its identities, as in the initial state: give absent ones the entry null, or use a Map`,
-    isIntended ? { cause: { tableDepths: { [variable]: path.length } } } : {},
+    isIntended ? { cause: { tableDepths: { [nesting.variableName]: nesting.depth } } } : {},
   );
 }
 

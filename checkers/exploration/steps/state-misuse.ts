@@ -16,8 +16,8 @@ const implicitLookups: readonly string[] = ["then", "toJSON"];
 /** What a variable holds while it names no identity. A table may be asked for it: `now.up[now.leader]`. */
 const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
 
-function isWholeState({ name }: TableShape): boolean {
-  return name === "";
+function isWholeState({ nesting }: TableShape): boolean {
+  return nesting === "whole-state";
 }
 
 /** For a key that the table lacks: true if `table[key]` is a mistake. */
