@@ -1,4 +1,4 @@
-import { Session } from "node:inspector";
+import { Session, type Runtime } from "node:inspector";
 import { SourceMap } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,7 +11,9 @@ import { fileURLToPath } from "node:url";
 
 /** A place in a file, as editors and terminals understand it: "models/lock.js:14:5". */
 export interface SourceLocation {
+  /** A path or a URL. */
   readonly file: string;
+  /** Lines and columns count from 1. */
   readonly line: number;
   readonly column: number;
 }
@@ -33,12 +35,11 @@ function isModelUrl(url: string): boolean {
 export function placeOfError(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   for (const frame of stack.split("\n")) {
-    // "    at release (file:///models/lock.js:14:5)"
-    const [, url = "", line, column] = /((?:file|data):[^\s]+?):(\d+):(\d+)\)?$/.exec(frame) ?? [];
-    if (!isModelUrl(url)) continue;
-    const { file, line: row } = originalPlace(url, Number(line), Number(column));
+    const location = locationOfFrame(frame);
+    if (location === undefined || !isModelUrl(location.file)) continue;
+    const original = originalLocation(location);
     // The bundler's own code has no place in a file.
-    if (!file.startsWith("data:")) return `${shownPath(file)}:${row}`;
+    if (!original.file.startsWith("data:")) return showLocation(original);
   }
   return undefined;
 }
@@ -46,10 +47,19 @@ export function placeOfError(error: unknown): string | undefined {
 /** Where a function begins; undefined for one that is not part of a model. */
 export function placeOfFunction(author: unknown): string | undefined {
   if (typeof author !== "function") return undefined;
-  const { url, line, column } = locationOf(author);
-  if (!isModelUrl(url)) return undefined;
-  const place = originalPlace(url, line, column);
-  return `${shownPath(place.file)}:${place.line}`;
+  const location = locationOfFunction(author);
+  if (location === undefined || !isModelUrl(location.file)) return undefined;
+  return showLocation(originalLocation(location));
+}
+
+function showLocation({ file, line }: SourceLocation): string {
+  return `${shownPath(file)}:${line}`;
+}
+
+/** Parses a line of a stack, such as "    at release (file:///models/lock.js:14:5)". */
+function locationOfFrame(frame: string): SourceLocation | undefined {
+  const [, file, line, column] = /((?:file|data):[^\s]+?):(\d+):(\d+)\)?$/.exec(frame) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line), column: Number(column) };
 }
 
 const inspectedFunction: unique symbol = Symbol.for("zabcheck.asked");
@@ -61,50 +71,54 @@ interface FunctionLocation {
   readonly columnNumber: number;
 }
 
-/**
- * Only V8's inspector knows where a function is defined. It reaches the function through a global. A session
- * on the same thread calls its callbacks synchronously.
- */
-function locationOf(author: unknown): {
-  readonly url: string;
-  readonly line: number;
-  readonly column: number;
-} {
+/** Only V8's inspector knows where a function is defined. It reaches the function through a global. */
+function locationOfFunction(author: unknown): SourceLocation | undefined {
   const session = new Session();
-  const urls = new Map<string, string>();
-  let found = { url: "", line: 1, column: 1 };
   session.connect();
   try {
-    // A location names its script by an id. Enabling the debugger reports all loaded scripts with their URLs.
-    session.on("Debugger.scriptParsed", ({ params }) => void urls.set(params.scriptId, params.url));
-    session.post("Debugger.enable");
+    const urls = urlsOfScripts(session);
     Object.assign(globalThis, { [inspectedFunction]: author });
-    const expression = 'globalThis[Symbol.for("zabcheck.asked")]';
-    session.post("Runtime.evaluate", { expression }, (_, { result }) => {
-      const objectId = result.objectId ?? "";
-      session.post(
-        "Runtime.getProperties",
-        { objectId, ownProperties: true },
-        (_, { internalProperties }) => {
-          const property = internalProperties?.find(({ name }) => name === "[[FunctionLocation]]");
-          const location = property?.value?.value as FunctionLocation | undefined;
-          if (location === undefined) return;
-          const { scriptId, lineNumber, columnNumber } = location;
-          found = { url: urls.get(scriptId) ?? "", line: lineNumber + 1, column: columnNumber + 1 };
-        },
-      );
-    });
+    const properties = internalPropertiesOf(session, 'globalThis[Symbol.for("zabcheck.asked")]');
+    const property = properties.find(({ name }) => name === "[[FunctionLocation]]");
+    const location = property?.value?.value as FunctionLocation | undefined;
+    if (location === undefined) return undefined;
+
+    const file = urls.get(location.scriptId);
+    if (file === undefined) return undefined;
+    return { file, line: location.lineNumber + 1, column: location.columnNumber + 1 };
   } finally {
     session.disconnect();
     Reflect.deleteProperty(globalThis, inspectedFunction);
   }
-  return found;
+}
+
+/** The URL of each loaded script, by its id. Enabling the debugger reports them all before `post` returns. */
+function urlsOfScripts(session: Session): ReadonlyMap<string, string> {
+  const urls = new Map<string, string>();
+  session.on("Debugger.scriptParsed", ({ params }) => void urls.set(params.scriptId, params.url));
+  session.post("Debugger.enable");
+  return urls;
+}
+
+/** What V8 knows about the value of an expression. A session on the same thread calls back synchronously. */
+function internalPropertiesOf(
+  session: Session,
+  expression: string,
+): readonly Runtime.InternalPropertyDescriptor[] {
+  let properties: readonly Runtime.InternalPropertyDescriptor[] = [];
+  session.post("Runtime.evaluate", { expression }, (_, { result }) => {
+    const request = { objectId: result.objectId ?? "", ownProperties: true };
+    session.post("Runtime.getProperties", request, (_, { internalProperties }) => {
+      properties = internalProperties ?? [];
+    });
+  });
+  return properties;
 }
 
 const sourceMapsByUrl: Map<string, SourceMap | undefined> = new Map();
 
-/** Maps a place in a module that may have been bundled to its source file. Lines and columns count from 1. */
-function originalPlace(url: string, line: number, column: number): SourceLocation {
+/** Maps a place in a module that may have been bundled to its source file. */
+function originalLocation({ file: url, line, column }: SourceLocation): SourceLocation {
   if (!sourceMapsByUrl.has(url)) sourceMapsByUrl.set(url, inlineMapOf(url));
   const entry = sourceMapsByUrl.get(url)?.findEntry(line - 1, column - 1);
   // `findEntry` counts from 0, and returns an empty object if the map does not cover the place.
