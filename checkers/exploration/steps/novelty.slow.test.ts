@@ -60,7 +60,7 @@ it.each([
 it("makes an action direct that is never enabled but always reads new values", () => {
   const novelty = new ActionNovelty(1, 0);
   for (let id = 0; id < places; id++) novelty.noteCall(1, [id], false);
-  expect(novelty.choosesDirect(places)).toBe(true);
+  expect(novelty.endPeriod(places)).toBe("direct");
 });
 
 it("keeps no effects of a direct action, and checks temporal properties with it", async () => {

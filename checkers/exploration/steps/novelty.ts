@@ -17,6 +17,7 @@ export class Novelty {
 
   /** Notes the ids that a function has read. `owner` identifies the function and its parameters. */
   noteReads(owner: number, ids: readonly number[]): void {
+    // The multipliers are the golden ratio and one from MurmurHash3's finalizer.
     let hash = Math.imul(owner, 0x9e3779b1);
     for (let i = 0; i < ids.length; i++) {
       hash = Math.imul(hash ^ ids[i]!, 0x85ebca6b);
@@ -45,12 +46,16 @@ const callsPerStep = 20;
  * runs in every state.
  */
 export class ActionNovelty {
-  readonly #ofSteps: Novelty = new Novelty();
-  readonly #ofOtherCalls: Novelty = new Novelty();
   readonly #fixed: number;
   readonly #sources: number;
+
+  // These two count for the whole search.
   #sourceCalls = 0;
   #computedLists = 0;
+
+  // The counts of these three start again in each period.
+  readonly #ofSteps: Novelty = new Novelty();
+  readonly #ofOtherCalls: Novelty = new Novelty();
   #steps = 0;
 
   /** The action has `fixed` parameter lists, or `sources` functions that compute them. */
@@ -75,17 +80,24 @@ export class ActionNovelty {
     this.#steps += count;
   }
 
-  /** True if the action should be direct, going by the states since the last call. */
-  choosesDirect(states: number): boolean {
-    const listsPerSource = this.#computedLists / Math.max(1, this.#sourceCalls);
-    const callsPerState = this.#fixed + this.#sources * (1 + listsPerSource);
-    const calls = Math.max(1, states * callsPerState);
+  /** Ends a period in which this many states were expanded. Returns how the action should run from now on. */
+  endPeriod(states: number): "direct" | "remembered" {
     const steps = this.#steps;
+    this.#steps = 0;
     const newSteps = this.#ofSteps.takeNewCount();
     const newOthers = this.#ofOtherCalls.takeNewCount();
-    this.#steps = 0;
-    if (newSteps + newOthers >= directShare * calls) return true;
+    const calls = Math.max(1, states * this.#callsPerState());
+
+    const areMostCallsNew = newSteps + newOthers >= directShare * calls;
     // Disabled calls often read the same values, so steps are counted separately.
-    return newSteps >= directShare * steps && callsPerStep * newSteps >= calls;
+    const areMostStepsNew = newSteps >= directShare * steps;
+    const doStepsCostMore = callsPerStep * newSteps >= calls;
+    return areMostCallsNew || (areMostStepsNew && doStepsCostMore) ? "direct" : "remembered";
+  }
+
+  /** The calls of a direct action in one state: one for each parameter list, and one for each source. */
+  #callsPerState(): number {
+    const listsPerSource = this.#computedLists / Math.max(1, this.#sourceCalls);
+    return this.#fixed + this.#sources * (1 + listsPerSource);
   }
 }

@@ -40,18 +40,24 @@ export class Recorder implements Tracker {
   readonly reordered: Tracker["reordered"];
   readonly #layout: Layout;
   readonly #store: ValueStore;
-  /** For each position: the call that last read it. The number can pass 2^31. */
-  readonly #readIn: Float64Array;
+
+  // The running call. `evaluate` resets these three.
   #state: Ids = new Int32Array(0);
   /** Properties may read all ghosts, and actions none. An `update` may read the variable with this number. */
   #readableGhost: "all" | "none" | number = "none";
+  /** The first refusal. It is thrown again at the end, in case the model caught it. */
+  #refusal: ModelError | undefined;
+
+  // These two hold values of `call`, which can pass 2^31. They are never reset.
+  /** For each position: the call that last read it. */
+  readonly #readIn: Float64Array;
   /** For each variable: the call that last updated it. */
   readonly #updatedIn: Float64Array;
-  /** The first refusal in the running call. It is thrown again at the end, in case the model caught it. */
-  #refusal: ModelError | undefined;
+
+  // The evidence for `#checkSharing`.
   /** The tables of the state that is being made. */
   readonly #tables: Value[] = [];
-  /** A variable or an entry in which some state has had one table or one row twice. */
+  /** A variable or an entry in which some state has had one table or one row twice. It is never reset. */
   #nameWithSharedPart: string | undefined;
 
   /** `reordered`: see `Tracker`. */

@@ -13,10 +13,10 @@ import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing, Row } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { attempt, failureOf } from "./attempt.ts";
+import { CallStatistics } from "./call-statistics.ts";
 import { Cursor, disabledLeaf, decodeLeaf, encodeLeaf } from "./cursor.ts";
 import type { Effects } from "./effects.ts";
-import { Firsts, Suspects } from "./firsts.ts";
-import { ActionNovelty } from "./novelty.ts";
+import { Suspects } from "./firsts.ts";
 import type { Recorder } from "./read-recorder.ts";
 import { untracked } from "./tracked-state.ts";
 import { missing, Trie } from "./trie.ts";
@@ -36,8 +36,8 @@ import { missing, Trie } from "./trie.ts";
  * in every state.
  *
  * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
- * the state, and its results are remembered in the same way. Each run of a function also informs `#novelty`,
- * which chooses the direct actions, and `#firsts`, which chooses the `suspects` for the audit.
+ * the state, and its results are remembered in the same way. Each run of a function also informs
+ * `CallStatistics`, which chooses the direct actions, and the `suspects` for the audit.
  */
 
 /** An action with its parameters. */
@@ -60,7 +60,7 @@ interface ParameterSource {
 /** The result of a function of parameter lists, with the components that it read and their ids. */
 interface ComputedLists {
   readonly reads: readonly number[];
-  /** Always empty. `Firsts.note` expects it, because it also takes the calls of actions. */
+  /** Always empty. `CallStatistics` expects it, because it also takes the calls of actions. */
   readonly writes: readonly number[];
   readonly ids: readonly number[];
   readonly lists: readonly (readonly Value[])[];
@@ -89,19 +89,10 @@ interface TransitionContext {
   readonly packing: Packing;
 }
 
-/** The results of a call that `Firsts` tells apart. */
-const callResult = { disabled: 0, taken: 1, noLists: 2, someLists: 3 } as const;
-
 /**
  * The direct actions are chosen after this many states, and again whenever the number of states has doubled.
  */
 const firstChoice = 2000;
-
-/**
- * The first step of each of this many instances deserves an audit. Parameters that come from the state can
- * make millions.
- */
-const auditedInstances = 256;
 
 /** Computes the steps that are possible in a state, mostly without running the model's code. */
 export class Transitions {
@@ -113,6 +104,9 @@ export class Transitions {
   /** The store numbers the values of each variable separately. Instances count as one more variable. */
   readonly #instanceKind: number;
   readonly #recorder: Recorder;
+  readonly #statistics: CallStatistics;
+
+  // What the model's functions have done. It is kept for the whole search.
   readonly #trie: Trie = new Trie();
   /**
    * The root of each instance in the trie; `missing` before its first run. A leaf is `disabledLeaf` or
@@ -126,19 +120,18 @@ export class Transitions {
   readonly #lastComputed: Map<ParameterSource["lists"], ComputedLists> = new Map();
   /** The lists of instances that these functions returned. */
   readonly #lists: (readonly number[])[] = [];
-  /** The ids of the current state. */
-  #ids: Ids = new Int32Array(0);
-  /** For each action. */
-  readonly #novelty: readonly ActionNovelty[];
-  readonly #firsts: readonly Firsts[];
-  #isDirect: readonly boolean[];
-  /** Made on demand, and dropped when the packing or the direct actions change. */
-  #plan: Plan | undefined;
-  /** Those of the first `auditedInstances` that have taken a step. */
-  readonly #takenInstances: Set<number> = new Set();
+
+  // How rows are expanded. It changes with `repack` and `setDirect`.
   #packing: Packing;
+  /** For each action. */
+  #isDirect: readonly boolean[];
   /** The number of expanded states when the direct actions were last chosen. */
   #chosenAt = 0;
+  /** Made on demand, and dropped when the packing or the direct actions change. */
+  #plan: Plan | undefined;
+
+  /** The ids of the current state. It changes with `#moveTo`. */
+  #ids: Ids = new Int32Array(0);
 
   constructor(model: Model<unknown>, { layout, store, recorder, effects, packing }: TransitionContext) {
     this.#model = model;
@@ -153,10 +146,7 @@ export class Transitions {
         root: missing,
       })),
     );
-    this.#novelty = model.actions.map(
-      (action) => new ActionNovelty(fixedLists(action).length, parameterFunctions(action)?.length ?? 0),
-    );
-    this.#firsts = model.actions.map(({ effect }) => new Firsts(layout.components.length, effect));
+    this.#statistics = new CallStatistics(model, layout.components.length, this.suspects);
     this.#isDirect = model.actions.map(() => false);
     this.#packing = packing;
     this.effects = effects;
@@ -186,7 +176,7 @@ export class Transitions {
 
   /** Notes that an instance was taken this many times. */
   noteSteps(instance: number, count: number): void {
-    this.#novelty[this.instances[instance]!.actionIndex]!.noteSteps(count);
+    this.#statistics.noteSteps(this.instances[instance]!.actionIndex, count);
   }
 
   /** The number of expanded states at which `reconsider` is due. */
@@ -199,7 +189,7 @@ export class Transitions {
    * states so far.
    */
   reconsider(expanded: number): void {
-    this.setDirect(this.#novelty.map((novelty) => novelty.choosesDirect(expanded - this.#chosenAt)));
+    this.setDirect(this.#statistics.endPeriod(expanded - this.#chosenAt));
     this.#chosenAt = expanded;
   }
 
@@ -320,41 +310,13 @@ export class Transitions {
       if (mode === "remembered")
         this.#roots[instance] = this.#trie.insert(this.#roots[instance]!, recorder.reads, recorder.ids, leaf);
 
-      this.#noteActionCall(instance, actionIndex, taken);
+      this.#statistics.noteActionCall(actionIndex, instance, recorder, taken);
       return leaf;
     } catch (error) {
       throw failureOf(error, action.name, action.effect, parameters);
     } finally {
       leaveCall();
     }
-  }
-
-  /** Updates the statistics with the call that the recorder has just seen. */
-  #noteActionCall(instance: number, actionIndex: number, taken: boolean): void {
-    const recorder = this.#recorder;
-    this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
-    let urgency = this.#firsts[actionIndex]!.note(recorder, taken ? callResult.taken : callResult.disabled);
-
-    const isFirstStep = taken && instance < auditedInstances && !this.#takenInstances.has(instance);
-    if (isFirstStep) {
-      this.#takenInstances.add(instance);
-      // The step deserves an audit even if other instances of the action have done the same before.
-      if (urgency !== "first") urgency = "near";
-    }
-    this.suspects.add(actionIndex, urgency, recorder.reads);
-  }
-
-  /** Like `#noteActionCall`, for a function of parameter lists. */
-  #noteSourceCall(source: ParameterSource, computed: ComputedLists): void {
-    const { actionIndex } = source;
-    // Sources get negative numbers, so that they cannot be mistaken for instances.
-    const caller = -1 - this.#sources.indexOf(source);
-    const isStep = false;
-    this.#novelty[actionIndex]!.noteCall(caller, computed.ids, isStep);
-    this.#novelty[actionIndex]!.noteLists(computed.lists.length);
-    const result = computed.lists.length === 0 ? callResult.noLists : callResult.someLists;
-    const urgency = this.#firsts[actionIndex]!.note(computed, result);
-    this.suspects.add(actionIndex, urgency, computed.reads);
   }
 
   /** The instances that a function of parameter lists gives in the current state. */
@@ -369,7 +331,7 @@ export class Transitions {
     return attempt(name, lists, () => {
       const computed = this.#computeLists(lists);
       const instances = computed.lists.map((list) => this.instance(actionIndex, list));
-      this.#noteSourceCall(source, computed);
+      this.#statistics.noteSourceCall(actionIndex, this.#sources.indexOf(source), computed, instances.length);
 
       if (mode === "remembered") {
         source.root = this.#trie.insert(
