@@ -1,8 +1,9 @@
 import type { Event } from "../../model/index.ts";
 import { type Guarantee, oneLeader, type Tenure, tenuresIn } from "../../model/recipes/index.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
+import { nsPerMs } from "../time-units.ts";
 import type { Verdict } from "../verdict.ts";
-import { endIndex, OverlapChecker, type Overlap } from "./overlaps.ts";
+import { endIndex, type Overlap, type OverlapRules, overlapRulesFor } from "./overlaps.ts";
 
 /**
  * Checks that one client at a time leads, or holds a lock: in a model, a run or a program
@@ -28,20 +29,20 @@ export function checkOverlaps(
   overlaps: Iterable<Overlap>,
   events: readonly Event[],
 ): Verdict {
-  // The checker reads the whole history, so it is made only if there is an overlap.
   const role = guarantee.name === oneLeader.name ? "leader" : "lock";
-  let checker: OverlapChecker | undefined;
+  // The rules read the whole history, so they are made only if there is an overlap.
+  let rules: OverlapRules | undefined;
   const toleratedDurationsMs: number[] = [];
 
   for (const overlap of overlaps) {
-    checker ??= new OverlapChecker(events, role);
-    if (checker.isHandOver(overlap)) {
+    rules ??= overlapRulesFor(events);
+    if (rules.isHandOver(overlap)) {
       guarantee.count("brief overlaps with a leaving leader");
       continue;
     }
 
-    const finding = checker.findingFor(overlap);
-    if (finding === undefined) toleratedDurationsMs.push(checker.durationMs(overlap));
+    const finding = rules.findingFor({ ...overlap, role });
+    if (finding === undefined) toleratedDurationsMs.push(durationMsOf(overlap, events));
     else guarantee.broken(finding);
   }
 
@@ -49,6 +50,11 @@ export function checkOverlaps(
   const verdict = guarantee.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || toleratedDurationsMs.length === 0) return verdict;
   return { ...verdict, detail: `${verdict.detail}; ${describeTolerated(toleratedDurationsMs)}` };
+}
+
+function durationMsOf({ newer, end }: Overlap, events: readonly Event[]): number {
+  const last = end ?? events.at(-1) ?? newer.begin;
+  return (last.time - newer.begin.time) / nsPerMs;
 }
 
 function describeTolerated(durationsMs: readonly number[]): string {

@@ -1,20 +1,39 @@
 import { type Event, parentPath, sessionsProcess } from "../../model/index.ts";
-import { clientOfProgram, programOf, type ProgramStart, type Tenure } from "../../model/recipes/index.ts";
+import { programOf, type Tenure } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { BrokenGuarantee } from "../guarantee-check.ts";
 import type { NamedOverlap, RuleReport } from "../sentences/index.ts";
 import { nsPerMs } from "../time-units.ts";
-import { awakeFor, pausesOf } from "./program-pauses.ts";
+import { ProgramTimeline } from "./program-timeline.ts";
 import { SessionEnds } from "./session-ends.ts";
 
-/** How long a program that is not frozen may keep its role beside a successor, in session timeouts. */
-const graceTimeouts = {
-  /** While it hears nothing from the servers. */
-  silence: 2,
-  /** After a server has reported the end of its session. */
-  notified: 1,
-  /** While it leaves. Curator's LeaderLatch sends its delete just before it calls its listeners. */
-  leaving: 0.25,
+/*
+ * Decides whether an overlap of two leaders, or of two holders of a lock, is tolerated. A client cannot know
+ * at once that its session has expired. So it may be a *zombie* for a while, and keep its role without a
+ * session. A *program* is somebody else's client, which runs as its own process and needs time to react.
+ *
+ *     violation                                        kind             own       programs: sessions
+ *                                                                       clients   with   without
+ *     live sessions: neither session had ended         two-holders      x         x
+ *     ignored expiry: a zombie was told, and went on   unaware-holder   x         x
+ *     late step-down: a program went on far too long   unaware-holder             x      x
+ *     early takeover: the lease was still valid        two-holders                       x
+ */
+
+/** All thresholds, in session timeouts. */
+const thresholds = {
+  /** How long a program may keep its role beside a successor while it hears nothing from the servers. */
+  silentGrace: 2,
+  /** The same, after a server has reported the end of its session. */
+  notifiedGrace: 1,
+  /** The same, while it leaves. Curator's LeaderLatch sends its delete just before it calls its listeners. */
+  leavingGrace: 0.25,
+  /**
+   * How long a lease surely lasts after its tenure began. Clients abandon a silent connection after two
+   * thirds of the timeout, so the grant was at most that old when it arrived. A third of the lease was left,
+   * and a quarter stays safely below that.
+   */
+  certainLease: 0.25,
 };
 
 /**
@@ -43,183 +62,173 @@ export function endIndex({ end }: { readonly end?: Event | undefined }): number 
   return end?.index ?? Infinity;
 }
 
-/**
- * Decides whether an overlap is tolerated. A client cannot know at once that its session has expired. So it
- * may be a *zombie* for a while, and keep its tenure without a session. These are the violations:
- *
- *     neither session had ended                           two-holders
- *     a zombie was told of its expiry, and continued      unaware-holder
- *     a zombie was not told, and continued far too long   unaware-holder
- *
- * A *program* is somebody else's client, which runs as its own process and needs time to react.
- */
-export class OverlapChecker {
-  readonly #events: readonly Event[];
-  readonly #role: "leader" | "lock";
-  /** Undefined if the clients are a model's, or our own. */
-  readonly #program: ProgramStart | undefined;
-  /** Undefined for a system without sessions. */
-  readonly #sessionEnds: SessionEnds | undefined;
-  /** By program: when it was frozen, and when it was cut off from the servers. */
-  readonly #freezes: ReturnType<typeof pausesOf>;
-  readonly #partitions: ReturnType<typeof pausesOf>;
-  readonly #leaveRequests: readonly Event[];
+/** An overlap, and the role that both clients claim. */
+interface RoleOverlap extends Overlap {
+  readonly role: NamedOverlap["role"];
+}
 
-  constructor(events: readonly Event[], role: "leader" | "lock") {
-    this.#events = events;
-    this.#role = role;
-    this.#program = programOf(events);
-    // Models and our own clients always have sessions. A program has them only if the history records some.
-    const hasSessions =
-      this.#program === undefined || events.some(({ process }) => process === sessionsProcess);
-    this.#sessionEnds = hasSessions ? new SessionEnds(events) : undefined;
-    this.#freezes = pausesOf(events, "frozen", "awake");
-    this.#partitions = pausesOf(events, "cut", "mended");
-    this.#leaveRequests = events.filter(({ type, f }) => type === "invoke" && f === "leave");
-  }
-
-  durationMs(overlap: Overlap): number {
-    return (this.#endNs(overlap) - overlap.newer.begin.time) / nsPerMs;
-  }
-
-  /** True if the older program had been asked to leave, and stepped down just after its successor began. */
-  isHandOver({ older, newer }: Overlap): boolean {
-    if (this.#program === undefined || older.end === undefined) return false;
-    const client = clientOfProgram(older.process);
-    const isBeforeTakeover = ({ index }: Event): boolean =>
-      older.begin.index < index && index < newer.begin.index;
-    const isLeaving = this.#leaveRequests.some(
-      (request) => request.process === client && isBeforeTakeover(request),
-    );
-
-    const lateMs = this.#awakeMs({ older, newer, end: older.end }, older, newer.begin.time);
-    return isLeaving && lateMs <= graceTimeouts.leaving * this.#program.sessionMs;
-  }
-
+/** The rules for one kind of clients: a column of the table at the top. */
+export interface OverlapRules {
+  /** True if the older client had been asked to leave, and stepped down just after its successor began. */
+  isHandOver(overlap: Overlap): boolean;
   /** Undefined if the overlap is tolerated. */
-  findingFor(overlap: Overlap): BrokenGuarantee | undefined {
-    const { older, newer } = overlap;
-    const sessionEnds = this.#sessionEnds;
-    // A system without sessions shows no expiry, so only durations can decide.
-    if (sessionEnds === undefined)
-      return this.#checkEarlyTakeover(overlap) ?? this.#checkLateStepDown(overlap, older);
+  findingFor(overlap: RoleOverlap): BrokenGuarantee | undefined;
+}
 
-    // The newer tenure can be the zombie, too: its session may have ended before its client made the claim.
-    const zombies = [older, newer].filter(
-      ({ session }) => sessionEnds.stateAt(session, newer.begin) === "ended",
-    );
-    return zombies.length > 0
-      ? this.#checkZombies(overlap, zombies)
-      : this.#reportLiveSessions(overlap, sessionEnds);
-  }
+/** Chooses the rules for the clients of a history. */
+export function overlapRulesFor(events: readonly Event[]): OverlapRules {
+  const program = programOf(events);
+  if (program === undefined) return rulesForOwnClients(events, new SessionEnds(events));
 
-  /**
-   * Nothing shows that either session had ended. That is in doubt if the history could have missed an end.
-   */
-  #reportLiveSessions(overlap: Overlap, sessionEnds: SessionEnds): BrokenGuarantee {
-    const { older, newer } = overlap;
-    const details = { case: "live-sessions", overlap: this.#describeOverlap(overlap, older) } as const;
-    const finding = withEvidence(overlap, { kind: "two-holders", details });
+  const timeline = new ProgramTimeline(events, program.sessionMs);
+  const hasSessions = events.some(({ process }) => process === sessionsProcess);
+  return hasSessions
+    ? rulesForProgramsWithSessions(timeline, new SessionEnds(events))
+    : rulesForProgramsWithoutSessions(timeline);
+}
 
-    const mayHaveEndedUnseen = ({ session }: Tenure): boolean => {
-      const lacksTraffic = this.#program !== undefined && !sessionEnds.isRecorded(session);
-      return lacksTraffic || sessionEnds.stateAt(session, newer.begin) === "perhaps ended";
-    };
-    return [older, newer].some(mayHaveEndedUnseen) ? { ...finding, doubt: "session-unseen" } : finding;
-  }
+/** A model's client, or one of ours, needs no time to react. It must step down before anybody acts again. */
+function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds): OverlapRules {
+  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined => {
+    const notice = noticeBeforeEnd(overlap, zombie, sessionEnds);
+    if (notice === undefined || endsBeforeNextAction(zombie, notice, events)) return undefined;
+    return reportIgnoredExpiry(overlap, zombie, notice);
+  };
+  return {
+    isHandOver: () => false,
+    findingFor(overlap) {
+      const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+      if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
 
-  /** One zombie that has stepped down in time excuses the overlap. Otherwise the first one is reported. */
-  #checkZombies(overlap: Overlap, zombies: readonly Tenure[]): BrokenGuarantee | undefined {
-    const findings = zombies.map(
-      (zombie) => this.#checkIgnoredExpiry(overlap, zombie) ?? this.#checkLateStepDown(overlap, zombie),
-    );
-    const isExcused = findings.some((finding) => finding === undefined);
-    return isExcused ? undefined : findings[0];
-  }
+      const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+      return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
+    },
+  };
+}
 
-  /** The client keeps its claim, although it was told that its session has ended. */
-  #checkIgnoredExpiry(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
-    const notice = this.#sessionEnds?.noticeOf(zombie.session);
-    // The client cannot be blamed for ignoring a notice that came only after the overlap.
-    if (notice === undefined || notice.index > endIndex(overlap)) return undefined;
-    if (this.#reactsInTime(overlap, zombie, notice)) return undefined;
+/** A program gets time to react. The history may lack the traffic of its session, and so miss the end. */
+function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: SessionEnds): OverlapRules {
+  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined => {
+    const notice = noticeBeforeEnd(overlap, zombie, sessionEnds);
+    const graceMs = thresholds.notifiedGrace * timeline.sessionMs;
+    if (notice !== undefined && timeline.awakeMs(zombie.process, notice, overlap.end) > graceMs)
+      return reportIgnoredExpiry(overlap, zombie, notice);
+    return checkLateStepDown(overlap, zombie, timeline);
+  };
+  return {
+    isHandOver: (overlap) => isProgramHandOver(overlap, timeline),
+    findingFor(overlap) {
+      const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+      if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
 
-    const details = { case: "ignored-expiry", overlap: this.#describeOverlap(overlap, zombie) } as const;
-    return withEvidence(overlap, { kind: "unaware-holder", details }, notice);
-  }
+      const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+      const hasTraffic = [overlap.older, overlap.newer].every(({ session }) =>
+        sessionEnds.isRecorded(session),
+      );
+      return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded || !hasTraffic });
+    },
+  };
+}
 
-  #reactsInTime(overlap: Overlap, zombie: Tenure, notice: Event): boolean {
-    if (this.#program !== undefined) {
-      return this.#awakeMs(overlap, zombie, notice.time) <= graceTimeouts.notified * this.#program.sessionMs;
-    }
+/** A system without sessions shows no expiry, so only durations can decide. */
+function rulesForProgramsWithoutSessions(timeline: ProgramTimeline): OverlapRules {
+  return {
+    isHandOver: (overlap) => isProgramHandOver(overlap, timeline),
+    findingFor: (overlap) =>
+      checkEarlyTakeover(overlap, timeline) ?? checkLateStepDown(overlap, overlap.older, timeline),
+  };
+}
 
-    // A model's client, or one of ours, needs no time to react. It must step down before anybody acts again.
-    if (zombie.end === undefined) return false;
-    const isAction = ({ type, f }: Event): boolean => type === "invoke" || f === "believes";
-    const nextAction = this.#events.find((event) => event.index > notice.index && isAction(event));
-    return nextAction === undefined || zombie.end.index < nextAction.index;
-  }
+/**
+ * The tenures whose session was in this state when the overlap began. The newer tenure can be a zombie, too:
+ * its session may have ended before its client made the claim.
+ */
+function tenuresWithSession(
+  state: "ended" | "perhaps ended",
+  { older, newer }: Overlap,
+  sessionEnds: SessionEnds,
+): readonly Tenure[] {
+  return [older, newer].filter(({ session }) => sessionEnds.stateAt(session, newer.begin) === state);
+}
 
-  /** The program keeps its claim for longer than any client library takes to give up a silent connection. */
-  #checkLateStepDown(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
-    if (this.#program === undefined) return undefined;
-    const { sessionMs } = this.#program;
-    const awakeMs = this.#awakeMs(overlap, zombie, overlap.newer.begin.time);
-    if (awakeMs <= graceTimeouts.silence * sessionMs) return undefined;
+/** One zombie that has stepped down in time excuses the overlap. Otherwise the first one is reported. */
+function unlessExcused(findings: readonly (BrokenGuarantee | undefined)[]): BrokenGuarantee | undefined {
+  return findings.includes(undefined) ? undefined : findings[0];
+}
 
-    const details = {
-      overlap: this.#describeOverlap(overlap, zombie),
-      awakeMs,
-      sessionMs,
-      isEndless: overlap.end === undefined,
-    };
-    return withEvidence(overlap, { kind: "unaware-holder", details });
-  }
+/** The event that told a zombie of its expiry. A notice that came only after the overlap does not count. */
+function noticeBeforeEnd(overlap: Overlap, zombie: Tenure, sessionEnds: SessionEnds): Event | undefined {
+  const notice = sessionEnds.noticeOf(zombie.session);
+  return notice !== undefined && notice.index <= endIndex(overlap) ? notice : undefined;
+}
 
-  /**
-   * For a system without sessions: reports a takeover within a quarter of the timeout after the older tenure
-   * began. Its lease cannot have expired by then. Clients abandon a silent connection after two thirds of the
-   * timeout, so the grant was at most that old when it arrived, unless the holder was frozen or cut off.
-   * So a third of the lease was left, and a quarter stays safely below that.
-   */
-  #checkEarlyTakeover(overlap: Overlap): BrokenGuarantee | undefined {
-    const { older, newer } = overlap;
-    const sessionMs = this.#program?.sessionMs ?? 0;
-    const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
-    if (afterMs >= sessionMs / 4) return undefined;
+function endsBeforeNextAction(zombie: Tenure, notice: Event, events: readonly Event[]): boolean {
+  if (zombie.end === undefined) return false;
+  const isAction = ({ type, f }: Event): boolean => type === "invoke" || f === "believes";
+  const nextAction = events.find((event) => event.index > notice.index && isAction(event));
+  return nextAction === undefined || zombie.end.index < nextAction.index;
+}
 
-    // A holder that was frozen or cut off may have received its grant late, when little of the lease was
-    // left.
-    const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
-    const pauses = [this.#freezes, this.#partitions].flatMap(
-      (byProgram) => byProgram.get(older.process) ?? [],
-    );
-    const wasPaused = pauses.some(({ from, to }) => to >= earliestGrantNs && from <= newer.begin.time);
-    if (wasPaused) return undefined;
+function isProgramHandOver({ older, newer }: Overlap, timeline: ProgramTimeline): boolean {
+  if (older.end === undefined) return false;
+  const isLeaving = timeline.wasAskedToLeave(older.process, older.begin, newer.begin);
+  const lateMs = timeline.awakeMs(older.process, newer.begin, older.end);
+  return isLeaving && lateMs <= thresholds.leavingGrace * timeline.sessionMs;
+}
 
-    const details = {
-      case: "role-within-session",
-      overlap: this.#describeOverlap(overlap, older),
-      afterMs,
-      sessionMs,
-    } as const;
-    return withEvidence(overlap, { kind: "two-holders", details });
-  }
+/** The program keeps its claim for longer than any client library takes to give up a silent connection. */
+function checkLateStepDown(
+  overlap: RoleOverlap,
+  zombie: Tenure,
+  timeline: ProgramTimeline,
+): BrokenGuarantee | undefined {
+  const { sessionMs } = timeline;
+  const awakeMs = timeline.awakeMs(zombie.process, overlap.newer.begin, overlap.end);
+  if (awakeMs <= thresholds.silentGrace * sessionMs) return undefined;
 
-  /** For how long the tenure's program was not frozen, between `from` (in ns) and the end of the overlap. */
-  #awakeMs(overlap: Overlap, { process }: Tenure, from: number): number {
-    return awakeFor({ from, to: this.#endNs(overlap) }, this.#freezes.get(process) ?? []) / nsPerMs;
-  }
+  const isEndless = overlap.end === undefined;
+  const details = { overlap: nameClients(overlap, zombie), awakeMs, sessionMs, isEndless };
+  return withEvidence(overlap, { kind: "unaware-holder", details });
+}
 
-  #endNs({ end }: Overlap): number {
-    return (end ?? this.#events.at(-1))!.time;
-  }
+/** The newer tenure begins so soon after the older one that the older lease cannot have expired. */
+function checkEarlyTakeover(overlap: RoleOverlap, timeline: ProgramTimeline): BrokenGuarantee | undefined {
+  const { older, newer } = overlap;
+  const { sessionMs } = timeline;
+  const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
+  if (afterMs >= thresholds.certainLease * sessionMs) return undefined;
 
-  /** A sentence speaks about the client in the field `older`, so the subject goes there in either case. */
-  #describeOverlap({ older, newer }: Overlap, subject: Tenure): NamedOverlap {
-    const other = subject === older ? newer : older;
-    return { older: subject.process, newer: other.process, role: this.#role };
-  }
+  // A holder that was frozen or cut off may have received its grant late, when little of the lease was left.
+  const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
+  if (timeline.wasFrozenOrCutOff(older.process, earliestGrantNs, newer.begin.time)) return undefined;
+
+  const details = {
+    case: "role-within-session",
+    overlap: nameClients(overlap, older),
+    afterMs,
+    sessionMs,
+  } as const;
+  return withEvidence(overlap, { kind: "two-holders", details });
+}
+
+function reportLiveSessions(overlap: RoleOverlap, { isInDoubt }: { isInDoubt: boolean }): BrokenGuarantee {
+  const details = { case: "live-sessions", overlap: nameClients(overlap, overlap.older) } as const;
+  const finding = withEvidence(overlap, { kind: "two-holders", details });
+  return isInDoubt ? { ...finding, doubt: "session-unseen" } : finding;
+}
+
+function reportIgnoredExpiry(overlap: RoleOverlap, zombie: Tenure, notice: Event): BrokenGuarantee {
+  const details = { case: "ignored-expiry", overlap: nameClients(overlap, zombie) } as const;
+  return withEvidence(overlap, { kind: "unaware-holder", details }, notice);
+}
+
+/**
+ * The two clients as a stored finding has them. Its keys are a part of the stable JSON, where `older` means
+ * the client that should have stepped down, and `newer` means the other one.
+ */
+function nameClients({ older, newer, role }: RoleOverlap, shouldStepDown: Tenure): NamedOverlap {
+  const other = shouldStepDown === older ? newer : older;
+  return { older: shouldStepDown.process, newer: other.process, role };
 }
 
 function withEvidence(
