@@ -4,7 +4,8 @@ import { appendList, type Event, HistoryBuilder } from "../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
 import { checkAppendLists } from "./append-lists.ts";
 import { checkQueue } from "./collections.ts";
-import { checkQueueRemains, resolvedQueue } from "./queue-remains.ts";
+import { checkQueueRemains } from "./queue-remains.ts";
+import { resolvedQueue } from "./resolved-queue.ts";
 import { finalList } from "./testing/data-rules.ts";
 import { type RecipeScript, call, ending, numbered } from "./testing/rows.ts";
 

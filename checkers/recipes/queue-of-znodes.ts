@@ -7,7 +7,8 @@ import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, plainVerdict } from "../verdict.ts";
 import { byIndex, withOriginals } from "./by-search.ts";
 import { checkQueue } from "./collections.ts";
-import { type ResolvedEvent, childrenIn, finalLists, resolvedQueue, resolvedWith } from "./queue-remains.ts";
+import { childrenIn, finalLists } from "./queue-remains.ts";
+import { type ResolvedEvent, resolvedQueue, resolvedWith } from "./resolved-queue.ts";
 
 /**
  * `checkQueue` for a queue whose elements are the children of `path`. The final lists show the outcome of

@@ -52,7 +52,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
 }
 
 /** The elements of a queue by what happened to them, each with the event that shows it. */
-interface Elements {
+interface QueueElements {
   /** An enqueue succeeded or stayed unanswered, so the element may have entered the queue. */
   readonly enqueued: Map<string, Event>;
   /** An enqueue succeeded, so the element has surely entered the queue. A subset of `enqueued`. */
@@ -62,8 +62,9 @@ interface Elements {
   readonly doubtful: Set<string>;
 }
 
-function collectElements(operations: readonly Operation[]): Elements {
-  const elements: Elements = {
+/** Sorts the elements of enqueues and dequeues by their outcome. */
+export function collectElements(operations: readonly Operation[]): QueueElements {
+  const elements: QueueElements = {
     enqueued: new Map(),
     acknowledged: new Map(),
     dequeued: new Map(),
@@ -83,97 +84,6 @@ function collectElements(operations: readonly Operation[]): Elements {
     }
   }
   return elements;
-}
-
-/**
- * The events of a queue, with unanswered operations resolved as far as the final lists allow. An operation
- * took effect if nothing else explains why its element is present or gone. Its time is unknown, so it ends at
- * the end of the history. An operation that had no effect is left out. The search for an order then need not
- * guess.
- *
- * Each event is paired with its original.
- */
-export function resolvedQueue(events: readonly Event[], path: string): readonly ResolvedEvent[] {
-  const final = finalLists(events, path);
-  const remaining = new Set(final.flatMap(({ completion }) => childrenIn(completion).map(elementOf)));
-  return resolvedWith(events, final.length === 0 ? undefined : remaining);
-}
-
-/** An event for the checker, and the event of the history that it stands for. */
-export interface ResolvedEvent {
-  readonly event: Event;
-  readonly origin: Event;
-}
-
-/** Like `resolvedQueue`, given the elements that are known to remain. With undefined, it resolves nothing. */
-export function resolvedWith(
-  events: readonly Event[],
-  remaining: ReadonlySet<string> | undefined,
-): readonly ResolvedEvent[] {
-  const operations = pairOperations(events).filter(({ f }) => f === "enqueue" || f === "dequeue");
-  const resolutions = remaining === undefined ? [] : resolveOutcomes(operations, remaining);
-
-  // What each original event becomes. An event without an entry is left out.
-  const byOrigin = new Map<Event, Event>();
-  for (const { invocation, completion } of operations) {
-    byOrigin.set(invocation, invocation);
-    if (completion !== undefined) byOrigin.set(completion, completion);
-  }
-
-  const time = events.at(-1)?.time ?? 0;
-  const lateCompletions: ResolvedEvent[] = [];
-  for (const { operation, value, tookEffect } of resolutions) {
-    const { invocation, completion = invocation } = operation;
-    // A resolved operation loses both of its original events. If it took effect, it gets new ones below.
-    byOrigin.delete(invocation);
-    byOrigin.delete(completion);
-    if (!tookEffect) continue;
-    // The operation now stays open until the history ends, while its client invokes further ones. A process
-    // can have only one open operation, so this one moves to a process of its own.
-    const renamed = { ...invocation, process: `${invocation.process} ${invocation.index}` };
-    byOrigin.set(invocation, renamed);
-    lateCompletions.push({ event: { ...renamed, type: "ok", value, time }, origin: completion });
-  }
-
-  const keptEvents = events.filter((origin) => byOrigin.has(origin));
-  return [...keptEvents.map((origin) => ({ event: byOrigin.get(origin)!, origin })), ...lateCompletions];
-}
-
-/** The inferred outcome of an unanswered operation on the element `value`. */
-interface Resolution {
-  readonly operation: Operation;
-  readonly value: Json;
-  readonly tookEffect: boolean;
-}
-
-/**
- * A dequeue that ends `info` names the element that it tried to remove. It took effect if that element is
- * gone and nobody else took it. An unanswered enqueue took effect if anybody saw its element. An unanswered
- * dequeue may be the only one that did, so the dequeues are resolved first.
- */
-function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySet<string>): Resolution[] {
-  const { enqueued } = collectElements(operations);
-  // The elements whose fate is known: they remain, or some dequeue has taken them.
-  const accountedFor = new Set(remaining);
-  for (const { f, completion } of operations)
-    if (f === "dequeue" && completion?.type === "ok") accountedFor.add(String(completion.value));
-
-  const resolutions: Resolution[] = [];
-  for (const operation of operations) {
-    if (operation.f !== "dequeue" || operation.completion?.type !== "info") continue;
-    const { value } = operation.completion;
-    const element = String(value);
-    resolutions.push({ operation, value, tookEffect: enqueued.has(element) && !accountedFor.has(element) });
-    // If several operations may have taken an element, only one did.
-    accountedFor.add(element);
-  }
-  for (const operation of operations) {
-    const isUnanswered = operation.completion === undefined || operation.completion.type === "info";
-    if (operation.f !== "enqueue" || !isUnanswered) continue;
-    const { value } = operation.invocation;
-    resolutions.push({ operation, value, tookEffect: accountedFor.has(String(value)) });
-  }
-  return resolutions;
 }
 
 /** The answered final reads of a path's children. */
