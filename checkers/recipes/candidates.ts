@@ -1,4 +1,6 @@
 import { countFrom, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
+import { firstAtLeast } from "../ascending.ts";
+import { groupBy } from "../group-by.ts";
 import type { ZnodeChange } from "../zookeeper/replay/state.ts";
 
 /** The creation of one znode of a candidate. */
@@ -25,25 +27,36 @@ export function candidaciesBelow(
   return candidacies;
 }
 
+/** A candidate whose sequence number is not above that of an earlier one. */
+interface SequenceDecrease {
+  readonly later: Candidacy;
+  /** The candidate with the greatest number before `later`. */
+  readonly earlier: Candidacy;
+}
+
 /**
- * Candidates whose number is not above all earlier numbers, each with the candidate that had the greatest.
- * Considers only candidates with a known zxid. Numbers restart when the parent is deleted; `endings` has
- * those zxids in order.
+ * Finds the decreases among the candidates with an exact zxid. The numbers start again when the parent is
+ * deleted, so only the candidates of one life of the parent are compared. `parentDeletedAt` is ascending.
  */
 export function findDecreasingNumbers(
   candidacies: readonly Candidacy[],
-  endings: readonly Zxid[],
-): (readonly [later: Candidacy, earlier: Candidacy])[] {
-  const found: (readonly [Candidacy, Candidacy])[] = [];
+  parentDeletedAt: readonly Zxid[],
+): SequenceDecrease[] {
+  const exactCandidacies = sortByCreation(candidacies.filter(({ isZxidExact }) => isZxidExact));
+  // The number of earlier deletions identifies a life of the parent.
+  const lives = groupBy(exactCandidacies, ({ createdAt }) => firstAtLeast(parentDeletedAt, createdAt));
+  return [...lives.values()].flatMap(findDecreasesInOneLife);
+}
+
+function findDecreasesInOneLife(candidacies: readonly Candidacy[]): SequenceDecrease[] {
+  const decreases: SequenceDecrease[] = [];
   let greatest: Candidacy | undefined;
-  let ended = 0;
-  for (const candidacy of sortByCreation(candidacies.filter(({ isZxidExact }) => isZxidExact))) {
-    for (; ended < endings.length && (endings[ended] as Zxid) < candidacy.createdAt; ended++)
-      greatest = undefined;
+  for (const candidacy of candidacies) {
+    // Sequence numbers wrap around, so `countFrom` compares them.
     if (greatest === undefined || countFrom(greatest.sequence, candidacy.sequence) > 0) greatest = candidacy;
-    else found.push([candidacy, greatest]);
+    else decreases.push({ later: candidacy, earlier: greatest });
   }
-  return found;
+  return decreases;
 }
 
 function sortByCreation(candidacies: readonly Candidacy[]): Candidacy[] {

@@ -15,31 +15,51 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
     "current-members",
     "A list shows every member that joined before it, and whose lease cannot have expired.",
   );
-  const operations = new Map(pairOperations(events).map((operation) => [operation.completion, operation]));
-  const joins = new Map<Json, Operation>();
   let oldestNs = 0;
-  for (const event of events) {
-    if (event.type === "invoke" && event.f === "leave") joins.delete(event.value);
-    const operation = event.type === "ok" ? operations.get(event) : undefined;
-    if (operation?.f === "join") joins.set(operation.invocation.value, operation);
-    if (operation?.f !== "members") continue;
-    for (const [member, join] of joins) {
-      if (event.time >= join.invocation.time + leaseMs * nsPerMs) joins.delete(member);
-      const joined = completionOf(join);
-      if (!joins.has(member) || joined.index > operation.invocation.index) continue;
-      guarantee.checked();
-      if ((event.value as readonly Json[]).includes(member)) continue;
-      oldestNs = Math.max(oldestNs, operation.invocation.time - joined.time);
-      guarantee.broken({
-        kind: "stale-members",
-        details: { member, reader: event.process },
-        at: event,
-        with: [join.invocation, joined, operation.invocation],
-      });
-    }
+  for (const { list, member, join } of requiredMembers(events, leaseMs)) {
+    guarantee.checked();
+    const response = completionOf(list);
+    if ((response.value as readonly Json[]).includes(member)) continue;
+
+    const joined = completionOf(join);
+    oldestNs = Math.max(oldestNs, list.invocation.time - joined.time);
+    guarantee.broken({
+      kind: "stale-members",
+      details: { member, reader: response.process },
+      at: response,
+      with: [join.invocation, joined, list.invocation],
+    });
   }
   return withOldestResponse(
     guarantee.verdict("lists show the members that joined before", "entries"),
     oldestNs,
   );
+}
+
+/** A member that a list must show, because of this join. */
+interface RequiredMember {
+  readonly list: Operation;
+  readonly member: Json;
+  readonly join: Operation;
+}
+
+function* requiredMembers(events: readonly Event[], leaseMs: number): Generator<RequiredMember> {
+  const byCompletion = new Map(pairOperations(events).map((operation) => [operation.completion, operation]));
+  // The last successful join of each member that is surely still in the group.
+  const joinByMember = new Map<Json, Operation>();
+
+  for (const event of events) {
+    if (event.type === "invoke" && event.f === "leave") joinByMember.delete(event.value);
+    const operation = event.type === "ok" ? byCompletion.get(event) : undefined;
+    if (operation?.f === "join") joinByMember.set(operation.invocation.value, operation);
+    if (operation?.f !== "members") continue;
+
+    for (const [member, join] of joinByMember) {
+      // The lease may have begun as soon as the join was sent.
+      const mayHaveExpired = event.time >= join.invocation.time + leaseMs * nsPerMs;
+      const hadJoined = completionOf(join).index < operation.invocation.index;
+      if (mayHaveExpired) joinByMember.delete(member);
+      else if (hadJoined) yield { list: operation, member, join };
+    }
+  }
 }

@@ -69,8 +69,11 @@ export function checkGuardReaders(
     ({ session, path }) => `${session} ${path}`,
   );
   for (const { lock, shared, from, endIndex } of certainHolds(events)) {
-    // A lock's name is stored as JSON. An exclusive hold gets no guard, so it finds no reads and is skipped.
-    const guard = shared ? guardOf(String(JSON.parse(lock))) : undefined;
+    if (!shared) continue;
+    // A lock's name is stored as JSON.
+    const guard = guardOf(String(JSON.parse(lock)));
+    if (guard === undefined) continue;
+
     const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];
     const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < endIndex);
     const [first] = within;

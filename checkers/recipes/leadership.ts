@@ -54,14 +54,15 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
   // A create may have no response, so a finding points to the first event that has reached its zxid.
   const advancing = decreases.length === 0 ? [] : eventsWithNewZxid(events);
   const zxids = advancing.map(({ zxid }) => zxid as Zxid);
-  for (const [{ path, sequence, createdAt }, earlierCandidacy] of decreases) {
-    const isRepeated = sequence === earlierCandidacy.sequence && path !== earlierCandidacy.path;
+  for (const { later, earlier } of decreases) {
+    const { path, sequence, createdAt } = later;
+    const isRepeated = sequence === earlier.sequence && path !== earlier.path;
     lowest.broken({
       kind: isRepeated ? "repeated-sequence-number" : "falling-sequence-number",
       details: {
         case: isRepeated ? "equal-candidates" : "falling-candidates",
         path,
-        earlier: earlierCandidacy.path,
+        earlier: earlier.path,
       },
       at: advancing[firstAtLeast(zxids, createdAt)] ?? events.at(-1),
       blame: unknownBlame,

@@ -161,10 +161,10 @@ class OpenHolds {
 }
 
 /** The hold, ended by the first loss of its process or session that falls within it. */
-function upToLoss(hold: Hold, losses: ReadonlyMap<number | string, Losses>): Hold {
+function upToLoss(hold: Hold, losses: Losses): Hold {
   let shortest = hold;
   for (const owner of [hold.process, hold.from.session ?? hold.process]) {
-    const end = lossAfter(losses.get(owner), hold.from.index);
+    const end = lossAfter(losses, owner, hold.from);
     if (end !== undefined && end.index < shortest.endIndex) shortest = { ...hold, endIndex: end.index, end };
   }
   return shortest;

@@ -1,44 +1,41 @@
-import type { Event, Json } from "../../model/index.ts";
-import { firstAtLeast } from "../ascending.ts";
+import { type Event, fieldsOf } from "../../model/index.ts";
+import { searchFirst } from "../ascending.ts";
 
-/** The events at which a process lost what it held, in history order. */
-export interface Losses {
-  readonly events: Event[];
-  readonly indexes: number[];
-}
+/** By process and by session: the events at which it lost everything that it held, in history order. */
+export type Losses = ReadonlyMap<number | string, readonly Event[]>;
 
 /** A process that reports the losses of others. */
 const lossesProcess = "losses";
 
 /**
- * Losses by process and by session. A loss is an `info` event with f `lost`. It comes from the process itself
- * if that has a name, otherwise from the process "losses" with value {process}. It may also come from any
- * process, with the session as evidence. When a session expires, its process loses everything that it held.
+ * Finds the losses in a history. A loss is an `info` event with f `lost`, which says that a session has
+ * expired. It can name the loser in three ways:
+ *
+ *     {process: "client-1"}                      a named process reports its own loss
+ *     {process: "losses", value: {process: 3}}   the loss of another process
+ *     {session: "0x1f"}                          in addition to either: the loss of a session
  */
-export function lossesOf(events: readonly Event[]): ReadonlyMap<number | string, Losses> {
-  const losses = new Map<number | string, Losses>();
+export function lossesOf(events: readonly Event[]): Losses {
+  const losses = new Map<number | string, Event[]>();
   for (const event of events) {
     if (event.f !== "lost") continue;
-    const process = event.process === lossesProcess ? processOf(event.value) : event.process;
-    for (const owner of [process, event.session]) {
-      if (owner === undefined) continue;
-      const knownLosses = losses.get(owner);
-      if (knownLosses === undefined) losses.set(owner, { events: [event], indexes: [event.index] });
-      else {
-        knownLosses.events.push(event);
-        knownLosses.indexes.push(event.index);
-      }
+    for (const loser of [losingProcess(event), event.session]) {
+      if (loser === undefined) continue;
+      const ownLosses = losses.get(loser) ?? [];
+      ownLosses.push(event);
+      losses.set(loser, ownLosses);
     }
   }
   return losses;
 }
 
-/** The first loss after an event, in O(log n). */
-export function lossAfter(losses: Losses | undefined, index: number): Event | undefined {
-  return losses?.events[firstAtLeast(losses.indexes, index + 1)];
+/** The first loss of a process or a session after an event, in O(log n). */
+export function lossAfter(losses: Losses, loser: number | string, after: Event): Event | undefined {
+  return searchFirst(losses.get(loser) ?? [], ({ index }) => index > after.index);
 }
 
-function processOf(value: Json): number | string | undefined {
-  const process = (value as { readonly process?: Json } | null)?.process;
+function losingProcess(loss: Event): number | string | undefined {
+  if (loss.process !== lossesProcess) return loss.process;
+  const { process } = fieldsOf(loss.value);
   return typeof process === "number" || typeof process === "string" ? process : undefined;
 }

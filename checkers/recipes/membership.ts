@@ -57,17 +57,20 @@ class Session {
     byMember.set(memberNameOf(operation), operation);
   }
 
-  /**
-   * Notes that the next sequential list, answered at `until`, shows a member. Returns false if no join can
-   * explain that: each new appearance needs a join of its own, which must come after the previous list.
-   */
-  noteAppearance(name: string, member: Member, until: number): boolean {
-    const { previousList } = this;
-    if (previousList?.names.has(name) === true) return true;
+  /** Notes that the next sequential list shows a member. */
+  noteListed(name: string): void {
+    if (this.#isInPreviousList(name)) return;
+    this.#appearances.set(name, (this.#appearances.get(name) ?? 0) + 1);
+  }
 
-    const appearances = (this.#appearances.get(name) ?? 0) + 1;
-    this.#appearances.set(name, appearances);
-    if (appearances > member.countJoinsBefore(until)) return false;
+  /**
+   * After `noteListed`: whether a join explains the member in that list, which was answered at `until`. Each
+   * new appearance needs a join of its own, which must come after the previous list.
+   */
+  isExplainedByJoin(name: string, member: Member, until: number): boolean {
+    if (this.#isInPreviousList(name)) return true;
+    if ((this.#appearances.get(name) ?? 0) > member.countJoinsBefore(until)) return false;
+    const { previousList } = this;
     if (previousList === undefined) return true;
 
     // A session sees its own writes, so the previous list already reflected a join that it had made before.
@@ -75,6 +78,10 @@ class Session {
     const isOwnJoinReflected =
       ownJoin !== undefined && completionOf(ownJoin).index < previousList.responseTime;
     return member.mayRejoin(previousList.freshness, until, isOwnJoinReflected ? ownJoin : undefined);
+  }
+
+  #isInPreviousList(name: string): boolean {
+    return this.previousList?.names.has(name) === true;
   }
 }
 
@@ -140,7 +147,9 @@ class MembershipCheck {
       }
 
       possibleNames.add(name);
-      if (isSequential && !session.noteAppearance(name, member, until)) {
+      if (!isSequential) continue;
+      session.noteListed(name);
+      if (!session.isExplainedByJoin(name, member, until)) {
         this.#addViolation({ kind: "member-returns", details: { member: name } }, list);
       }
     }

@@ -37,39 +37,52 @@ export const namedChecks: readonly NamedCheck[] = [
   recipe("increasing-ids", ["generate"], (events) => checkUniqueIds(events, { increasing: true })),
 ];
 
-/** A check of some operations. Other requests to ZooKeeper are counted but not checked. */
+/**
+ * The check of a recipe whose operations are `functions`. Requests to ZooKeeper in the same history are
+ * counted but not checked. `covers` may accept further spellings of the functions.
+ */
 function recipe(
   name: string,
   functions: readonly string[],
   check: Check,
-  knows: (f: string) => boolean = (f) => functions.includes(f),
+  covers: (f: string) => boolean = (f) => functions.includes(f),
 ): NamedCheck {
   return {
     name,
-    covers: knows,
+    covers,
     check: (events, options) => {
-      let others = 0;
-      for (const { index, process, type, f, session } of events) {
-        if (type !== "invoke" || bystanders.has(process) || knows(f)) continue;
-        others++;
-        if (session !== undefined) continue;
-        throw new EventError(
-          index,
-          `${name} knows no operation ${JSON.stringify(f)}, only ${functions.join(", ")}`,
-          "choose what the history is about with --as",
-        );
-      }
+      const calls = events.filter(({ type }) => type === "invoke");
+      const otherCalls = calls.filter(({ process, f }) => !bystanders.has(process) && !covers(f));
+      refuseUnknownCalls(otherCalls, name, functions);
 
-      const isAnswered = events.some(({ type, f }) => type === "ok" && knows(f));
-      const isAsked = events.some(({ type, f }) => type === "invoke" && knows(f));
-      return checkByKey(events, (keyEvents) => check(keyEvents, options)).map((verdict): Verdict => {
-        const counts =
-          others === 0 ? verdict.counts : { ...verdict.counts, "calls of ZooKeeper not checked": others };
-        const counted = counts === undefined ? verdict : { ...verdict, counts };
-        if (isAnswered || !isAsked || verdict.verdict !== "holds") return counted;
-        const detail = "no operation was answered, so nothing was tested";
-        return { name: verdict.name, verdict: "unknown", detail, ...combinedFindings([verdict]) };
+      const verdicts = checkByKey(events, (keyEvents) => check(keyEvents, options));
+      const isAsked = calls.some(({ f }) => covers(f));
+      const isAnswered = events.some(({ type, f }) => type === "ok" && covers(f));
+      return verdicts.map((verdict) => {
+        const isUntested = verdict.verdict === "holds" && isAsked && !isAnswered;
+        return isUntested ? asUntested(verdict) : withUncheckedCalls(verdict, otherCalls.length);
       });
     },
   };
+}
+
+/** A call with a session is a request to ZooKeeper. Throws InputError for any other of these calls. */
+function refuseUnknownCalls(otherCalls: readonly Event[], name: string, functions: readonly string[]): void {
+  const unknownCall = otherCalls.find(({ session }) => session === undefined);
+  if (unknownCall === undefined) return;
+  throw new EventError(
+    unknownCall.index,
+    `${name} knows no operation ${JSON.stringify(unknownCall.f)}, only ${functions.join(", ")}`,
+    "choose what the history is about with --as",
+  );
+}
+
+function asUntested(verdict: Verdict): Verdict {
+  const detail = "no operation was answered, so nothing was tested";
+  return { name: verdict.name, verdict: "unknown", detail, ...combinedFindings([verdict]) };
+}
+
+function withUncheckedCalls(verdict: Verdict, count: number): Verdict {
+  if (count === 0) return verdict;
+  return { ...verdict, counts: { ...verdict.counts, "calls of ZooKeeper not checked": count } };
 }
