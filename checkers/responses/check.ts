@@ -8,7 +8,7 @@ import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
 import { collectExchanges } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
-import type { ResponseMismatch, Topic } from "./replay-tally.ts";
+import type { LogReplayResult, ResponseMismatch, Topic } from "./replay-tally.ts";
 import { replay } from "./replay.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
@@ -49,40 +49,57 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
   const log = committedLog(disks);
   if (log === undefined || events.length === 0) return [verdictWithoutLog(events)];
 
-  const clients = { isForeign: foreign !== undefined };
-  const exchanges = collectExchanges(events, clients);
-  const [oldest, ...otherTraits] = traits;
-  const { mismatches, checked, skipped } = replay(log, exchanges, oldest, foreign);
-  const keyOf = ({ topic, key }: ResponseMismatch): string => `${topic} ${key}`;
-  const keysInOtherReleases = otherTraits.map((release) => {
-    // A replay changes its log's tree and its exchanges, so each release gets new ones.
-    const result = replay(committedLog(disks)!, collectExchanges(events, clients), release, foreign);
-    return new Set(result.mismatches.map(keyOf));
-  });
-  const certain = mismatches.filter((mismatch) =>
-    keysInOtherReleases.every((keys) => keys.has(keyOf(mismatch))),
+  const exchanges = collectExchanges(events, { isForeign: foreign !== undefined });
+  const [oldest, ...otherReleases] = traits;
+  const result = withCommonMismatches(
+    replay(log, exchanges, oldest, foreign),
+    otherReleases.map((release) => replay(log, exchanges, release, foreign)),
   );
 
-  // A read of data that nobody wrote gets a kind of its own.
-  // Only the history of our own clients has every request.
-  const reads = certain.length > 0 && foreign === undefined ? findUnwrittenData(readEvents(events)) : [];
-  const unwritten = new Map(reads.map(({ step, path }) => [step.completedAt, path]));
-  const verdicts = (Object.keys(descriptions) as Topic[]).map((topic) => {
+  if (foreign === undefined) {
+    // Only the history of our own clients has every request, so only it can show that nobody wrote some data.
+    const verdicts = topicVerdicts(withUnwrittenData(result, events));
+    return [...verdicts, checkRequestOrder(log, exchanges, events, oldest.localSessions)];
+  }
+  if (foreign.isRelayed !== true) return topicVerdicts(result);
+
+  // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
+  const sent = withGrowingXids(collectExchanges(events));
+  return [...topicVerdicts(result), checkRequestOrder(log, sent, events, oldest.localSessions)];
+}
+
+/** Keeps only the mismatches that the replays for all other releases have found, too. */
+function withCommonMismatches(result: LogReplayResult, others: readonly LogReplayResult[]): LogReplayResult {
+  const keyOf = ({ topic, key }: ResponseMismatch): string => `${topic} ${key}`;
+  const keysOfOthers = others.map(({ mismatches }) => new Set(mismatches.map(keyOf)));
+  const isCommon = (mismatch: ResponseMismatch): boolean =>
+    keysOfOthers.every((keys) => keys.has(keyOf(mismatch)));
+  return { ...result, mismatches: result.mismatches.filter(isCommon) };
+}
+
+/** A wrong read of data that nobody wrote gets a kind of its own. */
+function withUnwrittenData(result: LogReplayResult, events: readonly Event[]): LogReplayResult {
+  if (result.mismatches.length === 0) return result;
+  const reads = findUnwrittenData(readEvents(events));
+  const pathByResponse = new Map(reads.map(({ step, path }) => [step.completedAt, path]));
+
+  const mismatches = result.mismatches.map((mismatch): ResponseMismatch => {
+    // The key of a response is the index of its event.
+    const path = mismatch.topic === "responses" ? pathByResponse.get(mismatch.key) : undefined;
+    return path === undefined ? mismatch : { ...asKind("unwritten-data", mismatch), path };
+  });
+  return { ...result, mismatches };
+}
+
+function topicVerdicts({ mismatches, checked, skipped }: LogReplayResult): readonly Verdict[] {
+  return (Object.keys(descriptions) as Topic[]).map((topic) => {
     const { meaning, held, unit } = descriptions[topic];
     const guarantee = new GuaranteeCheck(topic, meaning);
     guarantee.checked(checked[topic]);
     for (const [reason, count] of skipped[topic]) guarantee.notChecked(reason, count);
-    for (const mismatch of certain.filter((candidate) => candidate.topic === topic)) {
-      const path = topic === "responses" ? unwritten.get(mismatch.key) : undefined;
-      guarantee.broken(path === undefined ? mismatch : { ...asKind("unwritten-data", mismatch), path });
-    }
+    for (const mismatch of mismatches) if (mismatch.topic === topic) guarantee.broken(mismatch);
     return guarantee.verdict(held, unit);
   });
-
-  if (foreign !== undefined && foreign.isRelayed !== true) return verdicts;
-  // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
-  const sent = foreign === undefined ? exchanges : withGrowingXids(collectExchanges(events));
-  return [...verdicts, checkRequestOrder(log, sent, events, oldest.localSessions)];
 }
 
 function verdictWithoutLog(events: readonly Event[]): Verdict {

@@ -4,7 +4,6 @@ import {
   type AuthId,
   type ClientRequest,
   type TransactionHeader,
-  type WatchEvent,
   authenticate,
   isSynced,
   isWrite,
@@ -12,7 +11,6 @@ import {
   watchesProcess,
   type TransactionBody,
 } from "../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../model/zxid.ts";
 import { groupBy } from "../group-by.ts";
 import { placeOfEvent } from "../event-names.ts";
 import type { OperationReference } from "../sentences/index.ts";
@@ -27,17 +25,11 @@ import { initialZxid } from "../zxids.ts";
  * middle of a connection. A client numbers its requests with an `xid`, which a transaction repeats as `cxid`.
  */
 
-/** One session's connection to one server. */
-export interface ConnectionState {
-  /** As of the request that the replay has answered last. */
-  identities: readonly AuthId[];
+/** One session's connection to one server. Each connection of a history is an object of its own. */
+export interface RecordedConnection {
   readonly session: string;
-  /** False if the history lacks some of it, so that its watches are unknown. */
-  isComplete: boolean;
-  /** The events that the model has sent since that request, with the transaction that caused each. */
-  expectedEvents: { readonly event: WatchEvent; readonly cause: Zxid }[];
-  /** Its last answered request, after which the replay closes it. Undefined if there is none. */
-  last: Exchange | undefined;
+  /** False if the history lacks the beginning of the connection. */
+  readonly hasHandshake: boolean;
 }
 
 /** A request, and what its client saw of it. */
@@ -46,7 +38,7 @@ export interface Exchange {
   readonly invocation: Event;
   /** A response, or the end of the wait for one. */
   readonly completion: Event;
-  readonly connectionState: ConnectionState;
+  readonly connection: RecordedConnection;
   /** Those that the connection had at this request. */
   readonly identities: readonly AuthId[];
   /** The watch events that arrived between the previous response and this one. */
@@ -62,8 +54,8 @@ export const superuser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 
 /** A connection, while its events are being read. */
 interface OpenConnection {
-  readonly connectionState: ConnectionState;
-  /** As of the event that was read last. Those in `connectionState` stay unchanged until the replay. */
+  readonly recorded: RecordedConnection;
+  /** Each successful addAuth adds one. */
   identities: readonly AuthId[];
   /** The watch events since the last response. */
   readonly events: Event[];
@@ -78,11 +70,12 @@ export function collectExchanges(
   { isForeign }: { readonly isForeign: boolean } = { isForeign: false },
 ): readonly Exchange[] {
   const connections = new Map<string, OpenConnection>();
+  const trackConnection = isForeign ? trackForeignConnection : trackOwnConnection;
   const pending = new Map<Event["process"], { invocation: Event; connection: OpenConnection }>();
   const exchanges: Exchange[] = [];
   for (const event of events) {
     const { process, type, session = "" } = event;
-    const connection = trackConnection(connections, event, isForeign);
+    const connection = trackConnection(connections, event);
 
     if (process === watchesProcess) connection?.events.push(event);
     // Only numbered processes send requests.
@@ -92,76 +85,77 @@ export function collectExchanges(
       continue;
     }
 
-    const request = pending.get(process);
+    const sent = pending.get(process);
     pending.delete(process);
-    if (request === undefined || event.xid === undefined) continue;
+    if (sent === undefined || event.xid === undefined) continue;
 
     // A request that was sent before the reply to its handshake does not name its session yet. So it belongs
     // to the connection that its response names.
-    const precedesHandshake = !hasSessionId(request.connection.connectionState) && hasSessionId({ session });
-    const ownConnection = isForeign && precedesHandshake ? connection! : request.connection;
-    const exchange = completeExchange(ownConnection, request.invocation, event, isForeign);
-    if (exchange !== undefined) exchanges.push(exchange);
+    const precedesHandshake = !hasSessionId(sent.connection.recorded) && hasSessionId({ session });
+    const ownConnection = isForeign && precedesHandshake ? connection! : sent.connection;
+
+    const request = parseRequest(sent.invocation);
+    // A server answers addAuth at once, outside the order of the other requests, so it is no exchange.
+    if (request.op === "addAuth") {
+      const identity = type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
+      if (identity !== undefined) addIdentity(ownConnection, { ...identity, id: request.id ?? identity.id });
+      continue;
+    }
+    // Foreign requests are matched with the log by their zxids, so one without a zxid is of no use.
+    if (isForeign && (event.zxid ?? initialZxid) <= initialZxid) continue;
+    exchanges.push(completeExchange(ownConnection, request, sent.invocation, event));
   }
   return exchanges;
 }
 
-/** Returns the connection of an event. If the event begins a new one, that replaces the old one. */
-function trackConnection(
+/** Returns the connection of an event. A session of ours has one at a time, from its last `connect`. */
+function trackOwnConnection(
+  connections: Map<string, OpenConnection>,
+  { process, f, session = "" }: Event,
+): OpenConnection | undefined {
+  if (process === sessionsProcess && f === "connect")
+    connections.set(session, openConnection({ session, hasHandshake: true }, anonymous));
+  return connections.get(session);
+}
+
+/**
+ * Returns the connection of an event. Foreign traffic may lack a handshake: at its beginning, or after
+ * another session event such as a disconnect. A connection without a handshake begins there.
+ */
+function trackForeignConnection(
   connections: Map<string, OpenConnection>,
   { process, f, server, session = "" }: Event,
-  isForeign: boolean,
-): OpenConnection | undefined {
-  // Connections of one session may overlap in the traffic of several servers.
-  const key = isForeign ? `${session} ${server}` : session;
-  const isSessionEvent = process === sessionsProcess;
-  const isConnect = isSessionEvent && f === "connect";
-  // Foreign traffic may lack a handshake: at its beginning, or after another session event such as a
-  // disconnect. The following requests then get a stand-in connection, which is marked as incomplete.
-  const needsStandIn = isForeign && (isSessionEvent || !connections.has(key));
-  if (isConnect || needsStandIn) {
-    const identities = isForeign ? superuser : anonymous;
-    connections.set(key, openConnection({ session, isComplete: isConnect, identities }));
-  }
-  return connections.get(key);
-}
-
-function openConnection(
-  start: Pick<ConnectionState, "session" | "isComplete" | "identities">,
 ): OpenConnection {
-  return {
-    connectionState: { ...start, expectedEvents: [], last: undefined },
-    identities: start.identities,
-    events: [],
-  };
+  // Connections of one session may overlap in the traffic of several servers.
+  const key = `${session} ${server}`;
+  const current = connections.get(key);
+  const isSessionEvent = process === sessionsProcess;
+  if (current !== undefined && !isSessionEvent) return current;
+
+  const next = openConnection({ session, hasHandshake: isSessionEvent && f === "connect" }, superuser);
+  connections.set(key, next);
+  return next;
 }
 
-/** Updates the connection with the outcome of a request. Undefined if the request cannot be replayed. */
+function openConnection(recorded: RecordedConnection, identities: readonly AuthId[]): OpenConnection {
+  return { recorded, identities, events: [] };
+}
+
+/** Earlier exchanges share the old list of identities, so it is replaced and not changed. */
+function addIdentity(connection: OpenConnection, identity: AuthId): void {
+  connection.identities = [...connection.identities, identity];
+}
+
+/** A response takes all watch events that arrived before it out of the connection. */
 function completeExchange(
   connection: OpenConnection,
+  request: ClientRequest,
   invocation: Event,
   completion: Event,
-  isForeign: boolean,
-): Exchange | undefined {
-  const request = parseRequest(invocation);
-  const { connectionState, identities } = connection;
-  // A server answers addAuth at once, outside the order of the other requests.
-  if (request.op === "addAuth") {
-    const identity = completion.type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
-    if (identity !== undefined)
-      connection.identities = [...identities, { ...identity, id: request.id ?? identity.id }];
-    return undefined;
-  }
-
-  // Foreign requests are matched with the log by their zxids, so one without a zxid is of no use.
-  const { zxid = initialZxid } = completion;
-  if (isForeign && zxid <= initialZxid) return undefined;
-
-  // A response takes all watch events that arrived before it, and leaves the list empty for the next one.
+): Exchange {
+  const { recorded, identities } = connection;
   const events = isResponse(completion) ? connection.events.splice(0) : [];
-  const exchange = { request, invocation, completion, connectionState, identities, events };
-  if (isResponse(completion)) connectionState.last = exchange;
-  return exchange;
+  return { request, invocation, completion, connection: recorded, identities, events };
 }
 
 /** "sync+getData" becomes a plain getData. */
@@ -190,7 +184,7 @@ export function writesByHeader(
   const writes = new Map(
     exchanges
       .filter(({ request }) => isWrite(request))
-      .map((exchange) => [`${exchange.connectionState.session} ${exchange.completion.xid}`, exchange]),
+      .map((exchange) => [`${exchange.connection.session} ${exchange.completion.xid}`, exchange]),
   );
   return ({ session, cxid }) => writes.get(`${session} ${cxid}`);
 }
@@ -209,10 +203,10 @@ export function writesByZxid(
   return ({ zxid, cxid, session }) =>
     writes
       .get(`${zxid} ${cxid}`)
-      ?.find(({ connectionState }) => connectionState.session === session || !hasSessionId(connectionState));
+      ?.find(({ connection }) => connection.session === session || !hasSessionId(connection));
 }
 
 /** False if the history has only the addresses of the connection. */
-export function hasSessionId({ session }: Pick<ConnectionState, "session">): boolean {
+export function hasSessionId({ session }: Pick<RecordedConnection, "session">): boolean {
   return session.startsWith("0x");
 }

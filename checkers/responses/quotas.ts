@@ -3,11 +3,24 @@ import { type SubRequest, ZnodeTree, childPath, parentPath } from "../../model/s
 const quotaRoot = "/zookeeper/quota";
 const counters = /^\/zookeeper\/quota(\/.+)\/zookeeper_stats$/;
 
+/** The fewest and the most znodes that a subtree has had. */
+interface CountRange {
+  readonly least: number;
+  readonly most: number;
+}
+
+interface Quota {
+  /** The root of the limited subtree. */
+  readonly path: string;
+  /** The data of its znode `zookeeper_limits`, which may contain "countHardLimit=5". */
+  readonly limits: string;
+}
+
 /** ZooKeeper's quotas: `DataTree.updateQuotaStat` and `ZooKeeperServer.checkQuota`. */
 export class Quotas {
   readonly #tree: ZnodeTree;
-  /** By path with a quota: the fewest and the most znodes that it has had when a write was prepared. */
-  readonly #counts = new Map<string, readonly [least: number, most: number]>();
+  /** By the path of a quota: its counts at the writes so far. */
+  readonly #countRanges = new Map<string, CountRange>();
 
   constructor(tree: ZnodeTree) {
     this.#tree = tree;
@@ -22,31 +35,40 @@ export class Quotas {
   }
 
   /**
-   * Whether a hard limit refuses a write. The leader uses the counters of an earlier moment, so the response
-   * is certain only if they have always been on one side of the limit. For example, with a limit of 5 and
-   * counts between 4 and 5 so far, a create may get either response. Limits of bytes are not followed.
-   *
-   * Each call also records the current count in `#counts`.
+   * Records the count of znodes at a write, and says whether a hard limit refuses the write. The leader uses
+   * the counters of an earlier moment, so the response is certain only if they have always been on one side
+   * of the limit. For example, with a limit of 5 and counts between 4 and 5 so far, a create may get either
+   * response. Limits of bytes are not followed.
    */
-  refuses({ op, path }: SubRequest): "always" | "maybe" | "never" {
+  recordAndPredictRefusal({ op, path }: SubRequest): "always" | "maybe" | "never" {
     if (op !== "create" && op !== "setData") return "never";
-    // Walks up from the znode. The nearest path that has a quota decides.
-    for (let limited = path; limited.includes("/") && limited !== "/"; limited = parentPath(limited)) {
-      const limits = this.#tree.node(`${quotaRoot}${limited}/zookeeper_limits`)?.data;
-      if (typeof limits !== "string") continue;
-      if (/byteHardLimit=\d/.test(limits)) return "maybe";
-      const limit = Number(/countHardLimit=(\d+)/.exec(limits)?.[1] ?? Infinity);
-      const { count } = this.#usage(limited);
-      const [leastBefore, mostBefore] = this.#counts.get(limited) ?? [count, count];
-      const least = Math.min(leastBefore, count);
-      const most = Math.max(mostBefore, count);
-      this.#counts.set(limited, [least, most]);
+    const quota = this.#nearestQuota(path);
+    if (quota === undefined) return "never";
+    if (/byteHardLimit=\d/.test(quota.limits)) return "maybe";
 
-      // A setData adds no znode, so a limit on their number cannot refuse it.
-      if (op === "setData" || most < limit) return "never";
-      return least >= limit ? "always" : "maybe";
+    const limit = Number(/countHardLimit=(\d+)/.exec(quota.limits)?.[1] ?? Infinity);
+    const { least, most } = this.#recordCount(quota.path);
+    // A setData adds no znode, so a limit on their number cannot refuse it.
+    if (op === "setData" || most < limit) return "never";
+    return least >= limit ? "always" : "maybe";
+  }
+
+  /** The quota of a znode, or else that of its nearest ancestor that has one. */
+  #nearestQuota(znode: string): Quota | undefined {
+    for (let path = znode; path.includes("/") && path !== "/"; path = parentPath(path)) {
+      const limits = this.#tree.node(`${quotaRoot}${path}/zookeeper_limits`)?.data;
+      if (typeof limits === "string") return { path, limits };
     }
-    return "never";
+    return undefined;
+  }
+
+  /** Widens the range of a subtree by its current count. */
+  #recordCount(path: string): CountRange {
+    const { count } = this.#usage(path);
+    const before = this.#countRanges.get(path) ?? { least: count, most: count };
+    const range = { least: Math.min(before.least, count), most: Math.max(before.most, count) };
+    this.#countRanges.set(path, range);
+    return range;
   }
 
   #usage(path: string): { count: number; bytes: number } {

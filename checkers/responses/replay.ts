@@ -15,8 +15,8 @@ import { noticeOf, completeReport } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { initialZxid } from "../zxids.ts";
 import {
-  type ConnectionState,
   type Exchange,
+  type RecordedConnection,
   referTo,
   superuser,
   writesByHeader,
@@ -24,13 +24,18 @@ import {
   pathOf,
 } from "./exchanges.ts";
 import { type ForeignClients, RestrictedPaths } from "./foreign-clients.ts";
+import type { ModelConnection } from "./model-connection.ts";
 import { Quotas } from "./quotas.ts";
 import { type LogReplayResult, ReplayTally } from "./replay-tally.ts";
 import { ResponseChecker } from "./response-checker.ts";
 import { TransactionChecker } from "./transactions.ts";
 import { differOnlyInDeletions, differenceOfEvents } from "./watch-events.ts";
 
+// Why something is not compared.
 const purged = "their part of the logs was purged";
+const unknownWatches = "the beginning of their connection is missing";
+const inFlight = "the leader may not have applied a change of an ACL, a quota or a session yet";
+
 /** The cause of a watch event that a request has triggered. */
 const noTransaction: Zxid = -1;
 
@@ -40,7 +45,10 @@ interface AppliedWrite {
   readonly result: ZnodeResponse | undefined;
 }
 
-/** Applies a log, and lets the model answer each request at the zxid of its reply. O(n log n). */
+/**
+ * Applies a log, and lets the model answer each request at the zxid of its reply. It changes none of its
+ * arguments. O(n log n).
+ */
 export function replay(
   log: CommittedLog,
   exchanges: readonly Exchange[],
@@ -65,7 +73,8 @@ class LogReplay {
   readonly #tally = new ReplayTally();
   readonly #log: CommittedLog;
   readonly #traits: ServerTraits;
-  readonly #server: ZnodeServer<ConnectionState>;
+  readonly #server: ZnodeServer<ModelConnection>;
+  readonly #connections = new Map<RecordedConnection, ModelConnection>();
   readonly #transactions: TransactionChecker;
   readonly #responses: ResponseChecker;
   #isTreeVerified: boolean;
@@ -84,7 +93,7 @@ class LogReplay {
     this.#log = log;
     this.#traits = traits;
     this.#isTreeVerified = log.start.lastProcessedZxid === initialZxid;
-    this.#server = new ZnodeServer<ConnectionState>({
+    this.#server = new ZnodeServer<ModelConnection>({
       features: traits.features,
       tree: log.start,
       deliver: ({ expectedEvents }, event) => expectedEvents.push({ event, cause: this.#currentZxid }),
@@ -106,15 +115,20 @@ class LogReplay {
     const isForeign = this.#foreignClients !== undefined;
     const requestOf = isForeign ? writesByZxid(exchanges) : writesByHeader(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? initialZxid;
-    // The sort is stable, so responses with the same zxid stay in the order in which they arrived.
-    const answeredExchanges = exchanges
-      .filter(({ completion }) => isResponse(completion))
-      .toSorted((a, b) => zxidOf(a) - zxidOf(b));
+    const answeredExchanges = exchanges.filter(({ completion }) => isResponse(completion));
+    const lastByConnection = new Map(answeredExchanges.map((exchange) => [exchange.connection, exchange]));
+    const answer = (exchange: Exchange): void => {
+      const connection = this.#modelConnectionOf(exchange);
+      this.#checkExchange(exchange, connection);
+      if (lastByConnection.get(exchange.connection) === exchange) this.#server.disconnect(connection);
+    };
 
-    const responses = new SortedCursor(answeredExchanges, zxidOf);
+    // The sort is stable, so responses with the same zxid stay in the order in which they arrived.
+    const inZxidOrder = answeredExchanges.toSorted((a, b) => zxidOf(a) - zxidOf(b));
+    const responses = new SortedCursor(inZxidOrder, zxidOf);
     for (const record of this.#log.records) {
       const { header } = record.transaction;
-      while (responses.nextKey < header.zxid) this.#checkExchange(responses.take());
+      while (responses.nextKey < header.zxid) answer(responses.take());
       this.#apply(record, requestOf(header));
     }
 
@@ -123,9 +137,19 @@ class LogReplay {
       const isAfterLog = zxidOf(exchange) > this.#server.tree.lastProcessedZxid;
       // Foreign traffic may continue after the log was copied. For our own clients such a zxid is a finding.
       if (isForeign && isAfterLog) this.#tally.skip("responses", "the log ends before them");
-      else this.#checkExchange(exchange);
+      else answer(exchange);
     }
     return this.#tally;
+  }
+
+  #modelConnectionOf({ connection: recorded, identities }: Exchange): ModelConnection {
+    let connection = this.#connections.get(recorded);
+    if (connection === undefined) {
+      const { session, hasHandshake } = recorded;
+      connection = { session, identities, expectedEvents: [], hasAllWatches: hasHandshake };
+      this.#connections.set(recorded, connection);
+    }
+    return connection;
   }
 
   #apply({ transaction, digest }: LoggedTransaction, exchange: Exchange | undefined): void {
@@ -152,14 +176,10 @@ class LogReplay {
 
   #checkTransaction(transaction: Transaction, exchange: Exchange | undefined): void {
     // The checker tracks sessions, so it must also see the transactions that are skipped.
-    const fit = this.#transactions.evaluate(transaction, exchange);
+    const fit = this.#transactions.checkNext(transaction, exchange);
     if (!this.#isTreeVerified) return this.#tally.skip("transactions", purged);
-    if (fit === "undecided")
-      return this.#tally.skip(
-        "transactions",
-        "the leader may not have applied a change of an ACL, a quota or a session yet",
-      );
-    if (fit === undefined) return;
+    if (fit === "undecided") return this.#tally.skip("transactions", inFlight);
+    if (fit === "not compared") return;
     this.#tally.checked.transactions++;
     if (fit === "right") return;
 
@@ -177,37 +197,28 @@ class LogReplay {
     });
   }
 
-  #checkExchange(exchange: Exchange): void {
-    const { connectionState } = exchange;
-    connectionState.identities = exchange.identities;
+  #checkExchange(exchange: Exchange, connection: ModelConnection): void {
+    connection.identities = exchange.identities;
     // The response to a write has the zxid of its transaction, so that must be the one that was applied last.
     const write = this.#lastWrite?.exchange === exchange ? this.#lastWrite : undefined;
     const isResultUnknown = write !== undefined && write.result === undefined;
     if (this.#isTreeVerified && !isResultUnknown) {
-      this.#responses.check(exchange, write?.result);
+      this.#responses.check(exchange, connection, write?.result);
     } else {
       // The model does not execute this request, so it may miss a watch.
-      connectionState.isComplete = false;
+      connection.hasAllWatches = false;
       this.#tally.skip("responses", purged);
     }
 
-    if (!connectionState.isComplete)
-      this.#tally.skip(
-        "watch-events",
-        "the beginning of their connection is missing",
-        exchange.events.length,
-      );
-    else this.#compareEvents(exchange);
-    connectionState.expectedEvents = [];
-    if (connectionState.last === exchange) this.#server.disconnect(connectionState);
+    if (connection.hasAllWatches) this.#compareEvents(exchange, connection);
+    else this.#tally.skip("watch-events", unknownWatches, exchange.events.length);
+    connection.expectedEvents = [];
   }
 
-  #compareEvents(exchange: Exchange): void {
+  #compareEvents(exchange: Exchange, connection: ModelConnection): void {
     const { completion } = exchange;
     const isChecked = (path: string): boolean => this.#restrictedPaths?.has(path) !== true;
-    const expectedEvents = exchange.connectionState.expectedEvents.filter(({ event }) =>
-      isChecked(event.path),
-    );
+    const expectedEvents = connection.expectedEvents.filter(({ event }) => isChecked(event.path));
     const events = exchange.events.filter((event) => isChecked(parseWatchEvent(event)!.path));
     if (events.length < exchange.events.length)
       this.#tally.skip("watch-events", "an ACL may hide them", exchange.events.length - events.length);

@@ -60,7 +60,7 @@ export function checkRequestOrder(
 
   for (const write of lateWrites) {
     const { exchange, zxid, after } = write;
-    const hasEnded = zxid > (endOfSession.get(exchange.connectionState.session) ?? Infinity);
+    const hasEnded = zxid > (endOfSession.get(exchange.connection.session) ?? Infinity);
     guarantee.broken({
       kind: classifyLateWrite(write, hasLocalSessions && hasEnded, events),
       details: { write: referTo(exchange), zxid, after: referTo(after) },
@@ -83,7 +83,7 @@ export function checkRequestOrder(
  */
 export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchange[] {
   const writes = exchanges.filter(({ request }) => isWrite(request));
-  const bySession = groupBy(writes, ({ connectionState }) => connectionState.session);
+  const bySession = groupBy(writes, ({ connection }) => connection.session);
   return [...bySession.values()].filter(hasGrowingXids).flat();
 }
 
@@ -114,15 +114,11 @@ function classifyLateWrite(
  * True if the session contacted the server of its unanswered write again, before the session had seen that
  * write's zxid or a later one.
  */
-function hasReturned(
-  { completion, connectionState }: Exchange,
-  zxid: Zxid,
-  events: readonly Event[],
-): boolean {
+function hasReturned({ completion, connection }: Exchange, zxid: Zxid, events: readonly Event[]): boolean {
   if (isResponse(completion)) return false;
   for (let at = completion.index; at < events.length; at++) {
     const event = events[at]!;
-    if (event.session !== connectionState.session) continue;
+    if (event.session !== connection.session) continue;
     const isConnect = event.process === sessionsProcess && event.f.startsWith("connect");
     if (isConnect && event.server === completion.server) return true;
     // The session has been served elsewhere since that transaction.

@@ -11,8 +11,9 @@ import { counterOf } from "../../model/zxid.ts";
 import { type ReportWithout, type ValueDifference, completeReport } from "../sentences/index.ts";
 import { initialZxid } from "../zxids.ts";
 import { findDifference } from "./difference.ts";
-import { type ConnectionState, type Exchange, hasSessionId, pathOf, referTo } from "./exchanges.ts";
+import { type Exchange, hasSessionId, pathOf, referTo } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
+import type { ModelConnection } from "./model-connection.ts";
 import { Quotas } from "./quotas.ts";
 import { ReplayTally } from "./replay-tally.ts";
 import { sessionErrors } from "./transactions.ts";
@@ -22,7 +23,7 @@ type WrongResponse = ReportWithout<"answered">;
 
 interface ResponseContext {
   /** The model. The caller applies the log to it, up to the zxid of each response. */
-  readonly server: ZnodeServer<ConnectionState>;
+  readonly server: ZnodeServer<ModelConnection>;
   readonly traits: ServerTraits;
   readonly quotas: Quotas;
   /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
@@ -33,7 +34,7 @@ interface ResponseContext {
 /** Compares the response of a real server with that of the model. An *exchange* is a request and response. */
 export class ResponseChecker {
   readonly #traits: ServerTraits;
-  readonly #server: ZnodeServer<ConnectionState>;
+  readonly #server: ZnodeServer<ModelConnection>;
   readonly #quotas: Quotas;
   readonly #foreign: ForeignClients | undefined;
   readonly #tally: ReplayTally;
@@ -47,10 +48,10 @@ export class ResponseChecker {
   }
 
   /** `writeResult` is the result of the request's transaction, if the log has one. */
-  check(exchange: Exchange, writeResult: ZnodeResponse | undefined): void {
+  check(exchange: Exchange, connection: ModelConnection, writeResult: ZnodeResponse | undefined): void {
     // This needs the model's watches as they are before the request.
-    const imitatedDefect = this.#findImitatedDefect(exchange);
-    const deviation = this.#executeAndCompare(exchange, writeResult) ?? imitatedDefect;
+    const imitatedDefect = this.#findImitatedDefect(exchange, connection);
+    const deviation = this.#executeAndCompare(exchange, connection, writeResult) ?? imitatedDefect;
     if (deviation === undefined) return;
 
     const { request, invocation, completion } = exchange;
@@ -68,28 +69,35 @@ export class ResponseChecker {
    * The model imitates some defects of old releases, so that it can check what follows. They are findings all
    * the same.
    */
-  #findImitatedDefect({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
+  #findImitatedDefect(
+    { request, completion }: Exchange,
+    connection: ModelConnection,
+  ): WrongResponse | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
 
     if (request.op === "exists" && !eventsNeedRead) {
       // Such a release answers an exists without checking the ACL. A getData on the model shows whether the
       // client has the permission to read.
-      const { error } = this.#server.respond({ op: "getData", path: request.path }, connectionState);
+      const { error } = this.#server.respond({ op: "getData", path: request.path }, connection);
       if (error === "NoAuth") return { kind: "exists-without-permission", details: {} };
     }
 
     const removesOneKind = request.op === "removeWatches" && request.kind !== "any";
     if (removesOneKind && !watchModesCoexist) {
-      const isPersistent = this.#server.hasPersistentWatch(request.path, connectionState);
+      const isPersistent = this.#server.hasPersistentWatch(request.path, connection);
       if (isPersistent) return { kind: "half-removed-watch", details: { removed: request.kind } };
     }
     return undefined;
   }
 
   /** Lets the model execute a read, which may set watches. A write has the result of its transaction. */
-  #executeAndCompare(exchange: Exchange, writeResult: ZnodeResponse | undefined): WrongResponse | undefined {
-    const { request, completion, connectionState } = exchange;
+  #executeAndCompare(
+    exchange: Exchange,
+    connection: ModelConnection,
+    writeResult: ZnodeResponse | undefined,
+  ): WrongResponse | undefined {
+    const { request, completion } = exchange;
     const { zxid = initialZxid, error = "ok" } = completion;
     // These errors are about the session. They say nothing about the tree, so there is nothing to compare.
     if (sessionErrors.has(error)) return undefined;
@@ -105,9 +113,9 @@ export class ResponseChecker {
 
     if (completion.f === "ping") return undefined;
     const dependsOnWatches = request.op === "checkWatches" || request.op === "removeWatches";
-    if (dependsOnWatches && !connectionState.isComplete) return undefined;
+    if (dependsOnWatches && !connection.hasAllWatches) return undefined;
 
-    const expected = isWrite(request) ? writeResult : this.#server.respond(request, connectionState);
+    const expected = isWrite(request) ? writeResult : this.#server.respond(request, connection);
     if (expected !== undefined) return this.#compareResult(exchange, expected);
     // The log lacks this write. If it succeeded, the check `acknowledged-on-disk` reports that.
     return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
@@ -175,9 +183,9 @@ export class ResponseChecker {
   }
 }
 
-function dependsOnClient({ request, completion, connectionState }: Exchange): boolean {
+function dependsOnClient({ request, completion, connection }: Exchange): boolean {
   if (circumstantialErrors.has(completion.error) || request.op === "whoAmI") return true;
-  return request.op === "getEphemerals" && !hasSessionId(connectionState);
+  return request.op === "getEphemerals" && !hasSessionId(connection);
 }
 
 /** The history does not have the clients' addresses, so only the digest identities of whoAmI are compared. */

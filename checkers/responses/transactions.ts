@@ -28,8 +28,14 @@ type TreeWrite = Exclude<WriteRequest, { op: "reconfig" | "closeSession" }>;
 /** What is wrong with a transaction. The replay adds which one it is. */
 type WrongTransaction = ReportWithout<"logged">;
 
-/** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
-export type TransactionFit = WrongTransaction | "right" | "undecided";
+/** The result for a logged transaction. */
+export type TransactionFit =
+  | WrongTransaction
+  | "right"
+  /** It may depend on an older state that the leader saw, or on who the client is. */
+  | "undecided"
+  /** The history lacks its request, or the model does not prepare such a transaction. */
+  | "not compared";
 
 /** These errors depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([
@@ -39,6 +45,43 @@ export const sessionErrors: ReadonlySet<string | undefined> = new Set([
   "EphemeralOnLocalSession",
   "ThrottledOp",
 ]);
+
+/** What the transactions so far show about sessions. */
+class LoggedSessions {
+  readonly #tree: ZnodeTree;
+  /** False if the beginning of the log was purged. */
+  readonly #hasWholeLog: boolean;
+  readonly #created = new Set<string>();
+  readonly #closed = new Set<string>();
+  readonly #parentsOfExpired = new Set<string>();
+
+  constructor(tree: ZnodeTree) {
+    this.#tree = tree;
+    this.#hasWholeLog = tree.lastProcessedZxid === initialZxid;
+  }
+
+  /** Call it for each transaction, before the tree applies it. */
+  note({ header: { session }, body }: Transaction): void {
+    if (body.type === "createSession") this.#created.add(session);
+    if (body.type !== "closeSession") return;
+    this.#closed.add(session);
+    for (const path of this.#tree.ephemeralsOf(session)) this.#parentsOfExpired.add(parentPath(path));
+  }
+
+  /** A *local* session is known only to its own server, so the log has no createSession for it. */
+  isKnownToBeLocal(session: string): boolean {
+    return this.#hasWholeLog && !this.#created.has(session);
+  }
+
+  isClosed(session: string): boolean {
+    return this.#closed.has(session);
+  }
+
+  /** True if the end of a session has removed an ephemeral child of this znode. */
+  hasRemovedChildOf(path: string): boolean {
+    return this.#parentsOfExpired.has(path);
+  }
+}
 
 /**
  * Compares transactions with those that the model's leader prepares. Call it for each one, before the tree
@@ -56,20 +99,13 @@ export class TransactionChecker {
   /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
   readonly #foreignClients: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
-  /**
-   * The sessions that have a createSession in the log. Any other session is *local*: only its own server
-   * knows it. Undefined if the log's beginning was purged, so that no session is known to be local.
-   */
-  readonly #globalSessions: Set<string> | undefined;
-  readonly #closedSessions = new Set<string>();
-  /** Znodes that have lost a child with its session. */
-  readonly #parentsOfExpired = new Set<string>();
+  readonly #sessions: LoggedSessions;
 
   constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas, foreign?: ForeignClients) {
     this.#foreignClients = foreign;
     const { features, extendedTypes } = traits;
     this.#tree = tree;
-    this.#globalSessions = tree.lastProcessedZxid === initialZxid ? new Set() : undefined;
+    this.#sessions = new LoggedSessions(tree);
     this.#traits = traits;
     this.#quotas = quotas;
     this.#preparation = new RequestPreparation(tree, {
@@ -80,25 +116,24 @@ export class TransactionChecker {
     });
   }
 
-  /** Checks the next transaction, and tracks sessions. Undefined if there is nothing to compare it with. */
-  evaluate({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
+  /** Checks the next transaction of the log, and remembers what later checks need to know about it. */
+  checkNext(transaction: Transaction, exchange: Exchange | undefined): TransactionFit {
+    this.#sessions.note(transaction);
+    const { header, body } = transaction;
     if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
-    if (body.type === "createSession") this.#globalSessions?.add(header.session);
-    if (body.type === "closeSession") return this.#closeSession(header.session, body);
-    return exchange && this.#checkWrite({ header, body }, exchange);
+    if (body.type === "closeSession") return this.#checkSessionEnd(header.session, body);
+    return exchange === undefined ? "not compared" : this.#checkWrite(transaction, exchange);
   }
 
   /** The end of a session must delete exactly its ephemeral znodes. */
-  #closeSession(session: string, body: TransactionBody & { type: "closeSession" }): TransactionFit {
+  #checkSessionEnd(session: string, body: TransactionBody & { type: "closeSession" }): TransactionFit {
     const ephemerals = [...this.#tree.ephemeralsOf(session)];
-    this.#closedSessions.add(session);
-    for (const path of ephemerals) this.#parentsOfExpired.add(parentPath(path));
     // Not every server lists the ephemeral znodes in the transaction.
     return body.paths === null ? "right" : toFit(findDifference({ paths: ephemerals }, body));
   }
 
-  #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit | undefined {
-    if (!isWrite(exchange.request)) return undefined;
+  #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit {
+    if (!isWrite(exchange.request)) return "not compared";
     const foreign = this.#foreignClients;
     const request =
       foreign === undefined ? exchange.request : comparable(exchange.request, foreign, "history");
@@ -108,19 +143,19 @@ export class TransactionChecker {
 
     // A server must make a local session global before it creates an ephemeral znode. If it does not, the
     // leader rejects the session.
-    const isLocalSession = this.#traits.localSessions && this.#globalSessions?.has(header.session) === false;
+    const isLocalSession = this.#traits.localSessions && this.#sessions.isKnownToBeLocal(header.session);
     if (isLocalSession && createsEphemeral(request)) {
       const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
       if (isSessionRejected && isResponse(exchange.completion))
         return { details: { error }, kind: "session-not-upgraded" };
     }
 
-    if (request.op === "reconfig" || request.op === "closeSession") return undefined;
-    if (sessionErrors.has(error)) return undefined;
+    if (request.op === "reconfig" || request.op === "closeSession") return "not compared";
+    if (sessionErrors.has(error)) return "not compared";
 
     // With local sessions, a leader cannot tell a closed session of a follower from a local one. So only
     // without them must it refuse the write.
-    const mustRefuse = this.#closedSessions.has(header.session) && !this.#traits.localSessions;
+    const mustRefuse = this.#sessions.isClosed(header.session) && !this.#traits.localSessions;
     if (mustRefuse && refusal === undefined)
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
 
@@ -153,7 +188,7 @@ export class TransactionChecker {
     // The model has removed the ephemeral children of a closed session. If that closeSession was still in
     // flight, the real leader may have counted them, and so refused to delete their parent.
     const mayHaveCountedExpiredChild =
-      refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executedParts.at(-1)?.path ?? "");
+      refusal?.error === "NotEmpty" && this.#sessions.hasRemovedChildOf(executedParts.at(-1)?.path ?? "");
     if (mayHaveCountedExpiredChild) return "undecided";
 
     // A create or a delete needs a permission on the parent, and the other writes need one on the znode.
@@ -177,7 +212,9 @@ export class TransactionChecker {
   ): TransactionFit | undefined {
     if (this.#traits.quotas !== "enforced") return undefined;
     // For each part: whether the quota refuses it "always", "never", or "maybe", if the counters are stale.
-    const refusals = parts.map((part) => (part.op === "setACL" ? "never" : this.#quotas.refuses(part)));
+    const refusals = parts.map((part) =>
+      part.op === "setACL" ? "never" : this.#quotas.recordAndPredictRefusal(part),
+    );
     if (refusal === undefined)
       return refusals.includes("always") ? { kind: "ignored-quota", details: {} } : undefined;
 

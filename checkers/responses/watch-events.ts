@@ -1,9 +1,7 @@
 import type { Event } from "../../model/history/index.ts";
 import { type WatchEvent, parseWatchEvent } from "../../model/sequential/znodes/index.ts";
 import { groupBy } from "../group-by.ts";
-import type { ConnectionState } from "./exchanges.ts";
-
-type ExpectedEvents = ConnectionState["expectedEvents"];
+import type { ExpectedWatchEvent } from "./model-connection.ts";
 
 interface EventDifference {
   /** The event that the server should have sent; absent if it sent one too many. */
@@ -14,7 +12,7 @@ interface EventDifference {
 
 /** The first difference from the model's watch events. Those of one transaction may come in any order. */
 export function differenceOfEvents(
-  expected: ExpectedEvents,
+  expected: readonly ExpectedWatchEvent[],
   received: readonly Event[],
 ): EventDifference | undefined {
   const unmatched = received.map((event) => ({ ...parseWatchEvent(event)!, event }));
@@ -33,7 +31,10 @@ export function differenceOfEvents(
 }
 
 /** True if the events match once every NodeDeleted is left out. */
-export function differOnlyInDeletions(expected: ExpectedEvents, received: readonly Event[]): boolean {
+export function differOnlyInDeletions(
+  expected: readonly ExpectedWatchEvent[],
+  received: readonly Event[],
+): boolean {
   const difference = differenceOfEvents(
     expected.filter(({ event }) => event.type !== "NodeDeleted"),
     received.filter(({ f }) => f !== "NodeDeleted"),
