@@ -8,6 +8,9 @@ import { unpackedChunksOf } from "./file-chunks.ts";
 import { bytesAt, unreadable } from "./open-file.ts";
 import { unpackedBytesOf } from "./unpack.ts";
 
+// The readers and parsers are imported dynamically. A command then loads only those that its input needs,
+// which keeps its start fast.
+
 /** The number of bytes at the beginning of a file from which its format is detected. */
 const detectionBytes = 64 * 1024;
 
@@ -34,7 +37,8 @@ export async function readerOf(format: Format): Promise<(file: string) => Histor
       const { JepsenLogReader } = await import("./jepsen-log.ts");
       return (file) => new JepsenLogReader(file);
     }
-    default: {
+    case "jepsen-edn":
+    case "jepsen-json": {
       const { JepsenMapsReader } = await import("./jepsen-maps.ts");
       return (file) => new JepsenMapsReader(file, format);
     }
@@ -93,11 +97,11 @@ async function readFirst(
   files: readonly string[],
   format: Format | "auto",
 ): Promise<FileHistory> {
-  const errors: unknown[] = [];
+  const errors: InputError[] = [];
   for (const file of files) {
     try {
       const history = await readFile(file, format);
-      const warnings = errors.map((error) => `${String((error as Error).message)}; ${file} was read instead`);
+      const warnings = errors.map((error) => `${error.message}; ${file} was read instead`);
       return { ...history, warnings: [...warnings, ...history.warnings] };
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
@@ -106,9 +110,9 @@ async function readFirst(
   }
   // No file could be read. The first is the preferred one, so its error is reported.
   if (errors.length > 0) throw errors[0];
-  const isCutShort = existsSync(join(directory, "test.jepsen"));
+  const hasOnlyBinaryFile = existsSync(join(directory, "test.jepsen"));
   throw new InputError(
-    isCutShort
+    hasOnlyBinaryFile
       ? `${directory}: Jepsen has left only test.jepsen, which is binary; expected history.edn, history.txt or jepsen.log`
       : `${directory}: no history in this directory; expected history.jsonl, history.edn, history.txt, jepsen.log, or etcd's client-N/operations.json`,
     "give a history, or the directory of one run",
