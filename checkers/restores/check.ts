@@ -3,6 +3,7 @@ import {
   type PlannedRestore,
   type RestoreResult,
   type ServerDisk,
+  type Zxid,
   plural,
 } from "../../model/index.ts";
 import { type RuleReport, describeFinding } from "../sentences/index.ts";
@@ -47,10 +48,8 @@ export function checkRestores(
   return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
 }
 
-function compareRestore(
-  { server, snapshot, to, transactions }: PlannedRestore,
-  result: RestoreResult,
-): readonly Finding[] {
+function compareRestore(plan: PlannedRestore, result: RestoreResult): readonly Finding[] {
+  const { server, snapshot, to, transactions } = plan;
   const file = snapshot.path;
   const violation = (zxid: number, report: RuleReport): Finding => ({
     ...report,
@@ -61,10 +60,8 @@ function compareRestore(
     events: [],
   });
   if ("exception" in result) {
-    const { applied, exception } = result;
-    const next =
-      applied < snapshot.zxid ? undefined : transactions.find(({ header }) => header.zxid > applied);
-    const zxid = next?.header.zxid ?? snapshot.zxid;
+    const { exception } = result;
+    const zxid = failedZxid(plan, result.applied);
     return [violation(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
   }
 
@@ -74,4 +71,11 @@ function compareRestore(
     (difference) =>
       violation(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
   );
+}
+
+/** Where a restore failed: at the transaction after the last applied one, or else at the snapshot. */
+function failedZxid({ snapshot, transactions }: PlannedRestore, applied: Zxid): Zxid {
+  const hasLoadedSnapshot = applied >= snapshot.zxid;
+  if (!hasLoadedSnapshot) return snapshot.zxid;
+  return transactions.find(({ header }) => header.zxid > applied)?.header.zxid ?? snapshot.zxid;
 }
