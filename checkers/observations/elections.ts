@@ -73,11 +73,11 @@ function updatesIn(step: Step): readonly { path: string; session: string }[] {
 /** The ephemeral znodes that a request shows, creates, or tries to create although they exist. */
 function candidaciesIn(step: Step): readonly Candidacy[] {
   const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
-  if (owner !== noOwner) return [candidacyOf(step.path, step, owner)];
+  if (owner !== noOwner) return [candidacyOf(step.path, owner, step)];
   if (step.outcome !== "ok" && step.error !== "NodeExists") return [];
   return writesOf(step)
     .filter(({ mode }) => mode.startsWith("ephemeral"))
-    .map(({ path }) => candidacyOf(path, step, noOwner));
+    .map(({ path }) => candidacyOf(path, step.session, step));
 }
 
 /**
@@ -86,12 +86,10 @@ function candidaciesIn(step: Step): readonly Candidacy[] {
  * - a queue, such as /app/n-0000000007, whose path is the parent: a waiter watches another session's znode;
  * - a fixed name, such as /controller: a waiter's create is refused.
  */
-function candidacyOf(znode: string, step: Step, ownerRead: string): Candidacy {
+function candidacyOf(znode: string, candidate: string, step: Step): Candidacy {
   const isQueued = sequenceNumber(znode) !== undefined;
   const path = isQueued ? parentPath(znode) : znode;
-  const waits = isQueued ? step.setsWatches && ownerRead !== step.session : step.error === "NodeExists";
+  const waits = isQueued ? step.setsWatches && candidate !== step.session : step.error === "NodeExists";
   const hasElectionName = electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
-  // A read shows whose znode it is. For a create, `ownerRead` is `noOwner`, and the caller is the candidate.
-  const session = ownerRead === noOwner ? step.session : ownerRead;
-  return { path, session, suggestsElection: waits || hasElectionName };
+  return { path, session: candidate, suggestsElection: waits || hasElectionName };
 }
