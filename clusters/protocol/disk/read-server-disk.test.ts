@@ -110,6 +110,16 @@ describe("a server's directory", () => {
     ]);
   });
 
+  test("a Snappy snapshot that unpacks to more than the limit is unread, not invalid", () => {
+    // The literal "a", and a copy that repeats it 64 times.
+    const block = Buffer.from([65, 0, 0x61, (63 << 2) | 2, 1, 0]);
+    put("version-2/snapshot.5.snappy", snappyStream([block, block]));
+    const [server] = readServerDisks([root], { unpackedBytesMax: 100 });
+    expect(server?.snapshots.map(({ invalid, unread }) => [invalid, unread])).toEqual([
+      [undefined, expect.stringMatching(/at most 100 unpacked bytes/)],
+    ]);
+  });
+
   test("reads all other files if one cannot be read", () => {
     put("version-2/snapshot.0", snapshotFile(small));
     put("version-2/snapshot.5", "");

@@ -12,7 +12,7 @@ function hasHeaderAt(bytes: Buffer, at: number): boolean {
 /**
  * Decompresses the output of snappy-java's SnappyOutputStream: the magic bytes, two version numbers, then
  * blocks in Snappy's raw format (google/snappy, format_description.txt), each after its length. Throws
- * ProtocolError.
+ * ProtocolError for a corrupt stream, and RangeError if its blocks together exceed `outputBytesMax`.
  */
 export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffer {
   if (!hasHeaderAt(bytes, 0)) {
@@ -34,9 +34,12 @@ export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffe
         `expected a Snappy block of at most ${bytes.length - at} bytes at byte ${at}, found ${length}`,
       );
     }
-    const block = unpackSnappyBlock(bytes.subarray(at, at + length), outputBytesMax - total);
+    const block = unpackSnappyBlock(bytes.subarray(at, at + length), outputBytesMax);
     blocks.push(block);
     total += block.length;
+    if (total > outputBytesMax) {
+      throw new RangeError(`expected at most ${outputBytesMax} unpacked bytes, found more`);
+    }
     at += length;
   }
   return Buffer.concat(blocks, total);
