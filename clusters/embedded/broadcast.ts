@@ -9,14 +9,14 @@ import {
 } from "../../model/index.ts";
 import type { LearnerLink } from "./learner-link.ts";
 import type { LeaderRequest, ZabMessage } from "./messages.ts";
-import type { Replica } from "./replica.ts";
+import type { CountSurvivors, Replica } from "./replica.ts";
 import { SessionTracker } from "./session-tracker.ts";
 import { acknowledge, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 type TransactionRequest = Exclude<LeaderRequest, { kind: "sync" }>;
 
-/** The leader's learners, as its broadcast uses them. */
-export interface Learners {
+/** The parts of a leader that its broadcast uses. */
+export interface BroadcastingLeader {
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
   readonly hasJoiningLearner: boolean;
   /** Sends a message to the connected learners among the recipients. */
@@ -32,9 +32,50 @@ export interface Learners {
  */
 const waitingMax = 100_000;
 
+/** The transactions on their way to the leader's disk. One write at a time takes all that wait for it. */
+class LogQueue {
+  #waiting: HistoryEntry[] = [];
+  #beingWritten: readonly HistoryEntry[] = [];
+
+  /** The number of transactions that are not on disk yet. */
+  get length(): number {
+    return this.#beingWritten.length + this.#waiting.length;
+  }
+
+  get isFull(): boolean {
+    return this.#waiting.length >= waitingMax;
+  }
+
+  get canBeginWrite(): boolean {
+    const isWriting = this.#beingWritten.length > 0;
+    return !isWriting && this.#waiting.length > 0;
+  }
+
+  add(transaction: HistoryEntry): void {
+    this.#waiting.push(transaction);
+  }
+
+  beginWrite(): void {
+    this.#beingWritten = this.#waiting;
+    this.#waiting = [];
+  }
+
+  /** Removes and returns the transactions of the current write. */
+  endWrite(): readonly HistoryEntry[] {
+    const batch = this.#beingWritten;
+    this.#beingWritten = [];
+    return batch;
+  }
+}
+
 /**
  * An established leader's broadcast (model/zab, DSN 2011 §IV phase 3): requests become transactions, which
  * are logged, proposed, acknowledged and committed.
+ *
+ *     submit         checks a request, gives it a zxid, and queues it for the disk
+ *     writeWaiting   begins to write the queue
+ *     #onWriteDone   appends the written transactions to the history, and sends PROPOSE
+ *     countAck       commits each transaction that a quorum has acknowledged
  *
  * Differs: the leader logs a transaction before it proposes it, whereas ZooKeeper does both at once. So the
  * action Propose is the moment at which the transaction is on disk.
@@ -43,7 +84,7 @@ const waitingMax = 100_000;
  */
 export class Broadcast {
   readonly #server: Replica;
-  readonly #leader: Learners;
+  readonly #leader: BroadcastingLeader;
   readonly #preparation: RequestPreparation;
   readonly #sessions: SessionTracker;
   /**
@@ -52,18 +93,16 @@ export class Broadcast {
    */
   readonly #epochBase: number;
   #lastZxid: number;
-  /** Transactions that wait for the disk. */
-  #waiting: HistoryEntry[] = [];
-  /** The transactions that are being written to disk. Empty if no write is in progress. */
-  #logging: readonly HistoryEntry[] = [];
+  readonly #logQueue = new LogQueue();
   /** Syncs in order. Each waits until `position` transactions are committed. */
   #syncs: { readonly position: number; readonly request: LeaderRequest }[] = [];
   /** Only with `commit-without-quorum`: transactions that are committed, but not proposed yet. */
   #unproposed: readonly HistoryEntry[] = [];
   #isOver = false;
+  /** When `expireNodes` last looked at the tree, on the server's monotonic clock. */
   #nodesCheckedNs: number;
 
-  constructor(server: Replica, leader: Learners) {
+  constructor(server: Replica, leader: BroadcastingLeader) {
     const { tree } = server.tree;
     this.#server = server;
     this.#leader = leader;
@@ -76,24 +115,21 @@ export class Broadcast {
 
   /** Requests are checked and numbered in arrival order, before anything else happens. */
   submit(request: LeaderRequest): void {
-    if (this.#waiting.length >= waitingMax || this.#isOver) return;
+    if (this.#logQueue.isFull || this.#isOver) return;
     if (request.kind === "sync") {
       // The sync waits for every earlier request, including those that have not reached the disk yet.
-      const position = this.#server.zab.history.length + this.#logging.length + this.#waiting.length;
+      const position = this.#server.zab.history.length + this.#logQueue.length;
       this.#syncs.push({ position, request });
       return this.answerSyncs();
     }
-    this.#waiting.push(this.#prepare(request));
+    this.#logQueue.add(this.#prepare(request));
     this.writeWaiting();
   }
 
   /** Writes all waiting transactions to the disk at once. The next write begins after this one has ended. */
   writeWaiting(): void {
-    const mustWait = this.#logging.length > 0 || this.#leader.hasJoiningLearner;
-    if (mustWait || this.#isOver || this.#waiting.length === 0) return;
-
-    this.#logging = this.#waiting;
-    this.#waiting = [];
+    if (this.#isOver || this.#leader.hasJoiningLearner || !this.#logQueue.canBeginWrite) return;
+    this.#logQueue.beginWrite();
     if (this.#server.skipsSync) return this.#onWriteDone();
     this.#server.fsync(() => {
       // If the term has ended meanwhile, `end` has decided what reached the disk.
@@ -118,10 +154,11 @@ export class Broadcast {
     if (committed.length > 0) this.#leader.onCommitted(committed);
   }
 
-  /** Ends the term. `written` returns how many of the transactions in the current write reached the disk. */
-  end(written: (pending: number) => number): void {
+  /** Ends the term, and cuts the current write short. */
+  end(countSurvivors: CountSurvivors): void {
     this.#isOver = true;
-    this.#endWrite(written(this.#logging.length));
+    const batch = this.#logQueue.endWrite();
+    this.#appendToHistory(batch.slice(0, countSurvivors(batch.length)));
   }
 
   /** Called when a committed transaction was applied here. */
@@ -216,8 +253,8 @@ export class Broadcast {
   }
 
   #onWriteDone(): void {
-    const batch = this.#logging;
-    this.#endWrite(batch.length);
+    const batch = this.#logQueue.endWrite();
+    this.#appendToHistory(batch);
     if (this.#server.variant === "commit-without-quorum") this.#commitUnproposed(batch);
     else {
       this.#propose(batch);
@@ -258,12 +295,9 @@ export class Broadcast {
     this.#leader.onCommitted(transactions);
   }
 
-  /** Ends the current write. Its first `count` transactions reached the disk. */
-  #endWrite(count: number): void {
+  #appendToHistory(onDisk: readonly HistoryEntry[]): void {
     const { zab, id } = this.#server;
-    const writtenEntries = this.#logging;
-    this.#logging = [];
-    for (const transaction of writtenEntries.slice(0, count)) {
+    for (const transaction of onDisk) {
       zab.history.push(transaction);
       this.#server.traceStep("Propose", id);
     }

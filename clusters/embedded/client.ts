@@ -1,6 +1,7 @@
 import type { ClientRequest, ServerName } from "../../model/index.ts";
 import type {
   ClusterClient,
+  ConnectFailure,
   ConnectOptions,
   ConnectResult,
   RequestOutcome,
@@ -13,6 +14,7 @@ import type { VirtualClock } from "./virtual-clock.ts";
 
 const connectTimeoutDefaultMs = 5_000;
 const requestTimeoutDefaultMs = 10_000;
+/** As in ZooKeeper's protocol, these two requests have fixed xids. */
 const authXid = -4;
 const setWatchesXid = -8;
 
@@ -23,6 +25,12 @@ interface OpenRequest {
   readonly deadline: number;
   readonly settle: (outcome: RequestOutcome) => void;
 }
+
+/** A client begins as `connecting`. A failed handshake leads straight to `closed`. */
+type Phase =
+  | { readonly name: "connecting"; readonly settle: (result: ConnectResult) => void }
+  | { readonly name: "connected" }
+  | { readonly name: "closed"; readonly reason: string };
 
 /** Opens a session on a server, or moves one there. */
 export function connectEmbedded(
@@ -51,15 +59,14 @@ class EmbeddedClient implements ClusterClient {
   /** A server answers addAuth at once, so its replies overtake those in `#open`. */
   readonly #openAuth: OpenRequest[] = [];
   readonly #open: OpenRequest[] = [];
-  /** Set until the handshake has ended. */
-  #resolveHandshake: ((result: ConnectResult) => void) | undefined;
-  #connection: ClientConnection | undefined;
+  #phase: Phase;
+  /** The server's end of the connection, once the server has accepted it. */
+  #serverEnd: ClientConnection | undefined;
   #session = "0x0";
   #password = "";
   #timeoutMs = 0;
   #lastZxidSeen: number;
   #xid = 0;
-  #closeReason: string | undefined;
   #hasRequestedClose = false;
   #lastSentNs = 0;
   #lastReceivedNs = 0;
@@ -76,7 +83,7 @@ class EmbeddedClient implements ClusterClient {
     this.server = server.name;
     this.#clock = clock;
     this.#options = options;
-    this.#resolveHandshake = settle;
+    this.#phase = { name: "connecting", settle };
     this.#lastZxidSeen = options.resume?.lastZxidSeen ?? 0;
     this.#xid = options.resume?.lastXid ?? 0;
     this.#requestTimeoutNs = (options.requestTimeoutMs ?? requestTimeoutDefaultMs) * 1e6;
@@ -91,7 +98,7 @@ class EmbeddedClient implements ClusterClient {
       host: server.host,
       latency,
       receive: (message) => {
-        if (this.#connection !== undefined) server.receiveFromClient(this.#connection, message);
+        if (this.#serverEnd !== undefined) server.receiveFromClient(this.#serverEnd, message);
       },
     });
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
@@ -103,7 +110,7 @@ class EmbeddedClient implements ClusterClient {
   }
 
   get connected(): boolean {
-    return this.#resolveHandshake === undefined && this.#closeReason === undefined;
+    return this.#phase.name === "connected";
   }
 
   get credentials(): SessionCredentials {
@@ -117,7 +124,7 @@ class EmbeddedClient implements ClusterClient {
   }
 
   request(request: ClientRequest): Promise<RequestOutcome> {
-    if (this.#closeReason !== undefined) return unsent(`not connected: ${this.#closeReason}`);
+    if (this.#phase.name === "closed") return unsent(`not connected: ${this.#phase.reason}`);
     if (this.#hasRequestedClose) return unsent("the session is being closed");
     if (request.op === "closeSession") this.#hasRequestedClose = true;
     return this.#clock.waitFor((settle) => {
@@ -148,15 +155,15 @@ class EmbeddedClient implements ClusterClient {
 
   /** The packets that open the connection have arrived. They are accepted if the process is running. */
   #dial(server: EmbeddedServer, toClient: Pipe<ToClient>): void {
-    if (this.#closeReason !== undefined) return;
+    if (this.#phase.name === "closed") return;
     if (!server.listens) return this.#failHandshake("refused", `${server.name} is down: connection refused`);
-    this.#connection = server.acceptClient(toClient);
+    this.#serverEnd = server.acceptClient(toClient);
     const { sessionTimeoutMs, resume } = this.#options;
     this.#toServer.send({ type: "connect", timeoutMs: sessionTimeoutMs, resume });
   }
 
   #receive(message: ToClient): void {
-    if (this.#closeReason !== undefined) return;
+    if (this.#phase.name === "closed") return;
     this.#lastReceivedNs = this.#clock.now();
     switch (message.type) {
       case "connected":
@@ -176,9 +183,9 @@ class EmbeddedClient implements ClusterClient {
   }
 
   #completeHandshake({ session, password, timeoutMs }: Extract<ToClient, { type: "connected" }>): void {
-    const settle = this.#resolveHandshake;
-    if (settle === undefined) return;
-    this.#resolveHandshake = undefined;
+    if (this.#phase.name !== "connecting") return;
+    const { settle } = this.#phase;
+    this.#phase = { name: "connected" };
     this.#session = session;
     this.#password = password;
     this.#timeoutMs = timeoutMs;
@@ -205,7 +212,7 @@ class EmbeddedClient implements ClusterClient {
   /** Enforces the timeouts, and pings after a third of the session's timeout without a request. */
   #wake(time: number): void {
     const isReplaced = time !== this.#wakeAtNs;
-    if (this.#closeReason !== undefined || isReplaced) return;
+    if (this.#phase.name === "closed" || isReplaced) return;
     const now = this.#clock.now();
 
     const oldestRequests = [this.#open[0], this.#openAuth[0]].filter(
@@ -235,27 +242,26 @@ class EmbeddedClient implements ClusterClient {
     this.#setTimer(Math.max(now + 1, nextDue));
   }
 
-  #failHandshake(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
-    const settle = this.#resolveHandshake;
-    if (settle === undefined) return;
-    this.#resolveHandshake = undefined;
-    this.#closeReason = reason;
-    if (this.#connection !== undefined) this.#toServer.send({ type: "bye" });
+  #failHandshake(failure: ConnectFailure, reason: string): void {
+    if (this.#phase.name !== "connecting") return;
+    const { settle } = this.#phase;
+    this.#phase = { name: "closed", reason };
+    if (this.#serverEnd !== undefined) this.#toServer.send({ type: "bye" });
     settle({ connected: false, failure, reason });
   }
 
   /** The client closes the connection. */
   #closeConnection(reason: string): void {
-    if (this.#closeReason !== undefined) return;
+    if (this.#phase.name === "closed") return;
     this.#toServer.send({ type: "bye" });
     this.#end(reason);
   }
 
   /** The connection has ended. Unanswered requests may have been executed. */
   #end(reason: string): void {
-    if (this.#resolveHandshake !== undefined) return this.#failHandshake("closed", reason);
-    if (this.#closeReason !== undefined) return;
-    this.#closeReason = reason;
+    if (this.#phase.name === "connecting") return this.#failHandshake("closed", reason);
+    if (this.#phase.name === "closed") return;
+    this.#phase = { name: "closed", reason };
     for (const { settle, xid } of [...this.#open.splice(0), ...this.#openAuth.splice(0)]) {
       settle({ outcome: "unknown", reason, xid });
     }

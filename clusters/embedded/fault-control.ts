@@ -159,8 +159,7 @@ export class EmbeddedFaults {
     if (hits("pause")) server.host.paused = true;
     else if (server.host.paused) clock.resume(server.host);
 
-    const hasCrashed = server.wasBooted && !server.isUp;
-    if (hasCrashed && !mustBeDead && server.canBoot) server.boot();
+    if (server.hasCrashed && !mustBeDead && server.canBoot) server.boot();
   }
 }
 

@@ -2,11 +2,19 @@ import { Learner, type LearnerProcess } from "./learner.ts";
 import type { LearnerLink } from "./learner-link.ts";
 import { positionUpTo, applySynchronization } from "./learner-sync.ts";
 import type { LinkMessage, ZabMessage } from "./messages.ts";
+import type { CountSurvivors } from "./replica.ts";
 import { lastZxid, type HistoryEntry, type ServerId } from "./zab-state.ts";
 
 const dialMs = 100;
 
 type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
+
+/** The messages whose content must be on disk before the follower replies. */
+type DurableMessage = Extract<ZabMessage, { type: "NEWLEADER" | "PROPOSE" }>;
+
+type Disk = { readonly state: "idle" } | { readonly state: "writing"; readonly message: DurableMessage };
+
+const idle: Disk = { state: "idle" };
 
 /**
  * The follower's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV). Each method
@@ -27,10 +35,7 @@ type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
  * then.
  */
 export class Follower extends Learner {
-  /** Transactions that are being written to disk. */
-  #logging: readonly HistoryEntry[] = [];
-  /** Identifies the write in progress, so that the fsync of one that was cut short is ignored. */
-  #currentWrite: object | undefined;
+  #disk: Disk = idle;
 
   constructor(server: LearnerProcess, leaderId: ServerId) {
     super(server, leaderId, dialMs);
@@ -46,7 +51,7 @@ export class Follower extends Learner {
   }
 
   protected override process(message: LinkMessage): void {
-    if (this.#currentWrite === undefined) this.#step(message);
+    if (this.#disk.state === "idle") this.#step(message);
     else this.link?.inbox.push(message);
   }
 
@@ -56,14 +61,13 @@ export class Follower extends Learner {
     this.server.traceStep("leaves", this.server.id);
   }
 
-  /** Ends the current write. `written` returns how many of its transactions reached the disk. */
-  protected override endWrite(written: (pending: number) => number): void {
-    const count = written(this.#logging.length);
-    const onDisk = this.#logging.slice(0, count);
-    this.#logging = [];
-    this.#currentWrite = undefined;
-    for (const transaction of onDisk) this.#acceptProposal(transaction);
-    if (onDisk.length > 0) this.link?.toLeader.send({ type: "ACK", transactions: onDisk });
+  /** An unfinished NEWLEADER is lost. Of an unfinished PROPOSE, the surviving transactions are accepted. */
+  protected override endWrite(countSurvivors: CountSurvivors): void {
+    const disk = this.#disk;
+    this.#disk = idle;
+    const batch =
+      disk.state === "writing" && disk.message.type === "PROPOSE" ? disk.message.transactions : [];
+    this.#acceptProposals(batch.slice(0, countSurvivors(batch.length)));
   }
 
   #step(message: LinkMessage): void {
@@ -85,7 +89,7 @@ export class Follower extends Learner {
 
   /** Processes the messages that have arrived in the meantime. */
   #drain(): void {
-    while (this.#currentWrite === undefined && !this.isOver) {
+    while (this.#disk.state === "idle" && !this.isOver) {
       const message = this.link?.inbox.shift();
       if (message === undefined) return;
       this.#step(message);
@@ -153,16 +157,18 @@ export class Follower extends Learner {
       batch = [...batch, ...next.transactions];
       link.inbox.shift();
     }
-    this.#logging = batch;
-    const acceptAll = (): void => this.endWrite((pending) => pending);
-    if (this.server.skipsSync) acceptAll();
-    else this.#write({ type: "PROPOSE", transactions: batch }, acceptAll);
+    if (this.server.skipsSync) this.#acceptProposals(batch);
+    else this.#write({ type: "PROPOSE", transactions: batch }, () => this.#acceptProposals(batch));
   }
 
-  #acceptProposal(transaction: HistoryEntry): void {
+  /** Appends transactions that have reached the disk to the history, and acknowledges them. */
+  #acceptProposals(transactions: readonly HistoryEntry[]): void {
     const { zab, id } = this.server;
-    zab.history.push(transaction);
-    this.server.traceStep("AcceptProposal", id);
+    for (const transaction of transactions) {
+      zab.history.push(transaction);
+      this.server.traceStep("AcceptProposal", id);
+    }
+    if (transactions.length > 0) this.link?.toLeader.send({ type: "ACK", transactions });
   }
 
   #deliver(transactions: readonly HistoryEntry[]): void {
@@ -181,13 +187,13 @@ export class Follower extends Learner {
   }
 
   /** Holds back later messages for the time of an fsync. Then calls `done`, unless `endWrite` came first. */
-  #write(message: ZabMessage, done: () => void): void {
-    const token = {};
-    this.#currentWrite = token;
+  #write(message: DurableMessage, done: () => void): void {
+    const thisWrite: Disk = { state: "writing", message };
+    this.#disk = thisWrite;
     if (this.link !== undefined) this.link.processing = message;
     this.server.fsync(() => {
-      if (this.#currentWrite !== token) return;
-      this.#currentWrite = undefined;
+      if (this.#disk !== thisWrite) return;
+      this.#disk = idle;
       if (this.link !== undefined) this.link.processing = undefined;
       done();
       this.#drain();

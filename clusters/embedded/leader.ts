@@ -2,10 +2,8 @@ import { Broadcast } from "./broadcast.ts";
 import type { LearnerLink } from "./learner-link.ts";
 import { type Synchronization, planSynchronization, positionUpTo } from "./learner-sync.ts";
 import type { LeaderRequest, LinkMessage, ZabMessage } from "./messages.ts";
-import type { Replica } from "./replica.ts";
+import { allSurvive, type CountSurvivors, type Replica } from "./replica.ts";
 import { acknowledge, lastZxid, type HistoryPrefix, type HistoryEntry, type ServerId } from "./zab-state.ts";
-
-const allWritesSurvive = (pendingWrites: number): number => pendingWrites;
 
 /**
  * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab,
@@ -35,9 +33,9 @@ export class Leader {
    */
   readonly #promised: Set<ServerId> = new Set();
   #isOver = false;
-  /** The calls of `tick`, which comes twice in each of ZooKeeper's ticks. */
+  /** The time since this server was elected, in halves of ZooKeeper's tick. */
   #halfTicks = 0;
-  /** Exists once the leader is established. */
+  /** Exists once the leader is established. Until then, the leader ignores requests and sessions. */
   #broadcast: Broadcast | undefined;
   /** Learners that get the history when everything that was proposed is committed. */
   readonly #joining: Set<LearnerLink> = new Set();
@@ -58,8 +56,11 @@ export class Leader {
 
   /** The connection with a learner was reset. */
   resetFrom(link: LearnerLink): void {
-    if (this.#observers.get(link.learner.id) === link) this.#removeObserver(link);
-    else this.#removeFollower(link, "its connection was reset");
+    this.#removeLearner(link, "its connection was reset");
+  }
+
+  get #isEstablished(): boolean {
+    return this.#broadcast !== undefined;
   }
 
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
@@ -89,7 +90,7 @@ export class Leader {
 
   /** Only established leaders serve observers. */
   acceptObserver(link: LearnerLink): boolean {
-    if (this.#broadcast === undefined) return false;
+    if (!this.#isEstablished) return false;
     this.#observers.get(link.learner.id)?.closeByLeader();
     this.#observers.set(link.learner.id, link);
     return true;
@@ -126,7 +127,7 @@ export class Leader {
    * Sends pings twice per tick. Once per tick, checks for silent learners, expired sessions and a missing
    * quorum.
    */
-  tick(): void {
+  halfTick(): void {
     const { service } = this.#server;
     for (const link of [...this.#followers.values(), ...this.#observers.values()]) {
       if (link.leaderOpen) link.toLearner.send({ type: "PING" });
@@ -135,12 +136,15 @@ export class Leader {
     this.#halfTicks++;
     if (this.#halfTicks % 2 === 1) return;
     this.#dropSilentLearners();
-    this.#expireOrStepDown();
+    const reason = this.#reasonToStepDown();
+    if (reason !== undefined) return this.shutdown(reason);
+    this.#broadcast?.expireSessions();
+    this.#broadcast?.expireNodes();
   }
 
   #dropSilentLearners(): void {
     const { timing } = this.#server;
-    const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
+    const limit = this.#isEstablished ? timing.syncLimitTicks : timing.initLimitTicks;
     for (const link of this.#followers.values()) {
       if (++link.silentTicks > limit) this.#removeFollower(link, "no word from it");
     }
@@ -149,15 +153,13 @@ export class Leader {
     }
   }
 
-  /** Only an established leader with a quorum expires sessions and nodes. */
-  #expireOrStepDown(): void {
-    const { timing } = this.#server;
-    if (this.#broadcast === undefined) {
-      if (this.#halfTicks > 2 * timing.initLimitTicks) this.shutdown("no quorum followed in time");
-    } else if (this.#server.isQuorum(this.#synchronizedCount())) {
-      this.#broadcast.expireSessions();
-      this.#broadcast.expireNodes();
-    } else this.shutdown("no quorum follows any more");
+  /** A leader has initLimit ticks to become established. After that, it needs a quorum at every tick. */
+  #reasonToStepDown(): string | undefined {
+    if (this.#isEstablished) {
+      return this.#server.isQuorum(this.#synchronizedCount()) ? undefined : "no quorum follows any more";
+    }
+    const isLate = this.#halfTicks > 2 * this.#server.timing.initLimitTicks;
+    return isLate ? "no quorum followed in time" : undefined;
   }
 
   /** Called when a committed transaction was applied here. */
@@ -169,16 +171,16 @@ export class Leader {
   shutdown(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#broadcast?.end(allWritesSurvive);
+    this.#broadcast?.end(allSurvive);
     this.#closeLinks();
     this.#server.traceStep("leaves", this.#server.id);
     this.#server.lookForLeader(reason);
   }
 
-  /** The server has crashed. The callback decides how many transactions of the current write are on disk. */
-  crash(countSurvivingWrites: (pendingWrites: number) => number): void {
+  /** The server has crashed, possibly during a write to its log. */
+  crash(countSurvivors: CountSurvivors): void {
     this.#isOver = true;
-    this.#broadcast?.end(countSurvivingWrites);
+    this.#broadcast?.end(countSurvivors);
     this.#closeLinks();
   }
 
@@ -209,8 +211,7 @@ export class Leader {
       case "OBSERVE":
         return this.#observe(link, message.history);
       case "CLOSE":
-        if (this.#observers.get(link.learner.id) === link) return this.#removeObserver(link);
-        return this.#removeFollower(link, "it closed the connection");
+        return this.#removeLearner(link, "it closed the connection");
       default:
         throw new Error(`${this.#server.name} leads and received ${message.type}`);
     }
@@ -246,7 +247,7 @@ export class Leader {
     // Under the seeded defect `commit-without-quorum`, some of the history may not be proposed yet.
     this.#broadcast?.proposeLate();
     const hadQuorum = this.#server.isQuorum(this.#promised.size);
-    const hasOpenProposals = this.#broadcast !== undefined && zab.lastCommitted < zab.history.length;
+    const hasOpenProposals = this.#isEstablished && zab.lastCommitted < zab.history.length;
     if (hadQuorum && hasOpenProposals) {
       this.#joining.add(link);
       link.deferred.push(message);
@@ -369,6 +370,11 @@ export class Leader {
   }
 
   // ---- learners
+
+  #removeLearner(link: LearnerLink, reason: string): void {
+    if (this.#observers.get(link.learner.id) === link) this.#removeObserver(link);
+    else this.#removeFollower(link, reason);
+  }
 
   /** Closes a follower's connection. It does nothing if a newer connection has replaced this one. */
   #removeFollower(link: LearnerLink, reason: string): void {

@@ -1,6 +1,6 @@
 import type { LearnerLink } from "./learner-link.ts";
 import type { LinkMessage } from "./messages.ts";
-import type { Replica } from "./replica.ts";
+import { allSurvive, type CountSurvivors, type Replica } from "./replica.ts";
 import type { ServerId } from "./zab-state.ts";
 
 /** The parts of a server that a learner uses. */
@@ -68,18 +68,16 @@ export abstract class Learner {
     this.server.lookForLeader(reason);
   }
 
-  /**
-   * The server has crashed. `written` returns how many transactions of the current write reached the disk.
-   */
-  crash(written: (pending: number) => number): void {
+  /** The server has crashed, possibly during a write to its log. */
+  crash(countSurvivors: CountSurvivors): void {
     this.#isOver = true;
-    this.endWrite(written);
+    this.endWrite(countSurvivors);
     this.#link?.closeByLearner();
   }
 
   /** The leader has closed its end. Messages in transit are lost. */
   linkBreaks(): void {
-    this.endWrite((pending) => pending);
+    this.endWrite(allSurvive);
   }
 
   protected abstract readonly isSynchronized: boolean;
@@ -89,11 +87,11 @@ export abstract class Learner {
 
   protected abstract process(message: LinkMessage): void;
 
-  /** Ends the current write, if there is one. */
-  protected endWrite(_written: (pending: number) => number): void {}
+  /** Ends the current write to the log at once. Only a follower waits for writes, and overrides this. */
+  protected endWrite(_countSurvivors: CountSurvivors): void {}
 
   protected leave(): void {
-    this.endWrite((pending) => pending);
+    this.endWrite(allSurvive);
     this.#link?.closeByLearner();
   }
 

@@ -10,6 +10,15 @@ import type { HistoryEntry, ServerId, ZabState } from "./zab-state.ts";
 export type CounterName = "DIFF" | "TRUNC" | "SNAP" | "election";
 
 /**
+ * Decides what remains of a write to the log that is cut short. Given the number of transactions in the
+ * write, it returns how many of the first ones have reached the disk.
+ */
+export type CountSurvivors = (transactions: number) => number;
+
+/** Only a crash loses a part of a write. A server that merely gives up its role completes the write. */
+export const allSurvive: CountSurvivors = (transactions) => transactions;
+
+/**
  * The parts of a process that a leader, follower or observer uses: the log, tree, disk, clock and clients.
  */
 export interface Replica {

@@ -1,4 +1,4 @@
-import { type ZnodeServer, serverName } from "../../model/index.ts";
+import { type ZnodeServer, type ZnodeTree, serverName } from "../../model/index.ts";
 import type { ServerRole } from "../cluster.ts";
 import type { LogDamage } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -15,7 +15,7 @@ import type { LeaderRequest, LinkMessage, Notification } from "./messages.ts";
 import { durations, type Pipe } from "./network.ts";
 import { Observer } from "./observer.ts";
 import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";
-import type { CounterName } from "./replica.ts";
+import type { CounterName, CountSurvivors } from "./replica.ts";
 import type { Random } from "../../model/random.ts";
 import type { TracedAction, TracedName } from "./trace.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
@@ -61,12 +61,34 @@ const goodConditions: ServerConditions = { disk: "well", slowDiskMs: 0, clockOff
  */
 export type Crash = "killed" | "power" | "disk";
 
+const crashNotes: Readonly<Record<Crash, string>> = {
+  killed: "is killed",
+  power: "loses its power",
+  disk: "ends: its log cannot be written",
+};
+
+/**
+ * The life of a server's process. While it is `starting`, it reads its disk and has no open ports.
+ *
+ *     never-started ── boot ──> starting ── after a delay ──> listening
+ *                                ^    │                           │
+ *                           boot │    v crash                     │ crash
+ *                                crashed <────────────────────────┘
+ */
+type ProcessState = "never-started" | "starting" | "listening" | "crashed";
+
+/** A saved tree, which contains the first `applied` transactions of the history. */
+interface SavedTree {
+  readonly tree: ZnodeTree;
+  readonly applied: number;
+}
+
 /**
  * One server: a process with a disk. The disk (`zab`'s epochs and history, and the newest snapshot) survives
  * a crash. Everything else is lost.
  *
- *     down ── boot ──> looking ── lead, follow ──> has a Leader or a Learner
- *                         ^────── lookForLeader ───────┘              (`crash` leads back to down)
+ * A listening server is in an election, or it has a Leader or a Learner. `lead` and `follow` end the
+ * election, and `lookForLeader` returns to it.
  *
  * The election, the roles and the service for clients are classes of their own. This one routes messages to
  * them, and owns what they share: the clocks, the disk and the tree. `zab.history` is the transaction log.
@@ -89,16 +111,14 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   readonly #random: Random;
   readonly #election: FastLeaderElection;
   readonly #fsyncTime: () => number;
-  #up = false;
-  #booted = false;
-  /** True if the process has read its disk and listens. */
-  #isListening = false;
+  #process: ProcessState = "never-started";
+  /** At most one of these two roles exists at a time. */
   #leader: Leader | undefined;
   #learner: Learner | undefined;
   #tree: ZnodeServer<ClientConnection>;
   /** The number of transactions from the history that are in the tree. */
   #appliedCount = 0;
-  #snapshot: { readonly server: ZnodeServer<ClientConnection>; readonly applied: number } | undefined;
+  #snapshot: SavedTree | undefined;
   #halfTicks = 0;
   /** With `ack-before-log` and `unsynced-log`: the number of transactions that are really on disk. */
   #durableCount = 0;
@@ -142,11 +162,11 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   /** True if the process exists. It listens a little later. */
   get isUp(): boolean {
-    return this.#up;
+    return this.#process === "starting" || this.#process === "listening";
   }
 
   get listens(): boolean {
-    return this.#isListening;
+    return this.#process === "listening";
   }
 
   get leader(): Leader | undefined {
@@ -160,7 +180,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   /** The role that the server reports. A paused or dead server does not answer. */
   get role(): ServerRole {
-    if (!this.#up || this.host.paused || !this.service.serving) return "none";
+    if (!this.isUp || this.host.paused || !this.service.serving) return "none";
     if (this.#leader !== undefined) return this.settings.voters === 1 ? "standalone" : "leader";
     return this.isVoter(this.id) ? "follower" : "observer";
   }
@@ -190,9 +210,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     if (conditions.disk === "well" && this.#bootFailure === "disk") this.#bootFailure = undefined;
   }
 
-  /** True if it was ever started. */
-  get wasBooted(): boolean {
-    return this.#booted;
+  /** True from a crash until the next boot. */
+  get hasCrashed(): boolean {
+    return this.#process === "crashed";
   }
 
   /** True if the process would start. */
@@ -260,12 +280,11 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   // ---- the life of the process
 
   boot(): void {
-    this.#up = true;
-    this.#booted = true;
+    this.#process = "starting";
     this.note("starts");
     this.#restoreSnapshot();
     this.after(this.#random.between(this.timing.bootMs, this.timing.bootMs * 2), () => {
-      this.#isListening = true;
+      this.#process = "listening";
       this.#halfTick();
       this.lookForLeader("started");
     });
@@ -274,18 +293,15 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   /** The process ends. The beginning of a write in progress may be on disk, except after a power cut. */
   crash(how: Crash = "killed"): void {
-    if (!this.#up) return;
-    this.#up = false;
-    this.#isListening = false;
-    this.note(
-      { killed: "is killed", power: "loses its power", disk: "ends: its log cannot be written" }[how],
-    );
+    if (!this.isUp) return;
+    this.#process = "crashed";
+    this.note(crashNotes[how]);
     if (how === "disk") this.#bootFailure = "disk";
 
-    const countSurvivingWrites = (pending: number): number =>
-      how === "killed" ? this.#random.between(0, pending) : 0;
-    this.#leader?.crash(countSurvivingWrites);
-    this.#learner?.crash(countSurvivingWrites);
+    const countSurvivors: CountSurvivors = (transactions) =>
+      how === "killed" ? this.#random.between(0, transactions) : 0;
+    this.#leader?.crash(countSurvivors);
+    this.#learner?.crash(countSurvivors);
     this.#leader = undefined;
     this.#learner = undefined;
 
@@ -309,7 +325,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
    * server notices the damage when it starts, and exits. `repairLog` undoes it.
    */
   damageLog(damage: LogDamage): void {
-    if (this.#up) throw new Error(`${this.name} is up`);
+    if (this.isUp) throw new Error(`${this.name} is up`);
     if (damage === "flipped") this.#bootFailure = "log";
     // A copy, because others may have captured the log.
     else this.zab.history = this.zab.history.slice(0, -1);
@@ -380,7 +396,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   receiveNotification(notification: Notification): void {
-    if (this.#isListening) this.#election.receive(notification);
+    if (this.listens) this.#election.receive(notification);
   }
 
   notify(to: ServerId, notification: Notification): void {
@@ -460,20 +476,20 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   /** As in ZooKeeper, a leader acts twice in each tick. A learner acts once. */
   #halfTick(): void {
     this.after(this.timing.tickMs / 2, () => this.#halfTick());
-    this.#leader?.tick();
+    this.#leader?.halfTick();
     if (this.#halfTicks++ % 2 === 0) this.#learner?.tick();
   }
 
   #takeSnapshot(): void {
-    const server = this.service.makeTree();
-    server.restore(this.#tree.tree);
-    this.#snapshot = { server, applied: this.#appliedCount };
+    const copy = this.service.makeTree();
+    copy.restore(this.#tree.tree);
+    this.#snapshot = { tree: copy.tree, applied: this.#appliedCount };
   }
 
   #restoreSnapshot(): void {
     // If the log has lost its end, the snapshot may be ahead of it. The tree is then rebuilt from the log.
     if (this.#snapshot === undefined || this.#snapshot.applied > this.zab.history.length) return;
-    this.#tree.restore(this.#snapshot.server.tree);
+    this.#tree.restore(this.#snapshot.tree);
     this.#appliedCount = this.#snapshot.applied;
   }
 

@@ -13,14 +13,40 @@ const sleepMsMax = 100;
 /** A longer gap than this means that the whole process was stalled. */
 const stallMsMax = 3 * sleepMsMax;
 
-/** The state of a clock that follows real time. Times are those of `performance.now()`. */
-interface RealTime {
-  /** When the clock showed 0. A stall of the process moves it forward. */
-  zeroMs: number;
-  /** When the clock last read the real time. */
-  lastReadMs: number;
-  timer: NodeJS.Timeout | undefined;
+/** Real time for a clock that follows it, without the stalls of this process. */
+class RealTime {
+  /** The value of `performance.now()` at which the clock showed 0. A stall moves it forward. */
+  #zeroMs: number;
+  #lastReadMs = performance.now();
+  #timer: NodeJS.Timeout | undefined;
+
+  /** It continues from the virtual time `startNs`. */
+  constructor(startNs: number) {
+    this.#zeroMs = this.#lastReadMs - startNs / 1e6;
+  }
+
+  /** The time in ns. Whatever exceeds `stallMsMax` since the last reading is left out. */
+  read(): number {
+    const nowMs = performance.now();
+    this.#zeroMs += Math.max(0, nowMs - this.#lastReadMs - stallMsMax);
+    this.#lastReadMs = nowMs;
+    return Math.floor((nowMs - this.#zeroMs) * 1e6);
+  }
+
+  /** Calls `wake` at `timeNs`, or after `sleepMsMax` if that is sooner. It replaces the previous timer. */
+  setTimer(timeNs: number, wake: () => void): void {
+    const leftMs = (timeNs - this.read()) / 1e6;
+    this.clearTimer();
+    this.#timer = setTimeout(wake, Math.min(sleepMsMax, Math.max(0, leftMs)));
+  }
+
+  clearTimer(): void {
+    clearTimeout(this.#timer);
+  }
 }
+
+/** What makes the clock advance: user code that waits for it, or the passing of real time. */
+type Mode = { readonly name: "virtual" } | { readonly name: "real"; readonly time: RealTime };
 
 /**
  * Virtual time: a deterministic simulation of discrete events, whose users are ordinary async functions.
@@ -45,12 +71,12 @@ export class VirtualClock implements Clock {
   #isPumping = false;
   /** When the event loop last had a turn, in real time. */
   #lastTurnMs = 0;
-  #real: RealTime | undefined;
+  #mode: Mode = { name: "virtual" };
   /** Called after each event, for tests that compare states. */
   afterEvent: (() => void) | undefined;
 
   now(): number {
-    if (this.#real !== undefined && !this.#isPumping) this.#catchUp();
+    if (this.#mode.name === "real" && !this.#isPumping) this.#catchUp(this.#mode.time);
     return this.#now;
   }
 
@@ -70,7 +96,7 @@ export class VirtualClock implements Clock {
    */
   scheduleAt(time: number, task: Task, host?: Host): void {
     this.#events.push(Math.ceil(time), host, task);
-    if (this.#real !== undefined) this.#wake();
+    if (this.#mode.name === "real") this.#wake();
   }
 
   /**
@@ -79,15 +105,14 @@ export class VirtualClock implements Clock {
    * stalls too. Otherwise the sessions of healthy clients would expire.
    */
   followRealTime(): void {
-    const lastReadMs = performance.now();
-    this.#real = { zeroMs: lastReadMs - this.#now / 1e6, lastReadMs, timer: undefined };
+    this.#mode = { name: "real", time: new RealTime(this.#now) };
     this.#wake();
   }
 
   /** Stops a clock that follows real time. */
   stopFollowing(): void {
-    clearTimeout(this.#real?.timer);
-    this.#real = undefined;
+    if (this.#mode.name === "real") this.#mode.time.clearTimer();
+    this.#mode = { name: "virtual" };
   }
 
   /** A promise that user code waits for. The clock runs until it is settled. */
@@ -149,6 +174,7 @@ export class VirtualClock implements Clock {
     this.scheduleAt(Math.max(this.#now, host.freeNs), { fire: next });
   }
 
+  /** Starts the *pump*, which is the loop that runs events, unless it is running or scheduled. */
   #wake(): void {
     if (this.#isPumping) return;
     this.#isPumping = true;
@@ -174,40 +200,20 @@ export class VirtualClock implements Clock {
       if (this.#hasWokenUserCode) return queueMicrotask(this.#afterMicrotasks);
     }
     this.#isPumping = false;
-    this.#sleepUntilNext();
+    if (this.#mode.name === "real") this.#mode.time.setTimer(this.#events.nextTime, () => this.#wake());
   };
 
   #hasWork(): boolean {
     // Servers always have timers pending. So virtual time runs only while user code waits, or it would never
     // stop.
-    if (this.#real === undefined) return this.#pendingPromises > 0;
-    return this.#events.nextTime <= this.#realNs() + earlinessNsMax;
+    if (this.#mode.name === "virtual") return this.#pendingPromises > 0;
+    return this.#events.nextTime <= this.#mode.time.read() + earlinessNsMax;
   }
 
   /** External input has reached the simulation, so its clock advances to the present. */
-  #catchUp(): void {
+  #catchUp(realTime: RealTime): void {
     // It must not pass the next event, because time would then go backwards when that one runs.
-    this.#now = Math.max(this.#now, Math.min(this.#realNs(), this.#events.nextTime));
-  }
-
-  /** The real time as the clock counts it; 0 if the clock does not follow real time. */
-  #realNs(): number {
-    const real = this.#real;
-    if (real === undefined) return 0;
-    const nowMs = performance.now();
-    // Whatever exceeds `stallMsMax` since the last reading is taken out of the clock, by moving its zero.
-    const stallMs = Math.max(0, nowMs - real.lastReadMs - stallMsMax);
-    real.zeroMs += stallMs;
-    real.lastReadMs = nowMs;
-    return Math.floor((nowMs - real.zeroMs) * 1e6);
-  }
-
-  #sleepUntilNext(): void {
-    const real = this.#real;
-    if (real === undefined) return;
-    const leftMs = (this.#events.nextTime - this.#realNs()) / 1e6;
-    clearTimeout(real.timer);
-    real.timer = setTimeout(() => this.#wake(), Math.min(sleepMsMax, Math.max(0, leftMs)));
+    this.#now = Math.max(this.#now, Math.min(realTime.read(), this.#events.nextTime));
   }
 
   #yieldToEventLoop(): void {
