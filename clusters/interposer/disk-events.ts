@@ -23,80 +23,124 @@ const callLine =
  */
 const unfinishedMarker = " <unfinished ...>";
 
-const fileHeaderBytes = 16;
-/**
- * A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one
- * byte at its end.
- * `length` and `zxid` are the offsets of those fields, and `head` is the size up to the end of the zxid.
- * `frame` counts the bytes that the length leaves out: the checksum, the length itself, and the last byte.
- */
-const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
+/** A system call about a file, as strace shows it. */
+interface SystemCall {
+  readonly name: string;
+  /** The file's name, without its folder. */
+  readonly file: string;
+  /** The text between the quotes of a write; "" for other calls. */
+  readonly data: string;
+  /** For a write, the number of bytes that were written. */
+  readonly result: number;
+  /** When the call returned, since 1970. */
+  readonly endMs: number;
+}
+
+function parseCall(line: string): SystemCall | undefined {
+  const [, startSeconds, name, file = "", data = "", result, tookSeconds = "0"] = callLine.exec(line) ?? [];
+  if (name === undefined) return undefined;
+  const endMs = 1000 * (Number(startSeconds) + Number(tookSeconds));
+  return { name, file, data, result: Number(result), endMs };
+}
 
 /** Turns the system calls of one process of a server into disk events. */
 export class DiskEventReader {
   /** What was written to each temporary file of an epoch. */
   readonly #epochs = new Map<string, string>();
-  /**
-   * For each log: the start of a record whose zxid has not arrived yet, and the bytes that remain of the
-   * previous record.
-   */
-  readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
+  /** A scanner for each log whose last call was a write. */
+  readonly #scanners = new Map<string, RecordScanner>();
   /** The first part of a line that strace has left unfinished. */
   #unfinishedLine = "";
 
+  /** Takes the next line of strace's output. */
   read(piece: string): readonly DiskEvent[] {
     const line = this.#unfinishedLine + piece;
-    this.#unfinishedLine = line.endsWith(unfinishedMarker) ? line.slice(0, -unfinishedMarker.length) : "";
-    if (this.#unfinishedLine !== "") return [];
-    const [, seconds, call, file = "", data = "", count, took = "0"] = callLine.exec(line) ?? [];
+    if (line.endsWith(unfinishedMarker)) {
+      this.#unfinishedLine = line.slice(0, -unfinishedMarker.length);
+      return [];
+    }
+    this.#unfinishedLine = "";
+    const call = parseCall(line);
     if (call === undefined) return [];
-    return this.#events(call, file, data, Number(count)).map((what) => ({
-      timeMs: 1000 * (Number(seconds) + Number(took)),
-      what,
-    }));
+    return this.#onCall(call).map((what) => ({ timeMs: call.endMs, what }));
   }
 
-  #events(call: string, file: string, data: string, count: number): readonly string[] {
-    if (file.endsWith("Epoch.tmp")) {
-      // A server writes an epoch to a temporary file, and renames that. Only the rename makes it count.
-      if (call === "write") this.#epochs.set(file, data);
-      if (!call.startsWith("rename")) return [];
-      return [`epoch ${file.slice(0, -".tmp".length)} ${this.#epochs.get(file) ?? "?"}`];
-    }
-    if (call === "write" && file.startsWith("log.")) {
-      // strace shows all bytes in hexadecimal, unless all are printable.
-      const bytes = data.startsWith("\\x")
-        ? Buffer.from(data.replaceAll("\\x", ""), "hex")
-        : Buffer.from(data);
-      return this.#zxids(file, bytes.subarray(0, count), count).map((zxid) => `logged ${file} ${zxid}`);
-    }
-    // After any other call, such as a sync, the next write begins with a record. So the position is
-    // forgotten.
-    this.#logs.delete(file);
-    if (call === "ftruncate") return [`truncated ${file}`];
-    return call.endsWith("sync") ? [`synced ${file}`] : [];
+  #onCall(call: SystemCall): readonly string[] {
+    const { name, file } = call;
+    if (file.endsWith("Epoch.tmp")) return this.#onEpochCall(call);
+    if (name === "write" && file.startsWith("log.")) return this.#onLogWrite(call);
+    // After any other call, such as a sync, the next write begins with a record. So it gets a new scanner.
+    this.#scanners.delete(file);
+    if (name === "ftruncate") return [`truncated ${file}`];
+    return name.endsWith("sync") ? [`synced ${file}`] : [];
   }
 
-  /** The records that begin in a write of `count` bytes. strace shows only the first bytes of a large one. */
-  #zxids(file: string, shown: Buffer, count: number): readonly string[] {
-    const isFirst = shown.toString("latin1", 0, 4) === "ZKLG";
-    const { begun = Buffer.alloc(0), left = isFirst ? fileHeaderBytes : 0 } = this.#logs.get(file) ?? {};
-    const bytes = Buffer.concat([begun, shown]);
+  /** A server writes an epoch to a temporary file, and renames that. Only the rename makes it count. */
+  #onEpochCall({ name, file, data }: SystemCall): readonly string[] {
+    if (name === "write") this.#epochs.set(file, data);
+    if (!name.startsWith("rename")) return [];
+    return [`epoch ${file.slice(0, -".tmp".length)} ${this.#epochs.get(file) ?? "?"}`];
+  }
+
+  #onLogWrite({ file, data, result: writtenBytes }: SystemCall): readonly string[] {
+    // strace shows all bytes in hexadecimal, unless all are printable.
+    const bytes = data.startsWith("\\x") ? Buffer.from(data.replaceAll("\\x", ""), "hex") : Buffer.from(data);
+    const shown = bytes.subarray(0, writtenBytes);
+    const beginsFile = shown.toString("latin1", 0, fileMagic.length) === fileMagic;
+    const scanner = this.#scanners.get(file) ?? new RecordScanner(beginsFile ? fileHeaderBytes : 0);
+    this.#scanners.set(file, scanner);
+    return scanner.scan(shown, writtenBytes).map((zxid) => `logged ${file} ${zxid}`);
+  }
+}
+
+/*
+ * A log has a header that begins with "ZKLG", and then records. The sizes are in bytes:
+ *
+ *     checksum (8) | length (4) | session (8) | cxid (4) | zxid (8) | the rest | end marker (1)
+ *     <--------------------------- the *head* -------------------->
+ */
+const fileMagic = "ZKLG";
+const fileHeaderBytes = 16;
+const lengthOffset = 8;
+const zxidOffset = 24;
+const headBytes = 32;
+/** The bytes that a record's length leaves out: the checksum, the length itself, and the end marker. */
+const framingBytes = 13;
+
+/** Finds the records in consecutive writes to one log. A write can end anywhere in a record. */
+class RecordScanner {
+  /** The beginning of a head that the previous write has left incomplete. */
+  #partialHead: Buffer = Buffer.alloc(0);
+  /** How many of the coming bytes lie before the next record. */
+  #bytesToSkip: number;
+  /** True if the trace began within a record. Such a scanner cannot tell where records begin. */
+  #isMisaligned = false;
+
+  constructor(bytesToSkip: number) {
+    this.#bytesToSkip = bytesToSkip;
+  }
+
+  /**
+   * Takes the next write, and returns the zxids of the heads that it completes, in hexadecimal. strace shows
+   * only the first bytes of a large write, so `shown` can be shorter than `writtenBytes`.
+   */
+  scan(shown: Buffer, writtenBytes: number): readonly string[] {
+    if (this.#isMisaligned) return [];
+    const bytes = Buffer.concat([this.#partialHead, shown]);
+    const endOfWrite = this.#partialHead.length + writtenBytes;
     const zxids: string[] = [];
-    let at = left;
-    while (at + record.head <= bytes.length) {
-      // The upper half of a checksum is zero. If it is not, the trace began within a record. Then everything
-      // is skipped until the next sync.
-      if (bytes.readUInt32BE(at) !== 0) {
-        at = Infinity;
-        break;
+    let recordStart = this.#bytesToSkip;
+    while (recordStart + headBytes <= bytes.length) {
+      // The upper half of a checksum is always zero.
+      if (bytes.readUInt32BE(recordStart) !== 0) {
+        this.#isMisaligned = true;
+        return zxids;
       }
-      zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));
-      at += record.frame + bytes.readUInt32BE(at + record.length);
+      zxids.push(bytes.readBigUInt64BE(recordStart + zxidOffset).toString(16));
+      recordStart += framingBytes + bytes.readUInt32BE(recordStart + lengthOffset);
     }
-    // `at` is where the next record begins. If that is within these bytes, its head is incomplete, and is
-    // kept. If it is beyond this write, the next write begins with the rest of the current record.
-    this.#logs.set(file, { begun: bytes.subarray(at), left: Math.max(0, at - begun.length - count) });
+    this.#partialHead = bytes.subarray(recordStart);
+    this.#bytesToSkip = Math.max(0, recordStart - endOfWrite);
     return zxids;
   }
 }

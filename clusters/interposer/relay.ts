@@ -7,6 +7,7 @@ import {
   readPacket,
   type PartReader,
   type QuorumMessage,
+  type StreamPart,
 } from "../protocol/quorum-messages.ts";
 import { actionFor, type MessageRule } from "./rules.ts";
 
@@ -43,23 +44,28 @@ interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
   readonly target: Socket;
   /** Received, and not forwarded yet. */
   buffer: Buffer;
-  /**
-   * Decodes the next part of the stream, and returns the reader for the part after it. Undefined if the
-   * stream is not understood. Then it passes undecoded.
-   */
-  read: PartReader | undefined;
+  /** Decodes the next part of the stream, and returns the reader for the part after it. */
+  read: PartReader;
   /** The number of messages that have passed or were dropped. */
   count: number;
   /** True while a rule holds the first message in the buffer. All later ones wait behind it. */
   isHeld: boolean;
   /** How many messages may pass although a rule holds them. */
   steps: number;
+  /** True once the source has ended or closed. The buffer may still have messages to forward. */
   hasEnded: boolean;
 }
 
 /** The relay stops reading from a connection that has this much waiting. */
 const waitingBytesMax = 4 * 2 ** 20;
 const nothing: Buffer = Buffer.alloc(0);
+/** The number of a peer whose address is not that of any server. Servers are numbered from 1. */
+const unknownPeer = 0;
+
+/** The reader for a stream that is not understood. All its bytes pass, up to the end of the stream. */
+function readUndecoded(bytes: Buffer): StreamPart {
+  return { length: bytes.length, next: readUndecoded };
+}
 
 /**
  * Stands between one server and the peers that connect to it, and shows and controls every message. A
@@ -76,7 +82,9 @@ export class Relay {
   readonly #listener: RelayListener;
   readonly #flows = new Set<Flow>();
   #rules: readonly MessageRule[] = [];
+  /** The number of connections so far. It gives each connection its name, the `link`. */
   #links = 0;
+  /** The time of all events that one command or one event of a socket causes. `#readClock` sets it. */
   #nowMs = 0;
 
   constructor(options: RelayOptions, listener: RelayListener) {
@@ -91,7 +99,7 @@ export class Relay {
   listen(port: Port, ownPort: number, serverPort: number = port): Promise<Server> {
     const options = { allowHalfOpen: true, noDelay: true };
     const listening = createServer({ ...options, pauseOnConnect: true }, (peer) => {
-      const from = this.#options.peers[peer.remoteAddress ?? ""] ?? 0;
+      const from = this.#options.peers[peer.remoteAddress ?? ""] ?? unknownPeer;
       // This goes from the server's own address to itself, so iptables does not redirect it.
       const server = connect({ ...options, host: this.#options.address, port: serverPort });
       // If the server is down, the peer gets a reset. Errors are ignored, because a "close" follows each of
@@ -203,7 +211,7 @@ export class Relay {
     while (flow.buffer.length > 0) {
       const part = this.#nextPart(flow);
       if (part === undefined) break;
-      const action = part.message === undefined ? "pass" : this.#decide(flow, part.message);
+      const action = part.message === undefined ? "pass" : this.#applyRules(flow, part.message);
       if (action === "hold") break;
       if (action === "cut") return { passing, isCut: true };
 
@@ -216,31 +224,32 @@ export class Relay {
   }
 
   /** The front of the buffer; undefined if it is incomplete. Bytes that cannot be decoded make one part. */
-  #nextPart(
-    flow: Flow,
-  ): { readonly length: number; readonly message?: QuorumMessage; readonly next?: PartReader } | undefined {
+  #nextPart(flow: Flow): StreamPart | undefined {
     try {
-      if (flow.read !== undefined) return flow.read(flow.buffer);
+      return flow.read(flow.buffer);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      // The part below has no `next` reader, so the rest of this flow passes undecoded, too.
       this.#report(flow, "undecoded");
+      return readUndecoded(flow.buffer);
     }
-    return { length: flow.buffer.length };
   }
 
-  /**
-   * Applies the rules to the first message in the buffer, and reports it. A held message is reported once.
-   */
-  #decide(flow: Flow, { type, zxid, details }: QuorumMessage): MessageRule["action"] {
-    let action = actionFor(this.#rules, flow, { type, zxid });
+  /** Chooses the action for the first message in the buffer, reports it, and notes it in the flow. */
+  #applyRules(flow: Flow, message: QuorumMessage): MessageRule["action"] {
+    let action = actionFor(this.#rules, flow, message);
     if (action === "hold" && flow.steps > 0) {
       flow.steps--;
       action = "pass";
     }
-    const wasReported = action === "hold" && flow.isHeld;
-    if (wasReported) return action;
+    // A held message comes here at every attempt to forward it, but its hold is reported only once.
+    const staysHeld = action === "hold" && flow.isHeld;
+    if (!staysHeld) this.#reportMessage(flow, message, action);
+    flow.isHeld = action === "hold";
+    if (!flow.isHeld) flow.count++;
+    return action;
+  }
 
+  #reportMessage(flow: Flow, { type, zxid, details }: QuorumMessage, action: MessageRule["action"]): void {
     const { from, to, port, link } = flow;
     // While rules are in force, a schedule may be waiting for this message.
     const isUrgent = this.#rules.length > 0;
@@ -248,9 +257,6 @@ export class Relay {
       { timeMs: this.#nowMs, action, from, to, port, link, position: flow.count + 1, type, zxid, details },
       isUrgent,
     );
-    flow.isHeld = action === "hold";
-    if (!flow.isHeld) flow.count++;
-    return action;
   }
 
   /** Ends a connection. A reset reaches both ends even if a packet filter swallows an orderly close. */

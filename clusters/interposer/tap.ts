@@ -4,6 +4,8 @@ import { LineBuffer } from "./lines.ts";
 import type { RelayCommand } from "./relay.ts";
 
 const readyTimeoutMs = 20_000;
+/** A relay prints this when it accepts connections (relay-main.ts). */
+const readyLine = "ready\n";
 
 /** A process in a container. `stream` is its input, and closes when it ends. */
 export interface AttachedProcess {
@@ -14,19 +16,10 @@ export interface AttachedProcess {
 /** The connection to the relay beside one server. */
 export class Tap {
   readonly #stream: Duplex;
-  /** Called with whole lines. */
-  readonly #onLines: (lines: string) => void;
   #closed = false;
 
-  private constructor(stream: Duplex, output: Readable, onLines: (lines: string) => void) {
+  private constructor(stream: Duplex) {
     this.#stream = stream;
-    this.#onLines = onLines;
-    const buffer = new LineBuffer();
-    output.setEncoding("utf8");
-    output.on("data", (text: string) => {
-      const lines = buffer.add(text);
-      if (lines !== "") this.#onLines(lines);
-    });
     const close = (): void => {
       this.#closed = true;
     };
@@ -36,43 +29,19 @@ export class Tap {
   }
 
   /**
-   * Resolves when the relay accepts connections. Throws OperationError "messages" if it does not
-   * start.
+   * Resolves when the relay accepts connections. `onLines` gets its later output, in whole lines. Throws
+   * OperationError "messages" if the relay does not start.
    */
-  static async open(
-    server: string,
-    { stream, output }: AttachedProcess,
-    onLines: (lines: string) => void,
-  ): Promise<Tap> {
-    return await new Promise((resolve, reject) => {
-      let startupOutput = "";
-      const fail = (): void => {
-        stream.destroy();
-        reject(
-          new OperationError(
-            "messages",
-            `the messages between servers cannot be watched beside ${server}: ${startupOutput.trim()}`,
-            "leave them out with --no-messages",
-          ),
-        );
-      };
-      const timer = setTimeout(fail, readyTimeoutMs);
-      let ready = false;
-      const tap = new Tap(stream, output, (lines) => {
-        if (ready) return onLines(lines);
-        startupOutput += lines;
-        if (!startupOutput.includes("ready\n")) return;
-        ready = true;
-        clearTimeout(timer);
-        resolve(tap);
-        const rest = startupOutput.slice(startupOutput.indexOf("ready\n") + "ready\n".length);
-        if (rest !== "") onLines(rest);
-      });
-      stream.once("end", () => {
-        clearTimeout(timer);
-        if (!ready) fail();
-      });
-    });
+  static async open(server: string, relay: AttachedProcess, onLines: (lines: string) => void): Promise<Tap> {
+    const tap = new Tap(relay.stream);
+    const start = await awaitStart(relay, onLines);
+    if (start.isReady) return tap;
+    tap.close();
+    throw new OperationError(
+      "messages",
+      `the messages between servers cannot be watched beside ${server}: ${start.output.trim()}`,
+      "leave them out with --no-messages",
+    );
   }
 
   get open(): boolean {
@@ -87,4 +56,47 @@ export class Tap {
   close(): void {
     this.#stream.destroy();
   }
+}
+
+/** A relay that ends or times out before it is ready may have said why in its output. */
+type RelayStart = { readonly isReady: true } | { readonly isReady: false; readonly output: string };
+
+/** Collects a relay's output up to the `readyLine`, and passes all lines after that to `onLines`. */
+function awaitStart(
+  { stream, output }: AttachedProcess,
+  onLines: (lines: string) => void,
+): Promise<RelayStart> {
+  return new Promise((resolve) => {
+    let startupOutput = "";
+    let isReady = false;
+    // Only the first result counts, so the end of a relay that was ready changes nothing.
+    const settle = (start: RelayStart): void => {
+      clearTimeout(timer);
+      resolve(start);
+    };
+    const fail = (): void => settle({ isReady: false, output: startupOutput });
+    const timer = setTimeout(fail, readyTimeoutMs);
+    stream.once("end", fail);
+
+    readLines(output, (lines) => {
+      if (isReady) return onLines(lines);
+      startupOutput += lines;
+      const readyAt = startupOutput.indexOf(readyLine);
+      if (readyAt === -1) return;
+      isReady = true;
+      settle({ isReady: true });
+      const rest = startupOutput.slice(readyAt + readyLine.length);
+      if (rest !== "") onLines(rest);
+    });
+  });
+}
+
+/** Calls `onLines` with one or more whole lines at a time. */
+function readLines(output: Readable, onLines: (lines: string) => void): void {
+  const buffer = new LineBuffer();
+  output.setEncoding("utf8");
+  output.on("data", (text: string) => {
+    const lines = buffer.add(text);
+    if (lines !== "") onLines(lines);
+  });
 }
