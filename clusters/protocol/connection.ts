@@ -10,6 +10,7 @@ import {
   type ProtocolBreach,
 } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, RequestOutcome, SessionCredentials } from "../cluster.ts";
+import { Alarm } from "./alarm.ts";
 import { type Dialect, opCode, specialXid } from "./codes.ts";
 import { ProtocolError, UnexpectedXid } from "./errors.ts";
 import type { FrameReader } from "./frames.ts";
@@ -60,6 +61,22 @@ interface OpenRequest {
 }
 
 /**
+ * A connection is `draining` if its socket has ended while frames were deferred. It then refuses new
+ * requests, and closes when it has processed those frames.
+ */
+type Phase = { readonly name: "open" } | { readonly name: "draining" | "closed"; readonly reason: string };
+
+/**
+ * How the connection treats the next frame. `#resume` leads back to `direct`.
+ *
+ * - `direct`: no caller has a reply that it may not have seen, so an event is delivered at once.
+ * - `after-reply`: the callers of some replies may not have run yet, so an event is deferred. This lasts
+ *   beyond the current chunk, because a socket can deliver two chunks before any promise settles.
+ * - `deferred`: no frame is processed until the next turn of the event loop.
+ */
+type Delivery = "direct" | "after-reply" | "deferred";
+
+/**
  * One session's connection to one server.
  *
  * Requests are answered in order. A reply out of order ends the connection, and so does everything else that
@@ -91,21 +108,12 @@ export class ServerConnection implements ClusterClient {
   #flushScheduled = false;
   #lastZxidSeen: number;
   #xid = 0;
-  #closeReason: string | undefined;
+  #phase: Phase = { name: "open" };
+  #delivery: Delivery = "direct";
   #hasRequestedClose = false;
-  /**
-   * True if the callers of some replies may not have run yet. A socket can deliver two chunks before any
-   * promise settles.
-   */
-  #repliesPending = false;
-  /** True while no frame is processed, because a caller has to run first. `#resume` ends that. */
-  #deferred = false;
-  /** Why the socket has ended during that time. */
-  #closeAfterFrames: string | undefined;
   #lastSent = performance.now();
   #lastReceived = performance.now();
-  #timer: NodeJS.Timeout | undefined;
-  #timerDue = Infinity;
+  readonly #alarm = new Alarm(() => this.#onAlarm());
 
   constructor(options: ConnectionOptions, socket: Duplex, frames: FrameReader, response: ConnectResponse) {
     this.server = options.server;
@@ -122,15 +130,23 @@ export class ServerConnection implements ClusterClient {
     socket.on("drain", () => this.#flush());
     socket.on("error", (error) => this.#onSocketEnd(`the connection broke: ${error.message}`));
     socket.on("close", () => this.#onSocketEnd("the server closed the connection"));
-    this.#arm(this.#nextPingTime);
+    this.#alarm.set(this.#nextPingTime);
     // Data that arrived with the handshake reply waits until the caller has the client.
-    this.#deferred = true;
+    this.#delivery = "deferred";
     socket.pause();
     setImmediate(() => this.#resume());
   }
 
   get connected(): boolean {
-    return this.#closeReason === undefined && this.#closeAfterFrames === undefined;
+    return this.#phase.name === "open";
+  }
+
+  get #isClosed(): boolean {
+    return this.#phase.name === "closed";
+  }
+
+  get #isDeferred(): boolean {
+    return this.#delivery === "deferred";
   }
 
   get credentials(): SessionCredentials {
@@ -156,7 +172,7 @@ export class ServerConnection implements ClusterClient {
       (xid === specialXid.auth ? this.#openAuth : this.#open).push(openRequest);
       this.#bufferedRequests.push(openRequest);
       this.#scheduleFlush();
-      this.#arm(deadline);
+      this.#alarm.ringBy(deadline);
     });
   }
 
@@ -170,7 +186,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #refusal(request: ClientRequest): string | undefined {
-    if (!this.connected) return `not connected: ${this.#closeReason ?? this.#closeAfterFrames}`;
+    if (this.#phase.name !== "open") return `not connected: ${this.#phase.reason}`;
     const openMax = this.#options.openRequestsMax ?? openRequestsMaxDefault;
     if (this.#open.length >= openMax) return `${openMax} requests are open already`;
     if (this.#sendBuffer.length >= unsentBytesMax)
@@ -199,8 +215,7 @@ export class ServerConnection implements ClusterClient {
   #flush(): void {
     // While the socket is full, requests stay in our buffer, where they still count as unsent. "drain"
     // retries.
-    if (this.#sendBuffer.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
-      return;
+    if (this.#sendBuffer.length === 0 || this.#isClosed || this.#socket.writableNeedDrain) return;
     for (const openRequest of this.#bufferedRequests) openRequest.isSent = true;
     this.#bufferedRequests = [];
     this.#lastSent = performance.now();
@@ -227,12 +242,11 @@ export class ServerConnection implements ClusterClient {
   }
 
   #resume(): void {
-    this.#deferred = false;
-    this.#repliesPending = false;
+    this.#delivery = "direct";
     this.#socket.resume();
     this.#endOnProtocolError(() => this.#handleFrames());
     // `#handleFrames` may have deferred again at another event. The close then waits for the next `#resume`.
-    if (!this.#deferred && this.#closeAfterFrames !== undefined) this.#end(this.#closeAfterFrames);
+    if (!this.#isDeferred && this.#phase.name === "draining") this.#end(this.#phase.reason);
   }
 
   #endOnProtocolError(step: () => void): void {
@@ -245,7 +259,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #handleFrames(): void {
-    while (!this.#deferred && this.#closeReason === undefined) {
+    while (!this.#isDeferred && !this.#isClosed) {
       const frame = this.#frames.next();
       if (frame === undefined) return;
       this.#handleFrame(frame);
@@ -257,7 +271,7 @@ export class ServerConnection implements ClusterClient {
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
       const event = readWatchEvent(reader, header.zxid);
-      if (this.#repliesPending) this.#deferEvent(event);
+      if (this.#delivery === "after-reply") this.#deferEvent(event);
       else this.#options.onEvent?.(event);
       return;
     }
@@ -273,7 +287,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #resolveRequest(openRequest: OpenRequest, response: ZnodeResponse): void {
-    this.#repliesPending = true;
+    this.#delivery = "after-reply";
     openRequest.resolve({ outcome: "answered", response, xid: openRequest.xid });
     if (openRequest.request.op === "closeSession") this.#end("the session was closed");
   }
@@ -282,25 +296,15 @@ export class ServerConnection implements ClusterClient {
    * Lets the callers of earlier replies run before the event. Promises settle only when this turn has ended.
    */
   #deferEvent(event: WatchEvent): void {
-    this.#deferred = true;
+    this.#delivery = "deferred";
     this.#socket.pause();
     setImmediate(() => {
-      if (this.#closeReason === undefined) this.#options.onEvent?.(event);
+      if (!this.#isClosed) this.#options.onEvent?.(event);
       this.#resume();
     });
   }
 
   // ---- time
-
-  /** Wakes up at `due` or earlier (in ms, as in performance.now()). */
-  #arm(due: number): void {
-    if (due >= this.#timerDue || this.#closeReason !== undefined) return;
-    clearTimeout(this.#timer);
-    this.#timerDue = due;
-    const delay = Math.max(1, Math.ceil(due - performance.now()));
-    // If this process was delayed, it reads any pending data before reporting a timeout.
-    this.#timer = setTimeout(() => setImmediate(() => this.#wake()), delay);
-  }
 
   /** Like Apache's client, it pings after a third of the session's timeout without a request. */
   get #nextPingTime(): number {
@@ -312,9 +316,10 @@ export class ServerConnection implements ClusterClient {
     return this.#lastReceived + (this.#handshake.timeoutMs * 2) / 3;
   }
 
-  #wake(): void {
+  /** Enforces the timeouts, and pings. */
+  #onAlarm(): void {
     // While frames are deferred, an overdue reply may already be among them. So no timeout is reported now.
-    if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
+    if (this.#isClosed || this.#isDeferred) return this.#setAlarm();
     const now = performance.now();
     const lateRequest = this.#overdueRequest(now);
     if (lateRequest !== undefined) {
@@ -328,7 +333,7 @@ export class ServerConnection implements ClusterClient {
       return;
     }
     if (now >= this.#nextPingTime - timerPrecisionMs) this.#ping();
-    this.#rearm();
+    this.#setAlarm();
   }
 
   #overdueRequest(now: number): OpenRequest | undefined {
@@ -337,29 +342,29 @@ export class ServerConnection implements ClusterClient {
     );
   }
 
-  #rearm(): void {
-    this.#timerDue = Infinity;
+  #setAlarm(): void {
+    if (this.#isClosed) return;
     const due = Math.min(
       this.#nextPingTime,
       this.#silenceDeadline + timerPrecisionMs,
       this.#open.first()?.deadline ?? Infinity,
       this.#openAuth.first()?.deadline ?? Infinity,
     );
-    this.#arm(Math.max(due, performance.now() + timerPrecisionMs));
+    this.#alarm.set(Math.max(due, performance.now() + timerPrecisionMs));
   }
 
   // ---- the end
 
   /** The socket has ended. Data that arrived earlier is still processed, in order. */
   #onSocketEnd(reason: string): void {
-    if (!this.#deferred) this.#end(reason);
-    else this.#closeAfterFrames ??= reason;
+    if (!this.#isDeferred) this.#end(reason);
+    else if (this.#phase.name === "open") this.#phase = { name: "draining", reason };
   }
 
   #end(reason: string, error?: ProtocolError): void {
-    if (this.#closeReason !== undefined) return;
-    this.#closeReason = reason;
-    clearTimeout(this.#timer);
+    if (this.#isClosed) return;
+    this.#phase = { name: "closed", reason };
+    this.#alarm.cancel();
     this.#socket.removeAllListeners();
     // Without a listener, a late error of the socket would end the process.
     this.#socket.on("error", () => {});

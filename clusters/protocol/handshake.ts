@@ -1,7 +1,7 @@
 import { createConnection, isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecurely } from "node:tls";
-import type { ConnectResult } from "../cluster.ts";
+import type { ConnectFailure, ConnectResult } from "../cluster.ts";
 import { ServerConnection, type ConnectionOptions } from "./connection.ts";
 import { ProtocolError } from "./errors.ts";
 import { frameBytesMaxDefault, FrameReader } from "./frames.ts";
@@ -36,6 +36,13 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
   });
 }
 
+/** The phases of a handshake, in order. Without SASL, it skips `authenticating`. */
+type Phase =
+  | { readonly name: "dialing" }
+  | { readonly name: "awaiting-session" }
+  | { readonly name: "authenticating"; readonly response: ConnectResponse; readonly exchange: SaslExchange }
+  | { readonly name: "done" };
+
 /**
  * Lasts from the connection attempt to the server's response. Then a ServerConnection takes over the socket.
  */
@@ -45,18 +52,11 @@ class Handshake {
   readonly #frames: FrameReader;
   readonly #timer: NodeJS.Timeout;
   readonly #resolve: (result: ConnectResult) => void;
-  readonly #sasl: SaslExchange | undefined;
-  /** The server's first reply. It is kept while the SASL exchange lasts. */
-  #response: ConnectResponse | undefined;
-  /** True once the socket has connected. An error before that counts as a refusal. */
-  #hasConnected = false;
-  /** True once there is a result. A failing socket reports both "error" and "close". */
-  #hasResult = false;
+  #phase: Phase = { name: "dialing" };
 
   constructor(options: ConnectionOptions, request: Buffer, resolve: (result: ConnectResult) => void) {
     this.#options = options;
     this.#resolve = resolve;
-    this.#sasl = options.sasl === undefined ? undefined : saslExchange(options.sasl);
     this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
     this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
@@ -66,17 +66,20 @@ class Handshake {
     const servername = isIP(host) === 0 ? host : "";
     this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
-      this.#hasConnected = true;
+      if (this.#phase.name === "dialing") this.#phase = { name: "awaiting-session" };
       this.#socket.write(request);
     });
     this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
-    this.#socket.on("error", (error) => this.#fail(this.#hasConnected ? "closed" : "refused", error.message));
+    this.#socket.on("error", (error) =>
+      this.#fail(this.#phase.name === "dialing" ? "refused" : "closed", error.message),
+    );
     this.#socket.on("close", () =>
       this.#fail("closed", "the server closed the connection without a response"),
     );
   }
 
   #receive(chunk: Buffer): void {
+    if (this.#phase.name === "done") return;
     try {
       this.#frames.push(chunk);
       // One frame is enough, because each reply answers a request that is sent only after the previous reply.
@@ -85,7 +88,7 @@ class Handshake {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       const { host, port } = this.#options;
-      const isAuthenticating = this.#sasl !== undefined && this.#response !== undefined;
+      const isAuthenticating = this.#phase.name === "authenticating";
       const what = isAuthenticating ? "SASL failed:" : `no ZooKeeper server at ${host}:${port}?`;
       this.#fail("closed", `${what} ${error.message}`);
     }
@@ -93,8 +96,15 @@ class Handshake {
 
   /** The first reply is the ConnectResponse. With SASL, those of its exchange follow. */
   #handleReply(reply: JuteReader): void {
-    this.#response ??= readConnectResponse(reply);
-    const response = this.#response;
+    const phase = this.#phase;
+    if (phase.name === "authenticating") this.#continueSasl(phase.exchange.next(reply), phase.response);
+    else this.#handleConnectResponse(readConnectResponse(reply));
+  }
+
+  #handleConnectResponse(response: ConnectResponse): void {
+    const { sasl } = this.#options;
+    const exchange = sasl === undefined ? undefined : saslExchange(sasl);
+    if (exchange !== undefined) this.#phase = { name: "authenticating", response, exchange };
     if (response.timeoutMs < 0) {
       throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
     }
@@ -102,15 +112,18 @@ class Handshake {
       this.#fail("expired", "the session is unknown or has expired");
       return;
     }
-    // The exchange is a generator that takes a reply and yields the next request. The first call only starts
-    // it, so it never sees the ConnectResponse.
-    const saslStep = this.#sasl?.next(reply);
-    if (saslStep === undefined || saslStep.done === true) this.#succeed(response);
-    else this.#socket.write(saslStep.value);
+    if (exchange === undefined) this.#succeed(response);
+    else this.#continueSasl(exchange.next(), response);
+  }
+
+  /** Sends the next request of the exchange. The handshake succeeds when there is none left. */
+  #continueSasl(step: IteratorResult<Buffer, void>, response: ConnectResponse): void {
+    if (step.done === true) this.#succeed(response);
+    else this.#socket.write(step.value);
   }
 
   #succeed(response: ConnectResponse): void {
-    this.#hasResult = true;
+    this.#phase = { name: "done" };
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
     // The connection takes over the frame reader too, which may hold bytes that came after the last reply.
@@ -118,9 +131,10 @@ class Handshake {
     this.#resolve({ connected: true, client });
   }
 
-  #fail(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
-    if (this.#hasResult) return;
-    this.#hasResult = true;
+  #fail(failure: ConnectFailure, reason: string): void {
+    // A failing socket reports both "error" and "close".
+    if (this.#phase.name === "done") return;
+    this.#phase = { name: "done" };
     clearTimeout(this.#timer);
     this.#socket.destroy();
     this.#resolve({ connected: false, failure, reason });

@@ -4,7 +4,21 @@ import type { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { readReplyHeader } from "./records.ts";
 
+/*
+ * DIGEST-MD5 (RFC 2831) takes two round trips. Each message is a *token*: a list of *directives* such as
+ * `realm="zk",nonce="abc"`. Each side proves with a digest that it knows the password.
+ *
+ *     client   an empty token
+ *     server   the challenge: its realm, and a random nonce
+ *     client   its user name, a random cnonce, and its digest `response`
+ *     server   its digest `rspauth`
+ */
+
 const saslOpCode = 102;
+/** The directive `nc`: the client uses the server's nonce for the first time. */
+const nonceCount = "00000001";
+/** The directive `qop`: authentication only, so later packets are neither signed nor encrypted. */
+const qualityOfProtection = "auth";
 
 /** The inputs to the digests of one exchange. */
 export interface DigestParts {
@@ -23,8 +37,10 @@ export function digestsOf(parts: DigestParts): { readonly response: string; read
   // The RFC wants ISO 8859-1 for each text that fits into it.
   for (const text of [username, ":", realm, ":", password])
     secret.update(text, /[\u0100-\uffff]/.test(text) ? "utf8" : "latin1");
-  const a1 = md5(Buffer.concat([secret.digest(), Buffer.from(`:${nonce}:${cnonce}`)]));
-  const digest = (a2: string): string => md5(`${a1}:${nonce}:00000001:${cnonce}:auth:${md5(a2)}`);
+  // A1 and A2 are the RFC's names. The two digests differ only in A2.
+  const a1 = Buffer.concat([secret.digest(), Buffer.from(`:${nonce}:${cnonce}`)]);
+  const digest = (a2: string): string =>
+    md5([md5(a1), nonce, nonceCount, cnonce, qualityOfProtection, md5(a2)].join(":"));
   return { response: digest(`AUTHENTICATE:${uri}`), rspauth: digest(`:${uri}`) };
 }
 
@@ -38,24 +54,32 @@ export type SaslExchange = Generator<Buffer, void, JuteReader>;
 /** Authenticates a connection as "user:password", with the SASL mechanism DIGEST-MD5. */
 export function* saslExchange(login: string): SaslExchange {
   const colon = login.indexOf(":");
-  const challenge = tokenOf(yield requestOf(""));
-  const shown = {
+  const challenge = readToken(yield frameOfToken(""));
+  const publicParts = {
     username: login.slice(0, colon),
     realm: directiveOf(challenge, "realm"),
     nonce: directiveOf(challenge, "nonce"),
     cnonce: randomBytes(16).toString("hex"),
     "digest-uri": "zookeeper/zk-sasl-md5",
   };
-  const { response, rspauth } = digestsOf({ ...shown, password: login.slice(colon + 1) });
-  const quoted = Object.entries(shown).map(([name, text]) => `${name}="${text.replace(/["\\]/g, "\\$&")}"`);
-  const proof = tokenOf(
-    yield requestOf(`charset=utf-8,${quoted.join()},nc=00000001,qop=auth,response=${response}`),
-  );
+  const { response, rspauth } = digestsOf({ ...publicParts, password: login.slice(colon + 1) });
+  const directives = [
+    "charset=utf-8",
+    ...Object.entries(publicParts).map(([name, text]) => `${name}=${quote(text)}`),
+    `nc=${nonceCount}`,
+    `qop=${qualityOfProtection}`,
+    `response=${response}`,
+  ];
+  const proof = readToken(yield frameOfToken(directives.join(",")));
   if (directiveOf(proof, "rspauth") !== rspauth)
     throw new ProtocolError("the server does not know the password");
 }
 
-function requestOf(token: string): Buffer {
+function quote(text: string): string {
+  return `"${text.replace(/["\\]/g, "\\$&")}"`;
+}
+
+function frameOfToken(token: string): Buffer {
   const writer = new JuteWriter();
   writer.frame(() => {
     // The xid. No other request is outstanding.
@@ -66,7 +90,7 @@ function requestOf(token: string): Buffer {
   return writer.take();
 }
 
-function tokenOf(reply: JuteReader): string {
+function readToken(reply: JuteReader): string {
   if (readReplyHeader(reply).error !== 0)
     throw new ProtocolError("the server refused the name or the password");
   return reply.text("token") ?? "";
