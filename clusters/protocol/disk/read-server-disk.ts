@@ -65,6 +65,7 @@ export function readServerDisks(
 }
 
 function readServer({ name, place, files }: ServerFolder, options: ServerDiskOptions): ServerDisk {
+  // Each step below adds the files that it cannot use.
   const malformed: MalformedFile[] = [];
   const { skimmed, kept } = skimOlderLogs(listByZxid(files, logName, malformed), options);
   const logs: LogFile[] = [];
@@ -132,14 +133,13 @@ function readEpochs(files: readonly string[], malformed: MalformedFile[]): Epoch
 function readConfigurations(
   files: readonly string[],
 ): Pick<ServerDisk, "configurations" | "dynamicConfiguration"> {
-  const configurations = files.filter((path) => configurationName.test(basename(path))).flatMap(tryReadText);
+  const configurations = readTexts(files.filter((path) => configurationName.test(basename(path))));
   if (configurations.length === 0) return {};
   // zoo.cfg has the path on the server's machine. The files may have been copied since, so only names are
   // compared.
-  const [, dynamicPath = ""] = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n")) ?? [];
-  const [dynamicConfiguration] = files
-    .filter((path) => basename(path) === basename(dynamicPath))
-    .flatMap(tryReadText);
+  const dynamicPath = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n"))?.[1];
+  if (dynamicPath === undefined) return { configurations };
+  const [dynamicConfiguration] = readTexts(files.filter((path) => basename(path) === basename(dynamicPath)));
   return dynamicConfiguration === undefined ? { configurations } : { configurations, dynamicConfiguration };
 }
 
@@ -169,30 +169,26 @@ function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxi
 }
 
 function skimLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): SkimmedLog {
-  let source: ByteSource | undefined;
   try {
-    source = openLog(path, options);
-    options.onFile?.(path, source.size);
     const oversized: OversizedRecord[] = [];
-    const { runs, end } = skimLog(source, { onOversized: (record) => oversized.push(record) });
+    const { runs, end } = withLog(path, options, (source) =>
+      skimLog(source, { onOversized: (record) => oversized.push(record) }),
+    );
     return { path, firstZxid, oversized, runs, end };
   } catch (error) {
     const kind = error instanceof ProtocolError ? "damaged" : "unread";
     return { path, firstZxid, runs: [], end: { kind, offset: 0, reason: messageOf(error) } };
-  } finally {
-    if (source instanceof FileSource) source.close();
   }
 }
 
 function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): LogFile | MalformedFile {
   const records: LoggedTransaction[] = [];
-  let source: ByteSource | undefined;
   try {
-    source = openLog(path, options);
-    options.onFile?.(path, source.size);
     const oversized: OversizedRecord[] = [];
-    const reader = readLog(source, { ...options, onOversized: (record) => oversized.push(record) });
-    const end = forEachRecord(reader, (record) => records.push(record));
+    const end = withLog(path, options, (source) => {
+      const reader = readLog(source, { ...options, onOversized: (record) => oversized.push(record) });
+      return forEachRecord(reader, (record) => records.push(record));
+    });
     const log = { path, firstZxid, records, end };
     return oversized.length === 0 ? log : { ...log, oversized };
   } catch (error) {
@@ -201,6 +197,19 @@ function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions):
     if (error instanceof ProtocolError) return { path, reason: error.message };
     const end = { kind: "unread", offset: records.at(-1)?.offset ?? 0, reason: messageOf(error) } as const;
     return { path, firstZxid, records, end };
+  }
+}
+
+/** Opens a log for the duration of `read`. */
+function withLog<Result>(
+  path: string,
+  options: ServerDiskOptions,
+  read: (source: ByteSource) => Result,
+): Result {
+  const source = openLog(path, options);
+  try {
+    options.onFile?.(path, source.size);
+    return read(source);
   } finally {
     if (source instanceof FileSource) source.close();
   }
@@ -212,12 +221,7 @@ function openLog(path: string, options: ServerDiskOptions): ByteSource {
   return bufferSource(unpack(path, readFileSync(path), options));
 }
 
-/**
- * A snapshot is `invalid` if its content is wrong, and `unread` if the failure is ours, such as a size limit.
- * An invalid one `isSkipped` if a server would not even try to load it.
- */
 function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions): SnapshotFile {
-  const nothing = { path, zxid, invalid: undefined, sessions: 0, nodes: 0, newestZxid: 0 };
   let isSkipped = false;
   try {
     const { size } = statSync(path);
@@ -225,8 +229,14 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     const read = (): Buffer => unpack(path, readFileSync(path), options);
     isSkipped = isSkippedSnapshot(path);
     // Even a file that a server skips is read, because its first error says more.
-    const snapshot = { ...nothing, ...readSnapshot(read()) };
-    if (isSkipped) throw new ProtocolError('seal: expected "/" at the end of the file');
+    const snapshot = { ...blankSnapshot(path, zxid), ...readSnapshot(read()) };
+    if (isSkipped) {
+      return {
+        ...blankSnapshot(path, zxid),
+        isSkipped,
+        invalid: 'seal: expected "/" at the end of the file',
+      };
+    }
     if (snapshot.nodes > (options.nodesMax ?? Infinity)) return snapshot;
     return {
       ...snapshot,
@@ -235,13 +245,25 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
       readAcls: () => readSnapshotAcls(read()),
     };
   } catch (error) {
-    const reason = messageOf(error);
-    // Damaged bytes can also look like a huge epoch. It is real only if the zxid in the file's name has it
-    // too.
-    if (isEpochLimit(error) && !Number.isSafeInteger(zxid)) return { ...nothing, unread: epochLimitReason };
-    if (!(error instanceof ProtocolError)) return { ...nothing, unread: reason };
-    return isSkipped ? { ...nothing, isSkipped, invalid: reason } : { ...nothing, invalid: reason };
+    return failedSnapshot(blankSnapshot(path, zxid), error, isSkipped);
   }
+}
+
+/** A snapshot of which only the file's name is known. */
+function blankSnapshot(path: string, zxid: Zxid): SnapshotFile {
+  return { path, zxid, invalid: undefined, sessions: 0, nodes: 0, newestZxid: 0 };
+}
+
+/**
+ * A snapshot is `invalid` if its content is wrong, and `unread` if the failure is ours, such as a size limit.
+ * An invalid one `isSkipped` if a server would not even try to load it.
+ */
+function failedSnapshot(blank: SnapshotFile, error: unknown, isSkipped: boolean): SnapshotFile {
+  // Damaged bytes can also look like a huge epoch. The epoch is real only if the file's name has it too.
+  if (isEpochLimit(error) && !Number.isSafeInteger(blank.zxid)) return { ...blank, unread: epochLimitReason };
+  const reason = messageOf(error);
+  if (!(error instanceof ProtocolError)) return { ...blank, unread: reason };
+  return isSkipped ? { ...blank, isSkipped, invalid: reason } : { ...blank, invalid: reason };
 }
 
 const gzipMagic = Buffer.from([0x1f, 0x8b]);
@@ -307,10 +329,13 @@ function readNumberFile(
   return undefined;
 }
 
-function tryReadText(path: string): readonly string[] {
-  try {
-    return [readFileSync(path, "utf8")];
-  } catch {
-    return [];
-  }
+/** The texts of these files. Those that cannot be read are left out. */
+function readTexts(paths: readonly string[]): readonly string[] {
+  return paths.flatMap((path) => {
+    try {
+      return [readFileSync(path, "utf8")];
+    } catch {
+      return [];
+    }
+  });
 }
