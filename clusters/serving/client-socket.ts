@@ -30,6 +30,46 @@ const openMax = 1000;
 /** A client that leaves this much data unread is disconnected. */
 const unreadBytesMax = 64 * 1024 * 1024;
 
+/** The session id in the handshake of a client without a session, and in the response to an expired one. */
+const noSession = "0x0";
+const expiredHandshake = { session: noSession, password: "00".repeat(16), timeoutMs: 0 };
+
+/**
+ * The unanswered requests of a client, by the xid under which the simulated server knows them.
+ *
+ * That is the client's own xid if possible, so that the server's log shows it as a real server's does. But
+ * clients reuse negative xids, such as that of addAuth. So a negative or repeated xid gets a substitute.
+ * Substitutes count down from -1, and never collide with an xid that was kept.
+ */
+class UnansweredRequests {
+  readonly #byServerXid = new Map<number, ReceivedRequest>();
+  #lastSubstitute = 0;
+
+  get size(): number {
+    return this.#byServerXid.size;
+  }
+
+  /** Returns the xid for the server. */
+  add(received: ReceivedRequest): number {
+    const isXidUnique = received.xid >= 0 && !this.#byServerXid.has(received.xid);
+    const serverXid = isXidUnique ? received.xid : --this.#lastSubstitute;
+    this.#byServerXid.set(serverXid, received);
+    return serverXid;
+  }
+
+  get(serverXid: number): ReceivedRequest | undefined {
+    return this.#byServerXid.get(serverXid);
+  }
+
+  delete(serverXid: number): void {
+    this.#byServerXid.delete(serverXid);
+  }
+
+  clear(): void {
+    this.#byServerXid.clear();
+  }
+}
+
 /**
  * A client in another program, connected to a simulated server. Its input is untrusted until decoded. A
  * protocol violation ends the connection and affects nothing else.
@@ -44,15 +84,14 @@ export class ClientSocket {
   readonly #writer = new JuteWriter(1024);
   readonly #toServer: Pipe<ToServer>;
   readonly #connection: ClientConnection;
-  /** Unanswered requests, by their xid. A fixed or repeated xid is replaced by a negative number. */
-  readonly #open = new Map<number, ReceivedRequest>();
+  readonly #open = new UnansweredRequests();
   /** Requests that wait until the session is established. */
   #earlyRequests: Buffer[] = [];
   readonly #decoder: ConnectionDecoder | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
-  #lastSubstituteXid = 0;
+  /** Set by `loseNextReply`. */
   #losesReply = false;
-  /** False for a client before 3.4. Its handshake lacks that flag, and so must the response. */
+  /** False for a client before 3.4. Its handshake lacks the flag `readOnly`, and so must the response. */
   #knowsReadOnly = true;
   /** Packet counts, as four-letter words report them. */
   received = 0;
@@ -147,21 +186,17 @@ export class ClientSocket {
     );
     this.#knowsReadOnly = readOnly !== undefined;
     // A server refuses even a new session to a client that has seen more than it has.
-    if (session === "0x0" && lastZxidSeen > this.#server.tree.tree.lastProcessedZxid) return this.end();
+    if (session === noSession && lastZxidSeen > this.#server.tree.tree.lastProcessedZxid) return this.end();
     this.#state = "connecting";
-    const resume = session === "0x0" ? undefined : { session, password, timeoutMs, lastZxidSeen };
+    const resume = session === noSession ? undefined : { session, password, timeoutMs, lastZxidSeen };
     this.#toServer.send({ type: "connect", timeoutMs, resume });
   }
 
   #submitRequest(frame: Buffer): void {
     const received = readRequest(new JuteReader(frame));
+    // Only a ping has no request.
     if (received.request === undefined) return this.#toServer.send({ type: "ping" });
-    // The server gets the client's own xid if possible, so that its log shows it as a real server's does. But
-    // `#open` needs unique keys, and clients reuse negative xids, such as that of addAuth. Substitutes count
-    // down from -1, so they never collide with an xid that was kept.
-    const isXidUnique = received.xid >= 0 && !this.#open.has(received.xid);
-    const xid = isXidUnique ? received.xid : --this.#lastSubstituteXid;
-    this.#open.set(xid, received);
+    const xid = this.#open.add(received);
     this.#toServer.send({ type: "request", xid, request: received.request });
   }
 
@@ -177,8 +212,7 @@ export class ClientSocket {
         break;
       case "refused":
         // A client whose session is gone must be notified. Other clients try another server.
-        if (message.failure === "expired")
-          this.#writeHandshake({ session: "0x0", password: "00".repeat(16), timeoutMs: 0 });
+        if (message.failure === "expired") this.#writeHandshake(expiredHandshake);
         break;
       case "reply":
         this.#writeReply(message);

@@ -66,8 +66,8 @@ export class ServedCluster extends EmbeddedCluster {
   }
 
   /**
-   * In the history, somebody else closes the session. Otherwise the servers would be blamed for ending it too
-   * early.
+   * Also records a closeSession of this session, by a new process and with an unknown outcome. Without that
+   * operation in the history, the checkers would blame the servers for ending the session too early.
    */
   override expireSession(session: string): void {
     super.expireSession(session);
@@ -184,23 +184,30 @@ class ClientAcceptor {
       this.#clients.delete(client);
       client.end();
     });
-    let first: Buffer | undefined = Buffer.alloc(0);
-    socket.on("data", (chunk: Buffer) => {
-      if (first === undefined) return client.receive(chunk);
-      first = Buffer.concat([first, chunk]);
-      if (first.length < wordBytes) return;
-      const start = first;
-      first = undefined;
-      if (!this.#tryFourLetterWord(start.toString("latin1", 0, wordBytes), socket)) client.receive(start);
+    // The first four bytes show whether a client wants a session or the response to a four-letter word.
+    onFirstBytes(socket, wordBytes, (firstBytes) => {
+      socket.on("data", (chunk: Buffer) => client.receive(chunk));
+      const word = firstBytes.toString("latin1", 0, wordBytes);
+      if (isWord(word)) this.#answerWord(word, socket);
+      else client.receive(firstBytes);
     });
   }
 
-  /** The first four bytes show whether a client wants a session or the response to a four-letter word. */
-  #tryFourLetterWord(word: string, socket: Socket): boolean {
-    if (!isWord(word)) return false;
+  #answerWord(word: string, socket: Socket): void {
     const context = { server: this.#server, port: socket.localPort ?? 0, clients: this.#clients };
-    // A paused server answers nobody.
+    // The response is an event of the server's process, so that a paused server answers nobody.
     this.#clock.schedule(0, { fire: () => socket.end(respondToWord(word, context)) }, this.#server.host);
-    return true;
   }
+}
+
+/** Calls `use` once, with all bytes so far, when the socket has delivered at least `bytesMin` of them. */
+function onFirstBytes(socket: Socket, bytesMin: number, use: (bytes: Buffer) => void): void {
+  let bytes: Buffer = Buffer.alloc(0);
+  const collect = (chunk: Buffer): void => {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length < bytesMin) return;
+    socket.off("data", collect);
+    use(bytes);
+  };
+  socket.on("data", collect);
 }
