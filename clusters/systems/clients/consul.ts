@@ -2,6 +2,7 @@ import type { Json } from "../../../model/index.ts";
 import type { ClientOptions, Grant, SystemClient } from "./client.ts";
 import { HttpServers, ifFound } from "./http-servers.ts";
 
+/** A key's entry in Consul's store (KVPair). */
 interface Pair {
   /** In base64. */
   readonly Value: string;
@@ -12,97 +13,132 @@ interface Pair {
   readonly Session?: string;
 }
 
-/** Talks to Consul's HTTP interface. */
-export function consulClient({ servers, firstServer, sessionMs, settings }: ClientOptions): SystemClient {
-  const timeoutMs = sessionMs / 2;
+/** The requests that a client sends to Consul's HTTP interface. */
+class ConsulApi {
   // Reads stay on their server even when writes have to move to another.
-  const forReads = new HttpServers(servers, firstServer, timeoutMs);
-  const forWrites = new HttpServers(servers, firstServer, timeoutMs);
-  const { reads = "default", lockDelay } = settings;
-  const mode = reads === "default" ? "" : reads;
+  readonly #forReads: HttpServers;
+  readonly #forWrites: HttpServers;
+  /** The query parameter for the run's setting `reads`. Consul's default mode needs none. */
+  readonly #readMode: string;
 
-  const put = async <Reply>(path: string, body = ""): Promise<Reply> =>
-    JSON.parse((await forWrites.request(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
-  /** Undefined if there is nothing. */
-  async function get<Reply>(path: string, via = forReads, consistency = mode): Promise<Reply | undefined> {
-    const response = await ifFound(
-      via.request(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${consistency}`),
-    );
-    return response === undefined ? undefined : (JSON.parse(response.text) as Reply);
+  constructor({ servers, firstServer, sessionMs, settings }: ClientOptions) {
+    const timeoutMs = sessionMs / 2;
+    this.#forReads = new HttpServers(servers, firstServer, timeoutMs);
+    this.#forWrites = new HttpServers(servers, firstServer, timeoutMs);
+    const { reads = "default" } = settings;
+    this.#readMode = reads === "default" ? "" : reads;
   }
-  const readLatest = async (key: string): Promise<Pair | undefined> =>
-    (await get<readonly Pair[]>(key, forWrites, "consistent"))?.[0];
 
-  const sessions = { put, readLatest, sessionMs, lockDelay };
+  async put<Reply>(path: string, body = ""): Promise<Reply> {
+    const { text } = await this.#forWrites.request(`/v1/${path}`, { method: "PUT", body });
+    return JSON.parse(text) as Reply;
+  }
 
+  /** Reads a key in the mode that the run has chosen; undefined if the key does not exist. */
+  async read(key: string): Promise<Pair | undefined> {
+    return (await getList<Pair>(this.#forReads, `${key}?${this.#readMode}`))[0];
+  }
+
+  /** Reads a key as a step of a write, always in the mode "consistent". */
+  async readLatest(key: string): Promise<Pair | undefined> {
+    return (await getList<Pair>(this.#forWrites, `${key}?consistent`))[0];
+  }
+
+  /** Lists the keys with a prefix, in the mode that the run has chosen. */
+  keys(prefix: string): Promise<readonly string[]> {
+    return getList<string>(this.#forReads, `${prefix}?keys&${this.#readMode}`);
+  }
+}
+
+/** The store answers every read with a list, or with the status 404 if it finds nothing. */
+async function getList<Item>(servers: HttpServers, query: string): Promise<readonly Item[]> {
+  const response = await ifFound(servers.request(`/v1/kv/${query}`));
+  return response === undefined ? [] : (JSON.parse(response.text) as readonly Item[]);
+}
+
+/** Talks to Consul's HTTP interface. */
+export function consulClient(options: ClientOptions): SystemClient {
+  const api = new ConsulApi(options);
   return {
     async connect() {
-      await get("register");
+      await api.read("register");
     },
-    async read() {
-      const [pair] = (await get<readonly Pair[]>("register")) ?? [];
-      return pair === undefined ? null : fromBase64(pair.Value);
-    },
+    read: async () => valueOfPair(await api.read("register")),
     async write(value) {
-      await put("kv/register", String(value));
+      await api.put("kv/register", String(value));
     },
     async exchange(old: Json, value: Json) {
-      const pair = await readLatest("register");
-      if ((pair === undefined ? null : fromBase64(pair.Value)) !== old) return false;
+      const pair = await api.readLatest("register");
+      if (valueOfPair(pair) !== old) return false;
       // Consul compares indexes, not values. Index 0 requires that the key does not exist.
-      return put(`kv/register?cas=${pair?.ModifyIndex ?? 0}`, String(value));
+      return api.put<boolean>(`kv/register?cas=${pair?.ModifyIndex ?? 0}`, String(value));
     },
-    lock: async () =>
-      (await readLatest("lock"))?.Session === undefined ? claim("lock", "release", sessions) : undefined,
-    join: (name) => claim(`members/${name}`, "delete", sessions),
-    members: async () =>
-      ((await get<readonly string[]>("members/?keys")) ?? []).map((key) => key.replace("members/", "")),
+    lock: () => takeLock(api, options),
+    join: (name) => joinGroup(api, name, options),
+    members: async () => (await api.keys("members/")).map((key) => key.replace("members/", "")),
   };
 }
 
-/** The requests and settings with which a client manages its sessions. */
-interface Sessions {
-  readonly put: <Reply>(path: string, body?: string) => Promise<Reply>;
-  /** Reads a key in Consul's mode "consistent"; undefined if it does not exist. */
-  readonly readLatest: (key: string) => Promise<Pair | undefined>;
-  readonly sessionMs: number;
-  readonly lockDelay: string | undefined;
-}
-
-/**
- * Ties a key to a new session, unless it belongs to another one. `behavior` is what Consul does with the
- * key when the session ends: it releases a lock, and deletes a member.
- */
-async function claim(
-  key: string,
-  behavior: "release" | "delete",
-  { put, readLatest, sessionMs, lockDelay }: Sessions,
-): Promise<Grant | undefined> {
-  const session = JSON.stringify({ TTL: `${sessionMs}ms`, LockDelay: lockDelay, Behavior: behavior });
-  const { ID } = await put<{ readonly ID: string }>("session/create", session);
-  const destroySession = (): Promise<boolean> => put(`session/destroy/${ID}`);
-  if (!(await put<boolean>(`kv/${key}?acquire=${ID}`))) {
-    await destroySession();
-    return undefined;
-  }
-  // The session may have ended since it acquired the key. The index would then be the next holder's token.
-  const pair = await readLatest(key);
-  if (pair?.Session !== ID) {
-    await destroySession();
-    return undefined;
-  }
-  const isLock = behavior === "release";
+async function takeLock(api: ConsulApi, options: ClientOptions): Promise<Grant | undefined> {
+  const holder = (await api.readLatest("lock"))?.Session;
+  if (holder !== undefined) return undefined;
+  const session = await createSession(api, "release", options);
+  const pair = await acquireOrDestroy(api, session, "lock");
+  if (pair === undefined) return undefined;
   return {
-    ...(isLock && { token: pair.LockIndex }),
-    keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
+    token: pair.LockIndex,
+    keep: () => renewSession(api, session),
     async giveBack() {
       // Without this, the next holder would have to wait for the lock-delay.
-      if (isLock) await put(`kv/${key}?release=${ID}`);
-      await destroySession();
+      await api.put(`kv/lock?release=${session}`);
+      await destroySession(api, session);
     },
   };
 }
 
-function fromBase64(text: string): string {
-  return Buffer.from(text, "base64").toString();
+async function joinGroup(api: ConsulApi, name: string, options: ClientOptions): Promise<Grant | undefined> {
+  const session = await createSession(api, "delete", options);
+  const pair = await acquireOrDestroy(api, session, `members/${name}`);
+  if (pair === undefined) return undefined;
+  return { keep: () => renewSession(api, session), giveBack: () => destroySession(api, session) };
+}
+
+/** Ties a key to a session. If another session holds the key, it destroys ours and returns undefined. */
+async function acquireOrDestroy(api: ConsulApi, session: string, key: string): Promise<Pair | undefined> {
+  if (await api.put<boolean>(`kv/${key}?acquire=${session}`)) {
+    // The session may have ended since it acquired the key. The index would then be the next holder's token.
+    const pair = await api.readLatest(key);
+    if (pair?.Session === session) return pair;
+  }
+  await destroySession(api, session);
+  return undefined;
+}
+
+/** Returns the session's id. `behavior` is what Consul does with the session's keys when it ends. */
+async function createSession(
+  api: ConsulApi,
+  behavior: "release" | "delete",
+  { sessionMs, settings }: ClientOptions,
+): Promise<string> {
+  const body = JSON.stringify({
+    TTL: `${sessionMs}ms`,
+    LockDelay: settings["lockDelay"],
+    Behavior: behavior,
+  });
+  const { ID } = await api.put<{ readonly ID: string }>("session/create", body);
+  return ID;
+}
+
+/** False if the session has ended. */
+async function renewSession(api: ConsulApi, session: string): Promise<boolean> {
+  return (await ifFound(api.put(`session/renew/${session}`))) !== undefined;
+}
+
+async function destroySession(api: ConsulApi, session: string): Promise<void> {
+  await api.put(`session/destroy/${session}`);
+}
+
+/** A key that does not exist has the value null. */
+function valueOfPair(pair: Pair | undefined): string | null {
+  return pair === undefined ? null : Buffer.from(pair.Value, "base64").toString();
 }

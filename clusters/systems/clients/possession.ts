@@ -17,6 +17,7 @@ export interface PossessionOptions {
   onChange?(isHeld: boolean, token?: number): void;
 }
 
+/** True if the promise resolves, and false if it rejects. */
 export async function succeeds(work: Promise<unknown>): Promise<boolean> {
   return work.then(
     () => true,
@@ -28,12 +29,18 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
  * One period of holding something that a system grants for a limited time, such as a lock. The grant counts
  * as lost one session timeout after the last successful request, because the system may then give it to
  * another client.
+ *
+ * `get` starts a loop in the background, and `giveBack` ends it. Call `get` only once.
+ *
+ *     ask every `pollMs` ── granted ──> hold and extend ── lost ──> end, or ask again if it `reacquires`
  */
 export class Possession {
   readonly #options: PossessionOptions;
-  #grant: Grant | undefined;
+  /** The grant, from when the loop gets it until it is lost. */
+  #heldGrant: Grant | undefined;
+  /** False once `giveBack` was called. The loop looks at it after each wait. */
   #isWanted = true;
-  #pursuit: Promise<void> | undefined;
+  #loopEnded: Promise<void> = Promise.resolve();
 
   constructor(options: PossessionOptions) {
     this.#options = options;
@@ -42,24 +49,24 @@ export class Possession {
   /** Waits until the grant is free, and takes it. Returns its fencing token. */
   async get(): Promise<number | undefined> {
     return new Promise((resolve) => {
-      this.#pursuit = this.#pursue(resolve);
+      this.#loopEnded = this.#acquireAndHold(resolve);
     });
   }
 
   /** Gives up the grant permanently. Resolves when the system knows. */
   async giveBack(): Promise<void> {
     this.#isWanted = false;
-    // A request to take it may be in flight.
-    if (this.#grant === undefined) await this.#pursuit;
-    else await this.#release(this.#grant);
+    // A request to take the grant may be in flight. If that succeeds, the loop releases the grant itself.
+    if (this.#heldGrant === undefined) await this.#loopEnded;
+    else await this.#release(this.#heldGrant);
   }
 
   async #release(grant: Grant): Promise<void> {
     while (!(await succeeds(grant.giveBack()))) await sleep(pollMs);
   }
 
-  /** Takes and extends the grant for as long as it is wanted. Calls `resolve` whenever it gets it. */
-  async #pursue(resolve: (token: number | undefined) => void): Promise<void> {
+  /** Takes and extends the grant for as long as it is wanted. Calls `onGranted` whenever it gets it. */
+  async #acquireAndHold(onGranted: (token: number | undefined) => void): Promise<void> {
     const { take, sessionMs, reacquires, onChange } = this.#options;
     while (this.#isWanted) {
       // Counted from before the request, because the system's timer may start at any time after it.
@@ -70,29 +77,36 @@ export class Possession {
         continue;
       }
       if (!this.#isWanted) return this.#release(grant);
-      this.#grant = grant;
+      this.#heldGrant = grant;
       onChange?.(true, grant.token);
-      resolve(grant.token);
-      await this.#keep(grant, expiryMs);
+      onGranted(grant.token);
+      await this.#hold(grant, expiryMs);
       if (!this.#isWanted) return;
-      this.#grant = undefined;
+      this.#heldGrant = undefined;
       onChange?.(false);
       if (!reacquires) return;
     }
   }
 
   /** Resolves when the grant is lost or released. */
-  async #keep(grant: Grant, firstExpiryMs: number): Promise<void> {
+  async #hold(grant: Grant, firstExpiryMs: number): Promise<void> {
     const { sessionMs } = this.#options;
     let expiryMs = firstExpiryMs;
     while (this.#isWanted && performance.now() < expiryMs) {
       const askedMs = performance.now();
-      // Undefined if the request failed or took too long. The old expiry then still applies.
-      const isKept = await Promise.race([grant.keep().catch(() => undefined), sleep(expiryMs - askedMs)]);
-      if (isKept === false) return;
-      if (isKept === true) expiryMs = askedMs + sessionMs;
+      const outcome = await extend(grant, expiryMs - askedMs);
+      if (outcome === "lost") return;
+      // After an unknown outcome, the old expiry still applies.
+      if (outcome === "extended") expiryMs = askedMs + sessionMs;
       const restMs = Math.min(sessionMs / extensions, expiryMs - performance.now());
       if (restMs > 0) await sleep(restMs);
     }
   }
+}
+
+/** Asks the system to extend a grant. The outcome is unknown if the request fails or takes too long. */
+async function extend(grant: Grant, timeoutMs: number): Promise<"extended" | "lost" | "unknown"> {
+  const isKept = await Promise.race([grant.keep().catch(() => undefined), sleep(timeoutMs)]);
+  if (isKept === undefined) return "unknown";
+  return isKept ? "extended" : "lost";
 }
