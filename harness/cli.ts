@@ -30,8 +30,10 @@ let hasEnded = false;
 process.once("beforeExit", () => {
   if (!hasEnded) process.exitCode = exitCodes.internal;
 });
+// A static import would run before the handlers above exist, so an error while loading would exit with 1.
 const { main } = await import("./main.ts");
 process.exitCode = await main(process.argv.slice(2));
 hasEnded = true;
 // Open handles, such as a keep-alive socket of the Docker client, must not delay the exit.
-setTimeout(() => process.exit(), 2000).unref();
+const exitDelayMsMax = 2000;
+setTimeout(() => process.exit(), exitDelayMsMax).unref();

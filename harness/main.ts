@@ -9,7 +9,12 @@ import { throwsWrongUsage } from "./terminal/wrong-usage.ts";
 /** Adds a command's arguments, options and action. `isHelp` says that only its help will be shown. */
 type Define = (command: Command, isHelp: boolean) => void | Promise<void>;
 
-type Row = readonly [name: string, summary: string, load: () => Promise<Define>];
+interface Row {
+  readonly name: string;
+  /** The command's line in `--help`. */
+  readonly summary: string;
+  readonly load: () => Promise<Define>;
+}
 
 /**
  * The commands by purpose, as `--help` lists them. Only the one that was called is loaded, so that it starts
@@ -17,95 +22,95 @@ type Row = readonly [name: string, summary: string, load: () => Promise<Define>]
  */
 const commands: { readonly [heading: string]: readonly Row[] } = {
   "Start here:": [
-    [
-      "demo",
-      "explore a model, break an ensemble, and check every history",
-      async () => (await import("./commands/demo.ts")).defineDemo,
-    ],
+    {
+      name: "demo",
+      summary: "explore a model, break an ensemble, and check every history",
+      load: async () => (await import("./commands/demo.ts")).defineDemo,
+    },
   ],
   "Test servers and programs under faults:": [
-    [
-      "run",
-      "run a workload against an ensemble under faults, and check it",
-      async () => (await import("./commands/run/run.ts")).defineRun,
-    ],
-    [
-      "nightly",
-      "run a plan of runs and explorations, and write a summary",
-      async () => (await import("./nightly/commands/nightly.ts")).defineNightly,
-    ],
-    [
-      "worker",
-      "take the jobs of plans from a queue, on any number of hosts",
-      async () => (await import("./nightly/commands/worker.ts")).defineWorker,
-    ],
-    [
-      "embedded",
-      "serve a simulated ensemble to the tests of an application",
-      async () => (await import("./commands/embedded/embedded.ts")).defineEmbedded,
-    ],
+    {
+      name: "run",
+      summary: "run a workload against an ensemble under faults, and check it",
+      load: async () => (await import("./commands/run/run.ts")).defineRun,
+    },
+    {
+      name: "nightly",
+      summary: "run a plan of runs and explorations, and write a summary",
+      load: async () => (await import("./nightly/commands/nightly.ts")).defineNightly,
+    },
+    {
+      name: "worker",
+      summary: "take the jobs of plans from a queue, on any number of hosts",
+      load: async () => (await import("./nightly/commands/worker.ts")).defineWorker,
+    },
+    {
+      name: "embedded",
+      summary: "serve a simulated ensemble to the tests of an application",
+      load: async () => (await import("./commands/embedded/embedded.ts")).defineEmbedded,
+    },
   ],
   "Check what you already have:": [
-    [
-      "check",
-      "check a stored run, or histories from anywhere",
-      async () => (await import("./commands/check/options.ts")).defineCheck,
-    ],
-    [
-      "diagnose",
-      "say what is wrong with an ensemble, from its disks and logs",
-      async () => (await import("./commands/diagnose/diagnose.ts")).defineDiagnose,
-    ],
+    {
+      name: "check",
+      summary: "check a stored run, or histories from anywhere",
+      load: async () => (await import("./commands/check/options.ts")).defineCheck,
+    },
+    {
+      name: "diagnose",
+      summary: "say what is wrong with an ensemble, from its disks and logs",
+      load: async () => (await import("./commands/diagnose/diagnose.ts")).defineDiagnose,
+    },
   ],
   "Study models and known defects:": [
-    [
-      "explore",
-      "explore every state of a model; without one, list the models",
-      async () => (await import("./commands/explore/options.ts")).defineExplore,
-    ],
-    [
-      "defects",
-      "list the known defects of a ZooKeeper release",
-      async () => (await import("./commands/defects.ts")).defineDefects,
-    ],
-    [
-      "reproduce",
-      "show a known defect on unmodified servers",
-      async () => (await import("./commands/reproduce.ts")).defineReproduce,
-    ],
+    {
+      name: "explore",
+      summary: "explore every state of a model; without one, list the models",
+      load: async () => (await import("./commands/explore/options.ts")).defineExplore,
+    },
+    {
+      name: "defects",
+      summary: "list the known defects of a ZooKeeper release",
+      load: async () => (await import("./commands/defects.ts")).defineDefects,
+    },
+    {
+      name: "reproduce",
+      summary: "show a known defect on unmodified servers",
+      load: async () => (await import("./commands/reproduce.ts")).defineReproduce,
+    },
   ],
   "Understand a failure:": [
-    [
-      "replay",
-      "repeat a run, or a counterexample step by step, and compare",
-      async () => (await import("./commands/replay/replay.ts")).defineReplay,
-    ],
-    [
-      "shrink",
-      "look for a shorter run that still fails",
-      async () => (await import("./commands/shrink.ts")).defineShrink,
-    ],
-    [
-      "serve",
-      "show the results in the browser, or write a run's report",
-      async () => (await import("./commands/serve.ts")).defineServe,
-    ],
+    {
+      name: "replay",
+      summary: "repeat a run, or a counterexample step by step, and compare",
+      load: async () => (await import("./commands/replay/replay.ts")).defineReplay,
+    },
+    {
+      name: "shrink",
+      summary: "look for a shorter run that still fails",
+      load: async () => (await import("./commands/shrink.ts")).defineShrink,
+    },
+    {
+      name: "serve",
+      summary: "show the results in the browser, or write a run's report",
+      load: async () => (await import("./commands/serve.ts")).defineServe,
+    },
   ],
   "Maintain this machine:": [
-    [
-      "faults",
-      "list the faults, and test which of them work on this machine",
-      async () => (await import("./commands/faults.ts")).defineFaults,
-    ],
-    [
-      "docker",
-      "build a server image, or remove leftover containers",
-      async () => (await import("./commands/docker/docker.ts")).defineDocker,
-    ],
+    {
+      name: "faults",
+      summary: "list the faults, and test which of them work on this machine",
+      load: async () => (await import("./commands/faults.ts")).defineFaults,
+    },
+    {
+      name: "docker",
+      summary: "build a server image, or remove leftover containers",
+      load: async () => (await import("./commands/docker/docker.ts")).defineDocker,
+    },
   ],
 };
 
-const names = Object.values(commands).flatMap((rows) => rows.map(([name]) => name));
+const names = Object.values(commands).flatMap((rows) => rows.map(({ name }) => name));
 
 /** Runs the command line and resolves to the exit code. */
 export function main(argv: readonly string[]): Promise<number> {
@@ -145,7 +150,7 @@ Exit codes: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the servers,
 64 wrong usage or unreadable input, 70 internal error or no cluster.`,
     );
   for (const [heading, rows] of Object.entries(commands)) {
-    for (const [name, summary, load] of rows) {
+    for (const { name, summary, load } of rows) {
       const command = throwsWrongUsage(program.command(name).description(summary).helpGroup(heading));
       if (!loaded.includes(name)) continue;
       const define = await load();
