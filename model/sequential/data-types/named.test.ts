@@ -317,3 +317,9 @@ describe("specifications", () => {
     expect(() => specificationNamed("etcd", 3)).toThrow(/always begins empty/);
   });
 });
+
+test("a queue refuses to enqueue null, which is how a dequeue says that the queue is empty", () => {
+  const { refuse } = specificationNamed("queue", undefined);
+  expect(refuse?.({ f: "enqueue", argument: null, result: null })).toContain("other than null");
+  expect(refuse?.({ f: "enqueue", argument: 0, result: null })).toBeUndefined();
+});

@@ -42,7 +42,8 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     dataType: "queue",
     begins: initial,
     interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue"), initial.length),
-    refuse: (call) => refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseMalformedDrain(call),
+    refuse: (call) =>
+      refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseNull(call) ?? refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
     step: (state, call) => {
@@ -120,6 +121,11 @@ function dequeuesOfDrain<Recorded extends RecordedCall>(call: Recorded, drain: n
   const dequeues = taken.map((element, place) => dequeueAt(isOrdered ? place : anyPlace, element));
   // Dequeues with `anyPlace` are counted too, so this place puts the empty one last in either case.
   return [...dequeues, dequeueAt(taken.length, null)];
+}
+
+function refuseNull({ f, argument }: Call): string | undefined {
+  if (f !== "enqueue" || argument !== null) return undefined;
+  return "enqueue needs a value other than null, because a dequeue answers null if the queue is empty";
 }
 
 function refuseMalformedDrain({ f, result }: Call): string | undefined {
