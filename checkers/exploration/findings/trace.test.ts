@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { disabled, opaque, vocabulary, type Action, type Model } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
-import { replay, traceOf, type TraceReplay } from "./trace.ts";
+import { replay, traceOf, type Trace, type TraceReplay } from "./trace.ts";
 
 interface State {
   n: number;
@@ -17,17 +17,35 @@ const Reset = action("Reset", [[]], (_, next) => {
   next.n = 0;
 });
 
+const counter = { name: "counter", parameters: {}, identities: [], initial: [{ n: 0 }] };
+
 function counterWith(...actions: Action<State>[]): Model<unknown> {
-  return opaque<State>({ name: "counter", parameters: {}, identities: [], initial: [{ n: 0 }], actions });
+  return opaque<State>({ ...counter, actions });
+}
+
+function replayOn(model: Model<unknown>, trace: Trace): TraceReplay {
+  return replay({ kind: "model", name: "counter", summary: "", parameters: {}, build: () => model }, trace);
 }
 
 it("reports a deadlock again only if the last state still has no step", async () => {
   const deadlocking = counterWith(Count);
   const { counterexample } = await explore(deadlocking, { deadlock: true });
   const trace = traceOf(deadlocking, null, counterexample!);
-  const replayOn = (model: Model<unknown>): TraceReplay =>
-    replay({ kind: "model", name: "counter", summary: "", parameters: {}, build: () => model }, trace);
 
-  expect(replayOn(deadlocking).outcome).toBe("broken");
-  expect(replayOn(counterWith(Count, Reset)).outcome).toBe("holds");
+  expect(replayOn(deadlocking, trace).outcome).toBe("broken");
+  expect(replayOn(counterWith(Count, Reset), trace).outcome).toBe("holds");
+});
+
+it("does not say that an invariant holds if the model has renamed it", async () => {
+  const withInvariant = (name: string): Model<unknown> =>
+    opaque<State>({
+      ...counter,
+      actions: [Count],
+      invariants: [{ name, parameters: [[]], holds: (now) => now.n < 2 }],
+    });
+  const { counterexample } = await explore(withInvariant("BelowTwo"), {});
+  const trace = traceOf(withInvariant("BelowTwo"), null, counterexample!);
+
+  expect(replayOn(withInvariant("BelowTwo"), trace).outcome).toBe("broken");
+  expect(replayOn(withInvariant("Small"), trace).outcome).toBe("changed");
 });

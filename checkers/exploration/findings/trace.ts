@@ -10,6 +10,7 @@ import {
   type ModelDefinition,
   type Parameters,
 } from "../../../model/specification/index.ts";
+import { propertiesOf } from "../input/select-properties.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import { isBrokenBy } from "./liveness-violation.ts";
@@ -112,8 +113,16 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     state = next;
   }
 
+  if (lacksProperty(model, counterexample)) return changed(`it has no ${counterexample.property} any more`);
   const { outcome, detail } = checkOutcome(model, counterexample, before, state);
   return { steps, outcome, differs, detail };
+}
+
+/** True if the path's property was renamed or removed. The replay then cannot tell whether it holds. */
+function lacksProperty(model: Model<unknown>, { kind, property }: Counterexample): boolean {
+  if (kind === "walk" || kind === "deadlock") return false;
+  const witnesses = (model.witnesses ?? []).map(({ name }) => name);
+  return ![...propertiesOf(model), ...witnesses].includes(property);
 }
 
 /**
