@@ -80,6 +80,8 @@ test.each([
   ["explore die-hard --simulate", "--liveness"],
   ["explore die-hard --tests 1", "--dot graph.dot"],
   ["explore die-hard --show Full", "--continue"],
+  ["explore die-hard --continue", "--checkpoint folder"],
+  ["explore die-hard --continue", "--resume folder"],
   ["reproduce 4925", "--bisect fix"],
   ["reproduce 4925", "--fixed 4882"],
   ["reproduce 4925 --image build", "--release 3.9.6"],

@@ -1,4 +1,5 @@
 import type { ModelDefinition } from "../../model/index.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import type { Verdict } from "../verdict.ts";
 import { withDefects } from "./defects-behind.ts";
 import { explore } from "./explore.ts";
@@ -24,7 +25,12 @@ export async function exploreEachDefect(
   for (;;) {
     const withTimeLeft = afterSpending(options, performance.now() - startMs);
     const unattributed = await explore(definition, { ...withTimeLeft, parameters });
-    const { result, defects } = await withDefects(definition, unattributed, options);
+    const { signal, timeMs } = afterSpending(options, performance.now() - startMs);
+    const { result, defects } = await withDefects(
+      definition,
+      unattributed,
+      omitUndefined({ signal, timeMs }),
+    );
     const { counterexample } = result;
     if (counterexample !== null) {
       counterexamples.push(counterexample);

@@ -114,6 +114,8 @@ export function refuseIgnored(command: Command, definition: ModelDefinition): vo
     given.refuse(walkOptions, "a search of all states", "add --simulate");
   }
   if (show !== undefined) given.refuse(["--continue"], "--show");
+  // A checkpoint belongs to one search, and --continue starts a new search after each violation.
+  if (command.opts<Flags>().continue === true) given.refuse(["--checkpoint", "--resume"], "--continue");
 }
 
 const optionsOfTests = [
