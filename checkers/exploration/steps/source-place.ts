@@ -107,7 +107,10 @@ function internalPropertiesOf(
 ): readonly Runtime.InternalPropertyDescriptor[] {
   let properties: readonly Runtime.InternalPropertyDescriptor[] = [];
   session.post("Runtime.evaluate", { expression }, (_, { result }) => {
-    const request = { objectId: result.objectId ?? "", ownProperties: true };
+    const request: Runtime.GetPropertiesParameterType = {
+      objectId: result.objectId ?? "",
+      ownProperties: true,
+    };
     session.post("Runtime.getProperties", request, (_, { internalProperties }) => {
       properties = internalProperties ?? [];
     });
