@@ -43,6 +43,7 @@ test.each([
   json({ time, "log.level": "WARN", formattedMessage: message }),
   json({ timeMillis: String(timeMs), log: { level: "WARN" }, message }),
   json({ ts: timeMs, level: "WARN", message }),
+  json({ ts: timeMs / 1000, level: "WARN", message }),
   json({
     instant: { epochSecond: timeMs / 1000 },
     level: "WARN",
@@ -72,6 +73,8 @@ test.each<readonly [string, string | undefined, readonly string[]]>([
   ['{"ts":1}', undefined, ['{"ts":1}']],
   ['{"ts":"soon","msg":"x"}', undefined, ['{"ts":"soon","msg":"x"}']],
   [json({ time, msg: "x", thrown: { name: "a.Error", message: "y" } }), undefined, [head, "a.Error: y"]],
+  [json({ ts: timeMs / 1000 + 0.123, msg: "x" }), undefined, [head.replace(".000", ".123")]],
+  [json({ timeMillis: 5, msg: "x" }), undefined, ["1970-01-01T00:00:00.005Z INFO json - x"]],
   [json({ time, msg: "x", exception: { stacktrace: "y" } }), undefined, [head, "y"]],
   ...["stack_trace", "error.stack_trace", "throwable", "stacktrace"].map(
     (key) => [json({ time, msg: "x", [key]: "y\nz\n" }), undefined, [head, "y", "z"]] as const,

@@ -69,6 +69,9 @@ function firstField(fields: JsonObject, names: readonly string[]): Json | undefi
   return names.map((name) => fields[name]).find((value) => value !== undefined);
 }
 
+/** A smaller timestamp counts seconds. As ms it would be before 1974; as seconds it reaches the year 5138. */
+const timestampMsMin = 1e11;
+
 /** NaN if the entry has no valid time. */
 function timeMsIn(fields: JsonObject): number {
   const time = firstField(fields, ["@timestamp", "timestamp", "time", "timeMillis", "ts"]);
@@ -78,7 +81,9 @@ function timeMsIn(fields: JsonObject): number {
     return 1000 * Number(epochSecond) + Number(nanoOfSecond) / 1e6;
   }
   const isDate = typeof time === "string" && !/^\d+$/.test(time);
-  return isDate ? (parseTime(time)?.timeMs ?? NaN) : Number(time);
+  if (isDate) return parseTime(time)?.timeMs ?? NaN;
+  const isInSeconds = Number(time) < timestampMsMin && time !== fields["timeMillis"];
+  return isInSeconds ? Math.round(1000 * Number(time)) : Number(time);
 }
 
 function levelIn(fields: JsonObject): string {
