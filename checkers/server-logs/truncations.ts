@@ -1,4 +1,4 @@
-import { type TriggerKind, type Zxid, counterOf, epochOf } from "../../model/index.ts";
+import { type Zxid, counterOf, epochOf } from "../../model/index.ts";
 import { initialZxid } from "../zxids.ts";
 import { hexIn } from "./hex-in.ts";
 import type { LogEntry } from "./log-entries.ts";
@@ -9,167 +9,217 @@ import type { LoggedTrigger } from "./triggers.ts";
  * Finds each TRUNC after which a server's memory, log and snapshots disagree. The patterns come from logs of
  * 3.9.6, and `triggerKinds` in model/defects says what each kind means.
  *
- * A TRUNC normally logs these steps: the server cuts its log, reloads its database ("Reading snapshot",
- * "Snapshot loaded"), applies the leader's transactions, writes a snapshot ("Snapshotting", "Snapshot
- * taken"), sets its current epoch, and receives UPTODATE. The fields say how far it has come.
+ * In a TRUNC, the server removes the transactions after one zxid, the *cut*, from its log. It then reloads
+ * its database, and applies the leader's committed transactions without logging them. The usual steps are:
  *
- * For example, a log ends at 9, the leader cuts it to 5, and its transactions bring the server to 7. Then
- * `#truncatedTo` is 5, `#removedRange` is 6 to 9, `#unloggedRange` is 6 to 7, and `#openProposals` is 8 to 9.
+ *     truncates --> reads snapshot --> reads digest --> has loaded
+ *               --> begins snapshot --> ends snapshot --> sets epoch --> is up to date
  *
- *     trunc-into-snap            the cut lies within what an earlier SNAP has transferred
- *     snapshot-outlives-term     the reload reads a snapshot of an ended term that reaches beyond the cut
- *     trunc-to-epoch-start       the cut is at counter 0, but the reload still finds counter 1
- *     trunc-interrupted          before its snapshot, the server votes with a zxid beyond the cut
- *     open-proposals-truncated   the synchronization ends after the epoch was set, and before UPTODATE
- *     snapshot-lost              a later load reads a snapshot that lacks the unlogged transactions
+ * Each detector below owns its state. It gets every step, and the values that it needs from before that step.
  */
 export class Truncations {
   readonly triggers: LoggedTrigger[] = [];
-  /** The time of the current entry. */
-  #timeMs: number | undefined;
-  /** The time of the server's last start. */
-  #startMs: number | undefined;
-  /** Where the log ends after a TRUNC, until the snapshot that completes the synchronization. */
-  #truncatedTo: Zxid | undefined;
-  /**
-   * The transactions that such a synchronization applied. They are only in snapshots, and not in the log.
-   */
-  #unloggedRange: ZxidRange | undefined;
-  /** The transactions that the TRUNC of this term has removed. */
-  #removedRange: ZxidRange | undefined;
-  /** The removed transactions that the leader has not committed yet. UPTODATE clears them. */
-  #openProposals: ZxidRange | undefined;
-  /** The transactions that the last SNAP transferred. */
-  #lastSnapRange: ZxidRange | undefined;
-  readonly #snapshots = new SnapshotActivity();
+  #progress = initialProgress;
+  readonly #truncatedProposals = new TruncatedProposals();
+  readonly #truncIntoSnap = new TruncIntoSnap();
+  readonly #lostSnapshots = new LostSnapshots();
 
   /** `events` are those that this entry reports. */
   read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
-    this.#timeMs = timeMs;
-    for (const event of events) this.#takeEvent(event);
-    this.#takeSnapshot(message);
-    this.#takeEndOfSync(message);
-    if (this.#truncatedTo === undefined) return;
-    this.#checkReload(message, this.#truncatedTo);
-    this.#checkVote(message, this.#truncatedTo);
+    for (const event of events) this.#advance(stepOfEvent(event), timeMs);
+    const step = stepOfMessage(message);
+    if (step !== undefined) this.#advance(step, timeMs);
   }
 
-  #takeEvent({ kind, zxids }: ServerEvent): void {
-    // The next event, such as a start or an election, ends the synchronization. If `#openProposals` is still
-    // set, UPTODATE never came, so the server has not logged these proposals again.
-    if (this.#openProposals !== undefined) this.#add("open-proposals-truncated", this.#openProposals);
-    this.#removedRange = undefined;
-    this.#openProposals = undefined;
-
-    if (kind === "starts") {
-      this.#truncatedTo = undefined;
-      this.#snapshots.finish();
-      this.#startMs = this.#timeMs;
-    }
-    if (kind === "SNAP") this.#lastSnapRange = zxids;
-    // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
-    if (kind === "TRUNC" && zxids !== undefined) this.#truncate({ logEnd: zxids.after, cut: zxids.to });
-  }
-
-  #truncate({ logEnd, cut }: { readonly logEnd: Zxid; readonly cut: Zxid }): void {
-    this.#truncatedTo = cut;
-    this.#removedRange = { after: cut, to: logEnd };
-
-    const snap = this.#lastSnapRange;
-    if (snap === undefined) return;
-    if (snap.after < cut && cut < snap.to) this.#add("trunc-into-snap");
-  }
-
-  #takeSnapshot(message: string): void {
-    this.#snapshots.read(message);
-    if (message.startsWith("Snapshot taken in ")) this.#finishSnapshot();
-    // The reload within a TRUNC is left to `#checkReload`.
-    const isOrdinaryLoad = message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
-    if (isOrdinaryLoad) this.#reportLostSnapshot();
-  }
-
-  /** After a TRUNC, only the new snapshot has the transactions between the cut and its own zxid. */
-  #finishSnapshot(): void {
-    const cut = this.#truncatedTo;
-    const snapshotZxid = this.#snapshots.finish();
-    this.#truncatedTo = undefined;
-    if (cut === undefined || snapshotZxid === undefined) return;
-    if (cut < snapshotZxid) this.#unloggedRange = { after: cut, to: snapshotZxid };
-  }
-
-  /**
-   * If the server has loaded a snapshot from before the end of `#unloggedRange`, its log cannot supply the
-   * rest.
-   */
-  #reportLostSnapshot(): void {
-    if (this.#unloggedRange === undefined || this.#snapshots.lastReadZxid >= this.#unloggedRange.to) return;
-    this.triggers.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unloggedRange });
-    this.#unloggedRange = undefined;
-  }
-
-  /**
-   * A follower logs open proposals again only after UPTODATE. Those that were committed before NEWLEADER are
-   * in its snapshot.
-   */
-  #takeEndOfSync(message: string): void {
-    if (this.#removedRange === undefined) return;
-    const { after, to } = this.#removedRange;
-    // The removed transactions can only be open proposals of this leader if they are of its own epoch.
-    if (message === `Set the current epoch to ${epochOf(to)}`) {
-      const lastCommitted = Math.max(after, this.#unloggedRange?.to ?? initialZxid);
-      this.#openProposals = { after: lastCommitted, to };
-    }
-    if (message.startsWith("Learner received UPTODATE")) this.#openProposals = undefined;
-  }
-
-  /** Looks for signs that the reload after a TRUNC has brought back transactions after the cut. */
-  #checkReload(message: string, cut: Zxid): void {
-    // If the snapshot's own name is after the cut, that is another defect (ZOOKEEPER-1549).
-    if (this.#snapshots.lastReadZxid > cut) return;
-
-    const digestZxid = hexIn(message, /^The digest in the snapshot .* with zxid as 0x([0-9a-f]+)/);
-    const reachesBeyondCut = digestZxid !== undefined && digestZxid > cut;
-    if (reachesBeyondCut && this.#snapshots.hasReadLateSnapshot) this.#add("snapshot-outlives-term");
-
-    const loadedZxid = hexIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);
-    if (counterOf(cut) === 0 && loadedZxid === cut + 1)
-      this.#add("trunc-to-epoch-start", { after: cut, to: loadedZxid });
-  }
-
-  /** An election ends the synchronization. The vote shows what the server still has in its memory. */
-  #checkVote(message: string, cut: Zxid): void {
-    const voteZxid = hexIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
-    if (voteZxid === undefined) return;
-    if (voteZxid > cut) this.#add("trunc-interrupted", { after: cut, to: voteZxid });
-    this.#truncatedTo = undefined;
-  }
-
-  #add(kind: TriggerKind, zxids?: ZxidRange): void {
-    this.triggers.push({ kind, timeMs: this.#timeMs, zxids });
+  #advance(step: Step, timeMs: number | undefined): void {
+    const { lastUnloggedZxid } = this.#lostSnapshots;
+    const found = [
+      this.#truncatedProposals.read(step, timeMs, lastUnloggedZxid),
+      this.#truncIntoSnap.read(step, timeMs),
+      this.#lostSnapshots.read(step, timeMs, this.#progress),
+      findUndoneTruncation(step, timeMs, this.#progress),
+    ];
+    this.triggers.push(...found.filter((trigger) => trigger !== undefined));
+    this.#progress = progressAfter(step, this.#progress);
   }
 }
 
-/** Which snapshots a server writes and reads, by the zxids in their names. */
-class SnapshotActivity {
-  lastReadZxid: Zxid = initialZxid;
-  #writingZxid: Zxid | undefined;
-  /** A snapshot is *late* if it was still being written when a term ended. */
-  #lateZxid: Zxid | undefined;
+/** What a log entry means for the detectors. The zxid of a snapshot is the one in its name. */
+type Step =
+  | { readonly kind: "starts" | "other event" | "shuts down" | "ends snapshot" | "is up to date" }
+  | { readonly kind: "truncates"; readonly cut: Zxid; readonly logEnd: Zxid }
+  | { readonly kind: "receives SNAP"; readonly zxids: ZxidRange | undefined }
+  | { readonly kind: "begins snapshot" | "reads snapshot" | "reads digest" | "votes"; readonly zxid: Zxid }
+  | { readonly kind: "has loaded"; readonly highestZxid: Zxid | undefined }
+  | { readonly kind: "sets epoch"; readonly epoch: number };
 
-  get hasReadLateSnapshot(): boolean {
-    return this.lastReadZxid === this.#lateZxid;
+function stepOfEvent({ kind, zxids }: ServerEvent): Step {
+  if (kind === "starts") return { kind };
+  if (kind === "SNAP") return { kind: "receives SNAP", zxids };
+  // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
+  if (kind === "TRUNC" && zxids !== undefined)
+    return { kind: "truncates", cut: zxids.to, logEnd: zxids.after };
+  return { kind: "other event" };
+}
+
+const stepsWithZxid = [
+  { kind: "begins snapshot", pattern: /^Snapshotting: 0x([0-9a-f]+)/ },
+  { kind: "reads snapshot", pattern: /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/ },
+  { kind: "reads digest", pattern: /^The digest in the snapshot .* with zxid as 0x([0-9a-f]+)/ },
+  { kind: "votes", pattern: /^New election\. .* proposed zxid=0x([0-9a-f]+)/ },
+] as const;
+
+function stepOfMessage(message: string): Step | undefined {
+  for (const { kind, pattern } of stepsWithZxid) {
+    const zxid = hexIn(message, pattern);
+    if (zxid !== undefined) return { kind, zxid };
+  }
+  if (message === "Shutting down") return { kind: "shuts down" };
+  if (message.startsWith("Snapshot taken in ")) return { kind: "ends snapshot" };
+  if (message.startsWith("Learner received UPTODATE")) return { kind: "is up to date" };
+  if (message.startsWith("Snapshot loaded in ")) {
+    const highestZxid = hexIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);
+    return { kind: "has loaded", highestZxid };
+  }
+  const [, epoch] = /^Set the current epoch to (\d+)$/.exec(message) ?? [];
+  return epoch === undefined ? undefined : { kind: "sets epoch", epoch: Number(epoch) };
+}
+
+/** How far the server has come with a TRUNC and with its snapshots. Only `progressAfter` changes it. */
+interface Progress {
+  /** The cut of the TRUNC in progress. A finished snapshot, a vote or a start ends that TRUNC. */
+  readonly cut?: Zxid | undefined;
+  readonly snapshotBeingWritten?: Zxid | undefined;
+  /** The last snapshot that was still being written when a term ended. */
+  readonly lateSnapshot?: Zxid | undefined;
+  readonly lastReadSnapshot: Zxid;
+}
+
+const initialProgress: Progress = { lastReadSnapshot: initialZxid };
+
+function progressAfter(step: Step, before: Progress): Progress {
+  switch (step.kind) {
+    case "truncates":
+      return { ...before, cut: step.cut };
+    case "reads snapshot":
+      return { ...before, lastReadSnapshot: step.zxid };
+    case "begins snapshot":
+      return { ...before, snapshotBeingWritten: step.zxid };
+    case "shuts down":
+      return { ...before, lateSnapshot: before.snapshotBeingWritten ?? before.lateSnapshot };
+    case "ends snapshot":
+    case "starts":
+      return { ...before, cut: undefined, snapshotBeingWritten: undefined };
+    case "votes":
+      return { ...before, cut: undefined };
+    default:
+      return before;
+  }
+}
+
+/** Finds three signs that a server has transactions after the cut in its memory, during a TRUNC. */
+function findUndoneTruncation(
+  step: Step,
+  timeMs: number | undefined,
+  { cut, lastReadSnapshot, lateSnapshot }: Progress,
+): LoggedTrigger | undefined {
+  if (cut === undefined) return undefined;
+  if (step.kind === "votes" && step.zxid > cut)
+    return { kind: "trunc-interrupted", timeMs, zxids: { after: cut, to: step.zxid } };
+
+  // If the snapshot's own name is after the cut, that is another defect (ZOOKEEPER-1549).
+  if (lastReadSnapshot > cut) return undefined;
+  if (step.kind === "reads digest" && step.zxid > cut && lastReadSnapshot === lateSnapshot)
+    return { kind: "snapshot-outlives-term", timeMs };
+  if (step.kind === "has loaded" && counterOf(cut) === 0 && step.highestZxid === cut + 1)
+    return { kind: "trunc-to-epoch-start", timeMs, zxids: { after: cut, to: cut + 1 } };
+  return undefined;
+}
+
+/** Finds a cut that lies within the transactions that the last SNAP has transferred. */
+class TruncIntoSnap {
+  #lastSnap: ZxidRange | undefined;
+
+  read(step: Step, timeMs: number | undefined): LoggedTrigger | undefined {
+    if (step.kind === "receives SNAP") this.#lastSnap = step.zxids;
+    if (step.kind !== "truncates" || this.#lastSnap === undefined) return undefined;
+    const { after, to } = this.#lastSnap;
+    return after < step.cut && step.cut < to ? { kind: "trunc-into-snap", timeMs } : undefined;
+  }
+}
+
+/**
+ * Finds a server that loads an older snapshot than the one that completed its TRUNC. If the cut is 5 and that
+ * snapshot is 7, then 6 and 7 are *unlogged*: the log cannot supply them.
+ */
+class LostSnapshots {
+  #unlogged: ZxidRange | undefined;
+  /** The time of the server's last start, which becomes the time of the trigger. */
+  #startMs: number | undefined;
+
+  get lastUnloggedZxid(): Zxid {
+    return this.#unlogged?.to ?? initialZxid;
   }
 
-  read(message: string): void {
-    this.#writingZxid = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#writingZxid;
-    this.lastReadZxid = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.lastReadZxid;
-    if (message === "Shutting down" && this.#writingZxid !== undefined) this.#lateZxid = this.#writingZxid;
+  read(step: Step, timeMs: number | undefined, progress: Progress): LoggedTrigger | undefined {
+    const { cut, snapshotBeingWritten: snapshot, lastReadSnapshot } = progress;
+    if (step.kind === "starts") this.#startMs = timeMs;
+    if (step.kind === "ends snapshot" && cut !== undefined && snapshot !== undefined && cut < snapshot)
+      this.#unlogged = { after: cut, to: snapshot };
+
+    // The reload within a TRUNC does not count.
+    if (step.kind !== "has loaded" || cut !== undefined) return undefined;
+    const zxids = this.#unlogged;
+    if (zxids === undefined || lastReadSnapshot >= zxids.to) return undefined;
+    this.#unlogged = undefined;
+    return { kind: "snapshot-lost", timeMs: this.#startMs, zxids };
+  }
+}
+
+type ProposalPhase =
+  | { readonly kind: "no TRUNC" }
+  | { readonly kind: "truncated"; readonly removed: ZxidRange }
+  | { readonly kind: "awaits UPTODATE"; readonly removed: ZxidRange; readonly open: ZxidRange };
+
+/**
+ * Finds a synchronization that ends after the epoch was set, and before UPTODATE. Say a log ends at 9, the
+ * cut is 5, and the leader has committed 7. Then 8 and 9 are *open proposals*, which the follower logs again
+ * only after UPTODATE.
+ */
+class TruncatedProposals {
+  #phase: ProposalPhase = { kind: "no TRUNC" };
+
+  /** `lastUnloggedZxid` is the end of the committed transactions that only the server's snapshot has. */
+  read(step: Step, timeMs: number | undefined, lastUnloggedZxid: Zxid): LoggedTrigger | undefined {
+    switch (step.kind) {
+      case "truncates":
+        return this.#endSync(timeMs, { kind: "truncated", removed: { after: step.cut, to: step.logEnd } });
+      case "starts":
+      case "receives SNAP":
+      case "other event":
+        return this.#endSync(timeMs, { kind: "no TRUNC" });
+      default:
+        this.#continueSync(step, lastUnloggedZxid);
+        return undefined;
+    }
   }
 
-  /** Ends the snapshot that is being written, and returns its zxid. */
-  finish(): Zxid | undefined {
-    const zxid = this.#writingZxid;
-    this.#writingZxid = undefined;
-    return zxid;
+  /** Every event, such as a start or an election, ends the current synchronization. */
+  #endSync(timeMs: number | undefined, next: ProposalPhase): LoggedTrigger | undefined {
+    const ended = this.#phase;
+    this.#phase = next;
+    if (ended.kind !== "awaits UPTODATE") return undefined;
+    return { kind: "open-proposals-truncated", timeMs, zxids: ended.open };
+  }
+
+  #continueSync(step: Step, lastUnloggedZxid: Zxid): void {
+    if (this.#phase.kind === "no TRUNC") return;
+    const { removed } = this.#phase;
+    // The removed transactions can only be open proposals of this leader if they are of its own epoch.
+    if (step.kind === "sets epoch" && step.epoch === epochOf(removed.to)) {
+      const open = { after: Math.max(removed.after, lastUnloggedZxid), to: removed.to };
+      this.#phase = { kind: "awaits UPTODATE", removed, open };
+    }
+    if (step.kind === "is up to date") this.#phase = { kind: "truncated", removed };
   }
 }
