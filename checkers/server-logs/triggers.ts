@@ -36,16 +36,16 @@ const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadca
  * For example, a start between the second and the third step is the trigger `crash-before-epoch`.
  */
 export class TermTriggers {
-  #triggers: LoggedTrigger[] = [];
+  readonly #triggers: LoggedTrigger[] = [];
   #previousEvent: ServerEvent["kind"] | undefined;
   /** The synchronization in progress. */
   #sync: ServerEvent | undefined;
   /** True from the start of a synchronization until the server has written the new epoch. */
   #isEpochUnwritten = false;
-  /** The DIFFs since it last started or led. */
-  #diffs: ZxidRange[] = [];
-  /** Its last synchronization, if that was a DIFF, and it has not started or led since. */
-  #lastDiff: ZxidRange | undefined;
+  readonly #crashesBeforeEpoch = new OpenTriggers();
+  readonly #refusals = new OpenTriggers();
+  readonly #diffs = new ReceivedDiffs();
+  readonly #deletedLogs = new DeletedLogs();
   readonly #diskErrors = new TermDiskErrors();
 
   get triggers(): readonly LoggedTrigger[] {
@@ -62,43 +62,30 @@ export class TermTriggers {
       const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
       for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
-      if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#refusedLeader(timeMs);
+      if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#takeRefusal(timeMs);
       if (responseWithoutStat.test(text)) this.#triggers.push({ kind: "commit-failed", timeMs });
     }
 
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
       this.#triggers.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
-    if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) this.#wroteEpoch(timeMs);
+    if (hasJoined.test(message) || message.startsWith("Set the current epoch to "))
+      this.#takeNewEpoch(timeMs);
   }
 
-  /** If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins. */
   #takeLogFile(message: string, timeMs: number | undefined): void {
     const createdZxid = hexIn(message, /^Creating new log file.* log\.([0-9a-f]+)/);
     if (createdZxid !== undefined) {
       this.#diskErrors.noteNewLog(timeMs);
-      this.#endDeletedRange(createdZxid - 1);
+      this.#deletedLogs.endRangeBefore(createdZxid);
     }
 
     const deletedZxid = hexIn(message, /^Delete empty tail log file.* log\.([0-9a-f]+)/);
     // A disk error in a new log leaves that file empty while the server still holds it open. A server that
     // has just started has no open log, so it may safely delete an empty one.
     const isLogOpen = this.#previousEvent !== "starts" && this.#diskErrors.hasFailedInNewLog;
-    if (deletedZxid !== undefined && isLogOpen) {
-      // The end of the range is not known yet. `#endDeletedRange` sets it when the next log begins.
-      const zxids = { after: deletedZxid - 1, to: afterAllZxids };
-      this.#triggers.push({ kind: "open-log-deleted", timeMs, zxids });
-    }
-  }
-
-  /** Ends the range of the last deleted log, if it is still open and the server has not restarted since. */
-  #endDeletedRange(to: Zxid): void {
-    const index = this.#triggers.findLastIndex(
-      ({ kind }) => kind === "open-log-deleted" || kind === "restart",
-    );
-    const last = this.#triggers[index];
-    // A restart has no `zxids`. So if it is the later of the two, this test fails and the range stays open.
-    if (last?.zxids?.to === afterAllZxids) this.#triggers[index] = { ...last, zxids: { ...last.zxids, to } };
+    if (deletedZxid !== undefined && isLogOpen)
+      this.#triggers.push(this.#deletedLogs.begin(deletedZxid, timeMs));
   }
 
   #takeEvent(event: ServerEvent): void {
@@ -115,10 +102,8 @@ export class TermTriggers {
         this.#diskErrors.endTerm();
         break;
       case "leads":
-        this.#endTriggers("newer-epoch-accepted", timeMs);
-        for (const diff of this.#diffs.splice(0))
-          this.#triggers.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
-        this.#lastDiff = undefined;
+        this.#refusals.end(timeMs);
+        this.#triggers.push(...this.#diffs.endByLeading(timeMs));
         break;
       case "DIFF":
       case "TRUNC":
@@ -132,24 +117,23 @@ export class TermTriggers {
 
   /** Reports what the previous process has left unfinished. */
   #takeStart(timeMs: number | undefined): void {
-    if (this.#previousEvent !== undefined) this.#triggers.push({ kind: "restart", timeMs });
-    if (this.#isEpochUnwritten) this.#triggers.push({ kind: "crash-before-epoch", timeMs });
-    if (this.#lastDiff !== undefined)
-      this.#triggers.push({ kind: "crash-after-diff", timeMs, zxids: this.#lastDiff });
-
-    this.#diffs = [];
-    this.#lastDiff = undefined;
+    if (this.#previousEvent !== undefined) {
+      this.#triggers.push({ kind: "restart", timeMs });
+      this.#deletedLogs.leaveRangeOpen();
+    }
+    if (this.#isEpochUnwritten)
+      this.#triggers.push(this.#crashesBeforeEpoch.begin("crash-before-epoch", timeMs));
+    this.#triggers.push(...this.#diffs.endByStart(timeMs));
     this.#sync = undefined;
   }
 
   #takeSyncStart(event: ServerEvent): void {
-    const { kind, timeMs, zxids } = event;
+    const { kind, timeMs } = event;
     // The server has accepted a leader, so its refusals are over.
-    this.#endTriggers("newer-epoch-accepted", timeMs);
+    this.#refusals.end(timeMs);
     this.#sync = event;
     this.#isEpochUnwritten = true;
-    this.#lastDiff = kind === "DIFF" ? zxids : undefined;
-    if (this.#lastDiff !== undefined) this.#diffs.push(this.#lastDiff);
+    this.#diffs.noteSync(event);
     if (kind === "SNAP") this.#triggers.push({ kind: "snap", timeMs });
   }
 
@@ -164,23 +148,81 @@ export class TermTriggers {
     this.#triggers.push({ kind: "sync-interrupted", timeMs });
   }
 
-  #wroteEpoch(untilMs: number | undefined): void {
+  #takeNewEpoch(timeMs: number | undefined): void {
     this.#isEpochUnwritten = false;
-    this.#endTriggers("crash-before-epoch", untilMs);
+    this.#crashesBeforeEpoch.end(timeMs);
   }
 
   /** The server refuses its leader in every election. All these refusals are one trigger. */
-  #refusedLeader(timeMs: number | undefined): void {
+  #takeRefusal(timeMs: number | undefined): void {
     const kind = "newer-epoch-accepted";
     if (!this.#triggers.some((trigger) => trigger.kind === kind && trigger.untilMs === undefined))
-      this.#triggers.push({ kind, timeMs });
+      this.#triggers.push(this.#refusals.begin(kind, timeMs));
+  }
+}
+
+/** Triggers whose end a later entry shows. `end` writes it into the objects that `begin` has returned. */
+export class OpenTriggers {
+  readonly #open: { untilMs?: number | undefined }[] = [];
+
+  begin(kind: TriggerKind, timeMs: number | undefined): LoggedTrigger {
+    const trigger: LoggedTrigger = { kind, timeMs };
+    this.#open.push(trigger);
+    return trigger;
   }
 
-  /** Sets the end of the triggers of this kind that have none yet. */
-  #endTriggers(kind: TriggerKind, untilMs: number | undefined): void {
-    // A trigger that ended at an unknown time has the key `untilMs` with the value undefined. It is not open.
-    const isOpen = (trigger: LoggedTrigger): boolean => trigger.kind === kind && !("untilMs" in trigger);
-    this.#triggers = this.#triggers.map((trigger) => (isOpen(trigger) ? { untilMs, ...trigger } : trigger));
+  end(untilMs: number | undefined): void {
+    for (const trigger of this.#open.splice(0)) trigger.untilMs = untilMs;
+  }
+}
+
+/** If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins. */
+class DeletedLogs {
+  /** The range in the last trigger that `begin` has returned, while a new log can still end it. */
+  #openRange: { readonly after: Zxid; to: Zxid } | undefined;
+
+  begin(firstZxid: Zxid, timeMs: number | undefined): LoggedTrigger {
+    this.#openRange = { after: firstZxid - 1, to: afterAllZxids };
+    return { kind: "open-log-deleted", timeMs, zxids: this.#openRange };
+  }
+
+  endRangeBefore(firstZxidOfNewLog: Zxid): void {
+    if (this.#openRange !== undefined) this.#openRange.to = firstZxidOfNewLog - 1;
+    this.#openRange = undefined;
+  }
+
+  /** A log that is created after a restart does not end the range. */
+  leaveRangeOpen(): void {
+    this.#openRange = undefined;
+  }
+}
+
+/** The DIFFs that a server has received since it last started or led. Either event makes them triggers. */
+class ReceivedDiffs {
+  #all: ZxidRange[] = [];
+  /** The last synchronization, if that was a DIFF. */
+  #last: ZxidRange | undefined;
+
+  noteSync({ kind, zxids }: ServerEvent): void {
+    this.#last = kind === "DIFF" ? zxids : undefined;
+    if (this.#last !== undefined) this.#all.push(this.#last);
+  }
+
+  endByLeading(timeMs: number | undefined): readonly LoggedTrigger[] {
+    const diffs = this.#all;
+    this.#forget();
+    return diffs.map((diff) => ({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) }));
+  }
+
+  endByStart(timeMs: number | undefined): readonly LoggedTrigger[] {
+    const zxids = this.#last;
+    this.#forget();
+    return zxids === undefined ? [] : [{ kind: "crash-after-diff", timeMs, zxids }];
+  }
+
+  #forget(): void {
+    this.#all = [];
+    this.#last = undefined;
   }
 }
 
