@@ -67,8 +67,7 @@ export class Complaints {
   readonly #patterns: readonly LogPattern[];
   readonly #complaints = new Map<string, Complaint>();
   readonly #ordinary = new Map<Cause, number>();
-  /** The line of the newest error that can end a process, if there was one. */
-  #reasonLine: number | undefined;
+  readonly #followUps = new FollowUps();
   readonly #snapshotWarnings = new SnapshotWarnings();
   /**
    * True if the server has reported a tree that differs from the leader's, and has received no snapshot
@@ -80,11 +79,6 @@ export class Complaints {
    * failures to load it are separate incidents if an election lies between them.
    */
   #elections = 0;
-  /**
-   * Requests that failed with an exception that was checked. The server dumps each one's bytes in an entry of
-   * its own.
-   */
-  #dumpsExpected = 0;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -114,10 +108,7 @@ export class Complaints {
       const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
       if (!isRecorded) this.#classifyError(line, entry);
     }
-
-    // The calls above move `#reasonLine` to this entry if they find an error that is not routine.
-    const hasRecordedError = this.#reasonLine === entry.line;
-    if (hasRecordedError && message.startsWith("Failed to process ")) this.#dumpsExpected++;
+    this.#followUps.endEntry(entry);
   }
 
   /** Skips the messages that only accompany another error, so that one incident counts once. */
@@ -129,13 +120,7 @@ export class Complaints {
     if (!isError) return;
 
     const accompaniesException = entry.exceptions.length > 0 || announcement.test(message);
-    if (accompaniesException) return;
-    const followsReason = this.#reasonLine !== undefined && entry.line - this.#reasonLine <= reasonLinesMax;
-    if (/^Exiting JVM with code \d+/.test(message) && followsReason) return;
-    if (message.startsWith("Dumping request buffer") && this.#dumpsExpected > 0) {
-      this.#dumpsExpected--;
-      return;
-    }
+    if (accompaniesException || this.#followUps.tryAbsorb(entry)) return;
     this.#classifyError(message, entry);
   }
 
@@ -143,7 +128,7 @@ export class Complaints {
   #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
     const match = this.#patterns.find(({ pattern }) => pattern.test(text));
     if (match === undefined) return false;
-    this.#reasonLine = entry.line;
+    this.#followUps.noteError(entry);
     const { verdict, issue, summary = text } = match;
     // The user has declared this text harmless. It counts as handled, but no complaint is stored.
     if (verdict === "holds") return true;
@@ -163,7 +148,7 @@ export class Complaints {
   #tryRecordSymptom(text: string, entry: LogEntry): boolean {
     const match = signatures.find(({ pattern }) => pattern.test(text));
     if (match === undefined) return false;
-    this.#reasonLine = entry.line;
+    this.#followUps.noteError(entry);
     const { kind, severity, followsDiskErrors = false } = match;
     // A fault has already explained a disk error in this log, and this symptom is a known consequence of one.
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
@@ -186,7 +171,7 @@ export class Complaints {
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
 
-    this.#reasonLine = entry.line;
+    this.#followUps.noteError(entry);
     if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#add(commitFailed.kind, commitFailed, text, entry);
@@ -214,6 +199,35 @@ export class Complaints {
       timeMs,
     };
     this.#complaints.set(key, { ...complaint, count: complaint.count + 1 });
+  }
+}
+
+/**
+ * Recognizes the two messages that only follow an error which was already counted: "Exiting JVM", and the
+ * dump of a request that failed. For each entry, call `noteError` for its errors, and then `endEntry`.
+ */
+class FollowUps {
+  /** The line of the newest error that can end a process, if there was one. */
+  #errorLine: number | undefined;
+  /** Requests that failed with such an error. The server dumps each one's bytes in an entry of its own. */
+  #dumpsExpected = 0;
+
+  /** The entry has an error that is not routine. */
+  noteError({ line }: LogEntry): void {
+    this.#errorLine = line;
+  }
+
+  endEntry({ line, message }: LogEntry): void {
+    if (this.#errorLine === line && message.startsWith("Failed to process ")) this.#dumpsExpected++;
+  }
+
+  /** Returns true if the entry is a follow-up. Each failed request accounts for only one dump. */
+  tryAbsorb({ line, message }: LogEntry): boolean {
+    if (/^Exiting JVM with code \d+/.test(message))
+      return this.#errorLine !== undefined && line - this.#errorLine <= reasonLinesMax;
+    if (!message.startsWith("Dumping request buffer") || this.#dumpsExpected === 0) return false;
+    this.#dumpsExpected--;
+    return true;
   }
 }
 
