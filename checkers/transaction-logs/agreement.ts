@@ -35,15 +35,16 @@ export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
   const conflicts: DiskFinding[] = [];
   const newestShared = newestSharedZxids(ensemble);
+  let position = 0;
   for (const loggedHolders of loggedAnywhere(ensemble.servers)) {
-    ranges.next();
+    position += 1;
     conflicts.push(...checkSameTransaction(loggedHolders, ensemble));
     // If every server has logged it, none can lack it.
     if (loggedHolders.copies.length === ensemble.servers.length) continue;
 
     const groups = groupServers(loggedHolders, ensemble);
-    for (const problem of checkMissingOrKept(groups, ensemble)) ranges.add(problem);
-    for (const problem of checkPrefixes(groups, newestShared)) ranges.add(problem);
+    for (const problem of checkMissingOrKept(groups, ensemble)) ranges.add(problem, position);
+    for (const problem of checkPrefixes(groups, newestShared)) ranges.add(problem, position);
   }
   return [...conflicts, ...ranges.findings(), ...findSkippedByAll(ensemble)];
 }

@@ -1,10 +1,16 @@
 import type { SnapshotFile, Zxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
+import { afterAllZxids, initialZxid } from "../zxids.ts";
 import type { ServerLog } from "./server-log.ts";
+
+/*
+ * A server continues to apply transactions while it writes a snapshot. So the snapshot named 3 may also show
+ * effects of 4 and 5. These transactions are its *fuzzy range*.
+ */
 
 /** The newest transaction that a snapshot shows. It can also hold a part of the next one. */
 export function lastShown({ zxid, newestZxid, digest }: SnapshotFile): Zxid {
-  return Math.max(zxid, newestZxid, digest?.zxid ?? 0);
+  return Math.max(zxid, newestZxid, digest?.zxid ?? initialZxid);
 }
 
 /**
@@ -13,22 +19,32 @@ export function lastShown({ zxid, newestZxid, digest }: SnapshotFile): Zxid {
 export const unseenMax = 1000;
 
 /**
- * For each snapshot, the record after which it holds nothing from the future; infinite if the log ends before
- * that.
+ * For each snapshot, the zxid of the last record in its fuzzy range; `afterAllZxids` if the log ends earlier.
  *
- * Deletions and changes of ACLs leave no zxid in a snapshot, so only its digest (3.6 and later) tells when it
- * was finished. A tree that came from the leader was fuzzy before it was written, and can still be so in the
- * next snapshots.
+ * A tree that came from the leader was fuzzy before it was written, and can still be so in the next
+ * snapshots. So no range ends before that of an earlier snapshot.
  */
-export function fuzzyEnds({ snapshots, zxids, byZxid }: ServerLog): ReadonlyMap<SnapshotFile, Zxid> {
+export function fuzzyEnds(server: ServerLog): ReadonlyMap<SnapshotFile, Zxid> {
   const ends = new Map<SnapshotFile, Zxid>();
-  let end = 0;
-  for (const snapshot of snapshots) {
-    const { zxid, newestZxid, digest } = snapshot;
-    const isKnown = newestZxid === 0 || (digest !== undefined && byZxid.has(zxid));
-    const next = firstAtLeast(zxids, lastShown(snapshot) + 1);
-    end = Math.max(end, zxids[next + (isKnown ? 0 : unseenMax)] ?? Infinity);
+  let end = initialZxid;
+  for (const snapshot of server.snapshots) {
+    end = Math.max(end, ownFuzzyEnd(snapshot, server));
     ends.set(snapshot, end);
   }
   return ends;
+}
+
+/**
+ * Deletions and changes of ACLs leave no zxid in a snapshot, so only its digest (3.6 and later) tells when it
+ * was finished. If that moment is unknown, the range gets `unseenMax` more records.
+ */
+function ownFuzzyEnd(snapshot: SnapshotFile, { zxids, byZxid }: ServerLog): Zxid {
+  const showsNoTransaction = snapshot.newestZxid === initialZxid;
+  // A server names its own snapshot after a transaction that it has logged. Any other one was received.
+  const isOwnSnapshot = byZxid.has(snapshot.zxid);
+  const isEndKnown = showsNoTransaction || (isOwnSnapshot && snapshot.digest !== undefined);
+
+  const firstUnshownIndex = firstAtLeast(zxids, lastShown(snapshot) + 1);
+  const endIndex = isEndKnown ? firstUnshownIndex : firstUnshownIndex + unseenMax;
+  return zxids[endIndex] ?? afterAllZxids;
 }

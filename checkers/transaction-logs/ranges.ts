@@ -27,15 +27,14 @@ interface Range {
 /** Merges the problems of consecutive transactions: a hole is one finding, however long it is. */
 export class TransactionRanges {
   readonly #ranges: Range[] = [];
+  /** The newest range of each kind of problem on each server. Only that one can still grow. */
   readonly #newest = new Map<string, Range>();
-  #position = 0;
 
-  /** Advances to the next transaction that any server logged. */
-  next(): void {
-    this.#position += 1;
-  }
-
-  add(problem: TransactionProblem): void {
+  /**
+   * `position` is the rank of the transaction among all that any server logged. Zxids cannot show what is
+   * consecutive, because they jump between epochs. Problems must be added in ascending order of position.
+   */
+  add(problem: TransactionProblem, position: number): void {
     const key = [
       problem.report.kind,
       problem.severity,
@@ -44,13 +43,13 @@ export class TransactionRanges {
       problem.witnesses,
     ].join(" ");
     const openRange = this.#newest.get(key);
-    if (openRange !== undefined && openRange.position === this.#position - 1) {
+    if (openRange !== undefined && openRange.position === position - 1) {
       openRange.to = problem.zxid;
-      openRange.position = this.#position;
+      openRange.position = position;
       openRange.count += 1;
       return;
     }
-    const range = { first: problem, to: problem.zxid, position: this.#position, count: 1 };
+    const range = { first: problem, to: problem.zxid, position, count: 1 };
     this.#ranges.push(range);
     this.#newest.set(key, range);
   }

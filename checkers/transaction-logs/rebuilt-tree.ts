@@ -130,10 +130,9 @@ class Rebuilder {
   /** Keeps the snapshot's tree until the end of its fuzzy range, unless it equals the log's tree already. */
   #replayBesideLog(snapshot: SnapshotFile): void {
     const tree = snapshot.readTree?.();
-    if (tree !== undefined) this.#fuzzyTrees.set(snapshot, tree);
-    // `#compareWithLog` takes the tree from `#fuzzyTrees`, so it had to be entered first.
-    if (this.#hasSameDigest(snapshot) && this.#compareWithLog(snapshot).length === 0)
-      this.#fuzzyTrees.delete(snapshot);
+    if (tree === undefined) return;
+    const equalsLog = this.#hasSameDigest(snapshot) && this.#compareWithLog(snapshot, tree).length === 0;
+    if (!equalsLog) this.#fuzzyTrees.set(snapshot, tree);
   }
 
   /** The snapshot takes over. Earlier ones cannot be replayed across the gap, so they are dropped. */
@@ -154,9 +153,8 @@ class Rebuilder {
     this.#digestState = { kind: snapshot.newestZxid === initialZxid ? "trusted" : "unverified" };
   }
 
-  #compareWithLog(snapshot: SnapshotFile): readonly DiskFinding[] {
-    const tree = this.#fuzzyTrees.get(snapshot);
-    if (tree === undefined || this.#tree === undefined) return [];
+  #compareWithLog(snapshot: SnapshotFile, tree: ZnodeTree): readonly DiskFinding[] {
+    if (this.#tree === undefined) return [];
     const server = this.#serverName;
     const { path: file, zxid, digest } = snapshot;
     const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: this.#tree });
@@ -181,7 +179,7 @@ class Rebuilder {
     for (const [snapshot, tree] of this.#fuzzyTrees) {
       tree.applyWithoutResponse(transaction.header, transaction.body);
       if (entry.zxid < this.#fuzzyEnds.get(snapshot)!) continue;
-      this.#wrongSnapshots.push(...this.#compareWithLog(snapshot));
+      this.#wrongSnapshots.push(...this.#compareWithLog(snapshot, tree));
       this.#fuzzyTrees.delete(snapshot);
     }
   }
@@ -210,7 +208,7 @@ class Rebuilder {
   result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
     // The log has ended within these fuzzy ranges. A follower can apply a transaction before it logs it, so a
     // snapshot that is ahead of the log is not wrong, and is left out.
-    const comparable = [...this.#fuzzyTrees.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
+    const comparable = [...this.#fuzzyTrees].filter(([snapshot]) => lastShown(snapshot) <= server.last);
     return {
       server,
       tree: this.#tree,
@@ -220,7 +218,7 @@ class Rebuilder {
       mismatch: this.#digestState.kind === "trusted" ? undefined : this.#digestState.mismatch,
       wrongSnapshots: [
         ...this.#wrongSnapshots,
-        ...comparable.flatMap((snapshot) => this.#compareWithLog(snapshot)),
+        ...comparable.flatMap(([snapshot, tree]) => this.#compareWithLog(snapshot, tree)),
       ],
     };
   }
