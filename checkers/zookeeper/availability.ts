@@ -28,13 +28,13 @@ export function checkAvailability(
     "availability",
     "A server without a fault answers writes while a majority has no fault.",
   );
+  /** By the fault's id: the servers that it affects. */
   const activeFaults = new Map<number, readonly ServerName[]>();
+  /** A server's *wait* lasts from its last response to the next one, or to the next change of the faults. */
   const lastResponses = new Map<ServerName, Event>();
-  const evaluate = (server: ServerName, now: Event): void => {
+  const checkWait = (server: ServerName, now: Event): void => {
     const last = lastResponses.get(server);
-    const faulty = [...activeFaults.values()].flat();
-    const hasHealthyMajority = 2 * voters.filter((voter) => !faulty.includes(voter)).length > voters.length;
-    if (last === undefined || faulty.includes(server) || !hasHealthyMajority) return;
+    if (last === undefined || !mustAnswer(server, voters, [...activeFaults.values()].flat())) return;
     guarantee.checked();
     const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / nsPerMs);
     if (waitedMs > boundMs)
@@ -46,20 +46,37 @@ export function checkAvailability(
         blame: unknownBlame,
       });
   };
+  const endAllWaits = (now: Event): void => {
+    for (const server of lastResponses.keys()) checkWait(server, now);
+    lastResponses.clear();
+  };
 
   for (const event of events) {
     const { type, f, server, time } = event;
+    if (time > untilNs) {
+      endAllWaits(event);
+      break;
+    }
     const change = parseFaultEvent(event);
-    if (change !== undefined || time > untilNs) {
-      for (const waiting of lastResponses.keys()) evaluate(waiting, event);
-      lastResponses.clear();
-      if (time > untilNs) break;
-      if (change?.fault !== undefined) activeFaults.set(change.id, serversOf(change.fault));
-      if (change?.action === "undone" || change?.action === "skipped") activeFaults.delete(change.id);
+    if (change !== undefined) {
+      // The waits are checked against the faults that were active before this change.
+      endAllWaits(event);
+      if (change.fault !== undefined) activeFaults.set(change.id, serversOf(change.fault));
+      if (change.action === "undone" || change.action === "skipped") activeFaults.delete(change.id);
     } else if (type === "ok" && f === "setData" && server !== undefined) {
-      evaluate(server, event);
+      checkWait(server, event);
       lastResponses.set(server, event);
     }
   }
   return guarantee.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
+}
+
+/** True if the server and a majority of the voters have no fault. */
+function mustAnswer(
+  server: ServerName,
+  voters: readonly ServerName[],
+  faulty: readonly ServerName[],
+): boolean {
+  const healthyVoters = voters.filter((voter) => !faulty.includes(voter));
+  return !faulty.includes(server) && 2 * healthyVoters.length > voters.length;
 }

@@ -7,7 +7,7 @@ import { visitSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
-import { ClientOrderCheck } from "./guarantees/client-order.ts";
+import { type AppliedWrite, checkClientOrder } from "./guarantees/client-order.ts";
 import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
 import { FutureCheck } from "./guarantees/never-from-the-future.ts";
@@ -85,21 +85,20 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
     staleness.visit,
     sessionEnds.visit,
   ]);
-  sessionEnds.checkExpiries(certainExpiries(replay), options);
 
   return [
     acknowledged,
     writes,
     reads,
     ...sessionOrderVerdicts(sessionOrder),
-    checkClientOrder(history, replay),
+    checkClientOrder(history.writesWithZxid, certainWrites(replay)),
     versionOrder.verdict(),
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
     multi,
     ephemerals,
-    sessionEnds.verdict(),
+    sessionEnds.finish(certainExpiries(replay), options),
     checkSequentialNodes(history),
     checkWatches(history, { ...replay, missed }).verdict(
       "watches report each change once and in order",
@@ -151,19 +150,11 @@ function checkTree(
   };
 }
 
-function checkClientOrder({ writesWithZxid }: ZookeeperHistory, { inferredWrites }: ReplayResult): Verdict {
-  // An unanswered write can prove a wrong order only if the replay knows its exact zxid, and has not guessed
-  // it.
-  const placed = inferredWrites.filter(({ position }) => position.isZxidExact && position.guessed !== true);
-  const check = new ClientOrderCheck(
-    placed.map(({ candidate, position }) => ({ candidate, zxid: position.zxid })),
-  );
-  visitSteps(writesWithZxid, [check.visit]);
-  check.checkUnanswered();
-  return check.guarantee.verdict(
-    "a client's writes apply in the order in which it sent them",
-    "pairs of writes",
-  );
+/** An unanswered write can prove a wrong order only if its zxid is exact, and not a guess of the replay. */
+function certainWrites({ inferredWrites }: ReplayResult): readonly AppliedWrite[] {
+  return inferredWrites
+    .filter(({ position }) => position.isZxidExact && position.guessed !== true)
+    .map(({ candidate, position }) => ({ candidate, zxid: position.zxid }));
 }
 
 /** If the replay had to choose between explanations, the ends of sessions are only guesses. */
@@ -193,14 +184,13 @@ export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
   const staleness = new StalenessCheck(history);
   const sessionEnds = new SessionEndCheck(history);
   visitSteps(history.steps, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
-  sessionEnds.checkExpiries([], {});
   return [
     writes.verdict("acknowledged writes have one order that fits real time", "writes"),
     ...sessionOrderVerdicts(sessionOrder),
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.verdict(),
+    sessionEnds.finish(),
   ];
 }
 
@@ -216,7 +206,6 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const versionOrder = new VersionOrderCheck(history);
   const sessionEnds = new SessionEndCheck(history);
   visitSteps(history.steps, [versionOrder.visit, sessionEnds.visit]);
-  sessionEnds.checkExpiries([], {});
   const { writes, reads } = createReplayChecks();
   const { sameServer, acrossServers } = new SessionOrderCheck();
   const unknown = ({ name, meaning }: GuaranteeCheck): Verdict => ({
@@ -231,7 +220,7 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
     ...[writes, reads, sameServer, acrossServers].map(unknown),
     versionOrder.verdict(),
     checkSequentialNodes(history),
-    sessionEnds.verdict(),
+    sessionEnds.finish(),
     checkFinalReads(history),
   ];
 }

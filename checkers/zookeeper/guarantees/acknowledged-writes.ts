@@ -6,7 +6,7 @@ import { type BrokenGuarantee, toFinding, toViolation } from "../../guarantee-ch
 import { EventReference } from "../../recorded-events.ts";
 import { type WriteLoss, describeLosses, describeWrite } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { Step } from "../history/steps.ts";
+import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { LostWrite } from "./lost-writes.ts";
 
@@ -21,8 +21,6 @@ import type { LostWrite } from "./lost-writes.ts";
  * the end, and `lacking` those that lacked it at any time.
  */
 
-/** The `server` of a step whose history does not name it. */
-const unknownServer = "";
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later responses. */

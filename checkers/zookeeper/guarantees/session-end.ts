@@ -37,7 +37,7 @@ const expirySlackMsDefault = 1000;
  * prevent. And if a session moves to a server whose leader is already deposed, only that leader extends it,
  * while the new one expires it (seen on 3.9.5). The opening is safe, because a quorum has committed it.
  *
- * Call `visit` with every step, then `checkExpiries`, then `verdict`.
+ * Call `visit` with every step, and then `finish` once.
  */
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -105,18 +105,16 @@ export class SessionEndCheck {
   };
 
   /**
-   * Checks that no session expired too early: those reported as expired, and the `expiries` that the replay
-   * found.
+   * Checks that no session expired too early, and returns the verdict. It checks the sessions that were
+   * reported as expired, and the `expiries` that the replay found.
    */
-  checkExpiries(expiries: readonly Expiry[], options: ExpiryOptions): void {
+  finish(expiries: readonly Expiry[] = [], options: ExpiryOptions = {}): Verdict {
     this.guarantee.checked(this.#endedAt.size + expiries.length);
     const slackNs = (options.expirySlackMs ?? expirySlackMsDefault) * nsPerMs;
     for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
-    for (const session of this.#expiredSessions)
-      this.#checkExpiry(session, this.#endedAt.get(session) as number, slackNs);
-  }
-
-  verdict(): Verdict {
+    for (const [session, index] of this.#endedAt) {
+      if (this.#expiredSessions.has(session)) this.#checkExpiry(session, index, slackNs);
+    }
     return this.guarantee.verdict("no operation succeeds after the end of its session", "ended sessions");
   }
 

@@ -3,7 +3,7 @@ import { blameFor } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
-import { isUnknownSession, type Step } from "../history/steps.ts";
+import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
@@ -44,7 +44,7 @@ export class SessionOrderCheck {
   };
 
   #checkPair(earlierStep: Step, laterStep: Step): void {
-    const areServersKnown = earlierStep.server !== "" && laterStep.server !== "";
+    const areServersKnown = earlierStep.server !== unknownServer && laterStep.server !== unknownServer;
     const hasMoved = areServersKnown && earlierStep.server !== laterStep.server;
     const guarantee = hasMoved ? this.acrossServers : this.sameServer;
     guarantee.checked();

@@ -5,7 +5,7 @@ import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck, toFinding } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
-import type { Step } from "../history/steps.ts";
+import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
@@ -39,8 +39,8 @@ export function checkSyncedReads({
     return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
   });
 
-  // A read whose server is unknown ("") cannot help to show that two different servers were stale.
-  const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== "");
+  // A read whose server is unknown cannot help to show that two different servers were stale.
+  const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== unknownServer);
   for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
     checkEpoch(staleReads, guarantee);
   const verdict = guarantee.verdict("reads after a sync are current", "reads");

@@ -7,8 +7,8 @@ import { referTo } from "./describe.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater
- * zxid, and no two writes have the same one. Receives the steps of `positioned` in the order of their
- * invocations.
+ * zxid, and no two writes have the same one. The visitor receives the history's `writesWithZxid`, in the
+ * order of their invocations.
  */
 export function writeOrderVisitor(
   { newestReplies }: Pick<ZookeeperHistory, "newestReplies">,
