@@ -223,11 +223,16 @@ export class ConnectedCluster implements Cluster {
   }
 
   async #removeFolder(keeper: Keeper): Promise<void> {
-    const client = await keeper.client();
-    await remove(client, this.folder);
-    // The server refuses this while the folders of other runs exist, so the response is ignored.
-    await client.request({ op: "delete", path: runsRoot, version: -1 });
-    await keeper.close();
+    // Otherwise the keeper could create the marker again while the folder is being emptied.
+    await keeper.stopKeepingAlive();
+    try {
+      const client = await keeper.client();
+      await remove(client, this.folder);
+      // The server refuses this while the folders of other runs exist, so the response is ignored.
+      await client.request({ op: "delete", path: runsRoot, version: -1 });
+    } finally {
+      await keeper.close();
+    }
   }
 
   #endpoint(server: ServerName): Endpoint {

@@ -1,20 +1,32 @@
-import { OperationError, type ServerName } from "../../model/index.ts";
+import { OperationError, type ServerName, type ZnodeResponse } from "../../model/index.ts";
 import type { ClusterClient, ConnectResult, SessionCredentials } from "../cluster.ts";
 
 const pauseMs = 500;
 
+/**
+ * The responses after which the marker is not created again. "NodeExists" follows an attempt whose response
+ * was lost. "NoNode" means that the run's folder is gone.
+ */
+const finalErrors: readonly ZnodeResponse["error"][] = [null, "NodeExists", "NoNode"];
+
 type Dial = (server: ServerName, resume?: SessionCredentials) => Promise<ConnectResult>;
 
 /**
- * A session that moves to another server when its own dies. It holds the ephemeral znode that shows that a
- * run has not ended.
+ * A session that moves to another server when its own dies. It holds the *marker*, the ephemeral znode that
+ * shows that a run has not ended.
+ *
+ * From `keepAlive` until `stopKeepingAlive`, a loop in the background replaces broken connections and expired
+ * sessions. `client` replaces them too, so it is only for the time before and after that loop.
  */
 export class Keeper {
   readonly #servers: readonly ServerName[];
   readonly #dial: Dial;
   #client: ClusterClient;
-  #marker: string | undefined;
-  #isOver = false;
+  /** True from the expiry of a session until its successor has created the marker. */
+  #isMarkerMissing = false;
+  #isKeepingAlive = false;
+  /** The loop's latest call of `#repair`. */
+  #lastRepair: Promise<void> = Promise.resolve();
 
   private constructor(servers: readonly ServerName[], dial: Dial, client: ClusterClient) {
     this.#servers = servers;
@@ -27,7 +39,10 @@ export class Keeper {
     return new Keeper(servers, dial, await openAnywhere(servers, dial));
   }
 
-  /** Connected, if a server can be reached. */
+  /**
+   * A connected client. If the connection has broken, this opens a new session, which has no marker. Throws
+   * OperationError if no server opens one.
+   */
   async client(): Promise<ClusterClient> {
     if (!this.#client.connected) this.#client = await openAnywhere(this.#servers, this.#dial);
     return this.#client;
@@ -35,33 +50,47 @@ export class Keeper {
 
   /** From now on, recreates the existing ephemeral znode at this path whenever its session expires. */
   keepAlive(marker: string): void {
-    this.#marker = marker;
-    void this.#reconnectLoop();
+    this.#isKeepingAlive = true;
+    void this.#repairLoop(marker);
+  }
+
+  /** Ends the loop. It waits for a repair in progress, which may still open a connection. */
+  async stopKeepingAlive(): Promise<void> {
+    this.#isKeepingAlive = false;
+    await this.#lastRepair;
   }
 
   async close(): Promise<void> {
-    this.#isOver = true;
+    await this.stopKeepingAlive();
     await this.#client.close();
   }
 
-  async #reconnectLoop(): Promise<void> {
-    for (let next = 0; !this.#isOver; next++) {
-      const timer = new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
-      await timer;
-      if (this.#client.connected || this.#isOver) continue;
-      const server = this.#servers[next % this.#servers.length]!;
-      const moved = await this.#dial(server, this.#client.credentials);
-      if (moved.connected) this.#client = moved.client;
-      else if (moved.failure === "expired") await this.#openNewSession(server);
+  async #repairLoop(marker: string): Promise<void> {
+    for (let round = 0; ; round++) {
+      await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+      if (!this.#isKeepingAlive) return;
+      this.#lastRepair = this.#repair(this.#servers[round % this.#servers.length]!, marker);
+      await this.#lastRepair;
     }
   }
 
-  async #openNewSession(server: ServerName): Promise<void> {
-    const result = await this.#dial(server);
-    if (!result.connected) return;
-    this.#client = result.client;
-    if (this.#marker !== undefined)
-      await result.client.request({ op: "create", path: this.#marker, data: "", mode: "ephemeral" });
+  /** Makes one attempt to restore the connection and the marker, as far as they are missing. */
+  async #repair(server: ServerName, marker: string): Promise<void> {
+    if (!this.#client.connected) await this.#reconnect(server);
+    if (!this.#client.connected || !this.#isMarkerMissing) return;
+    const outcome = await this.#client.request({ op: "create", path: marker, data: "", mode: "ephemeral" });
+    if (outcome.outcome === "answered" && finalErrors.includes(outcome.response.error))
+      this.#isMarkerMissing = false;
+  }
+
+  /** Moves the session to this server, or opens a new session there if it has expired. */
+  async #reconnect(server: ServerName): Promise<void> {
+    let result = await this.#dial(server, this.#client.credentials);
+    if (!result.connected && result.failure === "expired") {
+      this.#isMarkerMissing = true;
+      result = await this.#dial(server);
+    }
+    if (result.connected) this.#client = result.client;
   }
 }
 
