@@ -41,6 +41,15 @@ export interface CaptureOptions extends Pick<
  */
 export type SeenBytes = Map<string, Map<string, SequenceRange>>;
 
+/** What the reader knows of one file. A capture can have several, and everything else outlives them. */
+interface FileState {
+  readonly packets: PacketReader;
+  /** All its packets, and those among them that could not be used. */
+  readonly counts: { packets: number; shortened: number; damaged: number; foreign: number };
+  /** Why the rest of the file cannot be read. */
+  damage?: string;
+}
+
 /** A copy of a packet comes within this many packets. */
 const recentMax = 256;
 /** After this many wrong checksums in a row, a host's checksums are ignored. */
@@ -54,7 +63,6 @@ const flowsToForget = flowsMax / 10;
  * clients on any port. Its bytes are hostile: whatever they are, it throws nothing.
  */
 export class CaptureReader {
-  #packets = new PacketReader((packet) => this.#handlePacket(packet));
   readonly #options: CaptureOptions;
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
@@ -63,15 +71,13 @@ export class CaptureReader {
   readonly #heldEvents = new HeldEvents();
   /** For each host: how many of its latest segments had a wrong checksum. */
   readonly #wrongChecksums = new RecentMap<string, number>();
-  /** The packets of the current file, and those among them that could not be used. */
-  #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
+  #file: FileState;
   #segmentCount = 0;
   #timeUs = 0;
-  /** Why the rest of the current file cannot be read. */
-  #damage: string | undefined;
 
   constructor(options: CaptureOptions) {
     this.#options = options;
+    this.#file = this.#newFile();
     const record = (event: EventDraft, source: EventSource = { isSecondLeg: false }): void => {
       this.#heldEvents.add({ timeUs: this.#timeUs, event, source });
     };
@@ -81,11 +87,12 @@ export class CaptureReader {
 
   /** Returns the next events, except the newest. Their times never decrease. */
   write(chunk: Uint8Array): readonly CapturedEvent[] {
+    const file = this.#file;
     try {
-      if (this.#damage === undefined) this.#packets.write(chunk);
+      if (file.damage === undefined) file.packets.write(chunk);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#damage = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
+      file.damage = `it is damaged at byte ${file.packets.offset}, and the rest was left out: ${error.message}`;
     }
     return this.#heldEvents.releaseDue(this.#timeUs);
   }
@@ -97,23 +104,14 @@ export class CaptureReader {
 
   /** True if the rest of this file cannot be read. */
   get isBroken(): boolean {
-    return this.#damage !== undefined;
+    return this.#file.damage !== undefined;
   }
 
   /** Returns what this file could not show, each as a sentence. The connections continue in the next file. */
   endFile(): readonly string[] {
-    const { packets, shortened, damaged, foreign } = this.#counts;
-    const warnings = [
-      this.#damage ?? (this.#packets.isTorn ? "its last packet is cut off" : undefined),
-      packets === 0 ? "it has no packets" : undefined,
-      shortened > 0 ? `${shortened} of ${packets} packets are shortened; capture without -s` : undefined,
-      damaged > 0 ? `${damaged} of ${packets} packets have a wrong checksum` : undefined,
-      foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
-    ];
-    this.#packets = new PacketReader((packet) => this.#handlePacket(packet));
-    this.#counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
-    this.#damage = undefined;
-    return warnings.filter((each) => each !== undefined);
+    const warnings = warningsOf(this.#file);
+    this.#file = this.#newFile();
+    return warnings;
   }
 
   /** Completes the account, and returns the last events. */
@@ -122,9 +120,17 @@ export class CaptureReader {
     return this.flush();
   }
 
+  #newFile(): FileState {
+    return {
+      packets: new PacketReader((packet) => this.#handlePacket(packet)),
+      counts: { packets: 0, shortened: 0, damaged: 0, foreign: 0 },
+    };
+  }
+
   #handlePacket(packet: Packet): void {
-    this.#counts.packets++;
-    if (!isKnownLinkType(packet.linkType)) this.#counts.foreign++;
+    const { counts } = this.#file;
+    counts.packets++;
+    if (!isKnownLinkType(packet.linkType)) counts.foreign++;
     const segment = parseSegment(packet);
     if (segment === undefined) return;
     const flow = this.#findOrOpenFlow(segment);
@@ -133,12 +139,12 @@ export class CaptureReader {
 
     if (flow.whyIgnored !== undefined) return flow.skip(segment, flow.whyIgnored);
     if (!this.#acceptChecksum(segment)) {
-      this.#counts.damaged++;
+      counts.damaged++;
       return flow.skip(segment, "shortened or damaged");
     }
     if (!this.#claimBytes(segment)) return flow.skip(segment, "repeated");
 
-    if (segment.payload === undefined) this.#counts.shortened++;
+    if (segment.payload === undefined) counts.shortened++;
     // The timestamps of packets can go backwards, but those of a history must not.
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
     flow.addSegment(segment);
@@ -238,4 +244,16 @@ export class CaptureReader {
     const { shared, file } = this.#options;
     return shared === undefined ? server : `${server} in ${file}`;
   }
+}
+
+function warningsOf(file: FileState): readonly string[] {
+  const { packets, shortened, damaged, foreign } = file.counts;
+  const warnings = [
+    file.damage ?? (file.packets.isTorn ? "its last packet is cut off" : undefined),
+    packets === 0 ? "it has no packets" : undefined,
+    shortened > 0 ? `${shortened} of ${packets} packets are shortened; capture without -s` : undefined,
+    damaged > 0 ? `${damaged} of ${packets} packets have a wrong checksum` : undefined,
+    foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
+  ];
+  return warnings.filter((each) => each !== undefined);
 }

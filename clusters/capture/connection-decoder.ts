@@ -25,6 +25,7 @@ import {
 import { readResponse } from "../protocol/replies.ts";
 import { readRequest } from "../protocol/requests.ts";
 import { MessageStream, beginsHandshake, beginsReply, beginsRequest } from "./message-stream.ts";
+import type { HandshakeOutcome, ProxyLeg } from "./proxy-legs.ts";
 import type { Recording } from "./recording.ts";
 
 interface InFlight {
@@ -64,8 +65,10 @@ export const captureEnded = "the capture ended";
 export class ConnectionDecoder {
   readonly #recording: Recording;
   readonly #server: string;
-  /** The session, or a name for the connection if its handshake is not in the capture. */
-  #session: string;
+  /** "from CLIENT to SERVER". */
+  readonly #connectionName: string;
+  /** Undefined until a handshake has succeeded. The capture may lack the handshake. */
+  #sessionId: string | undefined;
   readonly #requests = new MessageStream((head, isFirst) => {
     this.#mayBeHandshake = isFirst && beginsHandshake(head);
     return this.#mayBeHandshake || beginsRequest(head);
@@ -77,7 +80,7 @@ export class ConnectionDecoder {
   /** True if the next request is the connection's first message. */
   #mayBeHandshake = false;
   /** Identifies this connection in `ProxyLegs`, which assigns the number at the first message. */
-  #connectionNumber = 0;
+  #connectionNumber: number | undefined;
   /** SASL is not recorded, but its reply counts as decoded. */
   #saslXid: number | undefined;
   /** A handshake that waits for its response. */
@@ -98,7 +101,7 @@ export class ConnectionDecoder {
   constructor(recording: Recording, client: string, server: string) {
     this.#recording = recording;
     this.#server = server;
-    this.#session = `from ${client} to ${server}`;
+    this.#connectionName = `from ${client} to ${server}`;
   }
 
   /** Declares that the decoder gets the connection's bytes from the first one on, as behind a proxy. */
@@ -142,6 +145,11 @@ export class ConnectionDecoder {
     this.#replies.reset();
   }
 
+  /** The session as events name it. If its id is unknown, the connection stands for it. */
+  get #session(): string {
+    return this.#sessionId ?? this.#connectionName;
+  }
+
   /** The common fields of the events that belong to no request. */
   get #origin(): { readonly session: string; readonly process: number; readonly server: string } {
     return { session: this.#session, process: this.#recording.firstProcess, server: this.#server };
@@ -152,11 +160,11 @@ export class ConnectionDecoder {
   }
 
   #onRefusedHandshake({ session, lastZxidSeen }: ConnectRequest): void {
-    const { legs, account } = this.#recording.options;
     // All clients without a session send the same handshake, so a repetition of that one proves nothing.
     this.isSecondLeg =
-      session !== noSession && legs?.repeatsHandshake(this.#connectionNumber, `refused ${session}`) === true;
-    if (!this.isSecondLeg) account?.addRefusal({ session, server: this.#server, lastZxidSeen });
+      session !== noSession && this.#reportHandshake({ kind: "refused", session }) === "second";
+    if (!this.isSecondLeg)
+      this.#recording.options.account?.addRefusal({ session, server: this.#server, lastZxidSeen });
   }
 
   #endAsSecondLeg(): void {
@@ -168,7 +176,7 @@ export class ConnectionDecoder {
     if (this.isSecondLeg) return;
     try {
       stream.write(bytes, (frame) => {
-        this.#connectionNumber ||= this.#recording.options.legs?.nextConnection() ?? 0;
+        this.#connectionNumber ??= this.#recording.options.legs?.addConnection();
         if (decode(frame) === "decoded") this.decodedBytes += prefixBytes + frame.length;
       });
     } catch (error) {
@@ -229,7 +237,7 @@ export class ConnectionDecoder {
     // The format of a reply depends on its request.
     const pending = this.#inFlight.find(({ xid }) => xid === header.xid);
     if (pending === undefined) return header.xid === this.#saslXid ? "decoded" : "skipped";
-    if (this.#noteWriteAndDetectRepeat(pending, header)) this.#endAsSecondLeg();
+    if (this.#reportWrite(pending, header) === "second") this.#endAsSecondLeg();
     else this.#onResponse(pending, header, reader);
     return "decoded";
   }
@@ -258,15 +266,23 @@ export class ConnectionDecoder {
     return options.isEmbedded !== true && globalSessions.get(this.#session) === undefined;
   }
 
-  /** Tells `ProxyLegs` of a successful write. Returns true if another connection has had the same one. */
-  #noteWriteAndDetectRepeat({ request, xid }: InFlight, { zxid, error }: ReplyHeader): boolean {
+  /** Tells `ProxyLegs` how the handshake has ended, and returns which leg this connection is. */
+  #reportHandshake(outcome: HandshakeOutcome): ProxyLeg {
     const { legs } = this.#recording.options;
-    if (legs === undefined || zxid <= 0 || !isWrite(request)) return false;
+    if (legs === undefined || this.#connectionNumber === undefined) return "first";
+    return legs.addHandshake(this.#connectionNumber, outcome);
+  }
+
+  /** Tells `ProxyLegs` of a request that is a successful write. Returns which leg this connection is. */
+  #reportWrite({ request, xid }: InFlight, { zxid, error }: ReplyHeader): ProxyLeg {
+    const { legs } = this.#recording.options;
+    if (legs === undefined || this.#connectionNumber === undefined) return "first";
+    if (zxid <= 0 || !isWrite(request)) return "first";
     // The reply to a failed write or to closeSession may carry the zxid of another transaction.
-    if (error !== 0 || request.op === "closeSession") return false;
-    return legs.repeatsWrite(zxid, {
+    if (error !== 0 || request.op === "closeSession") return "first";
+    return legs.addWrite(zxid, {
       connection: this.#connectionNumber,
-      session: this.#session.startsWith("0x") ? this.#session : undefined,
+      session: this.#sessionId,
       xid,
       request: "path" in request ? `${request.op} ${request.path}` : request.op,
     });
@@ -289,12 +305,13 @@ export class ConnectionDecoder {
     { session: requestedSession, password: sentPassword, lastZxidSeen }: ConnectRequest,
     { session, password, timeoutMs }: ConnectResponse,
   ): void {
-    const { passwords, options } = this.#recording;
+    const { passwords } = this.#recording;
     this.#handshake = undefined;
     const isExpired = timeoutMs <= 0;
-    const outcome = isExpired ? `expired ${requestedSession}` : session;
-    if (options.legs?.repeatsHandshake(this.#connectionNumber, outcome) === true)
-      return this.#endAsSecondLeg();
+    const outcome: HandshakeOutcome = isExpired
+      ? { kind: "expired", session: requestedSession }
+      : { kind: "accepted", session };
+    if (this.#reportHandshake(outcome) === "second") return this.#endAsSecondLeg();
     if (isExpired) {
       // A wrong password gets the same response. So only the right password proves that the session expired.
       if (passwords.get(requestedSession) === sentPassword)
@@ -309,7 +326,7 @@ export class ConnectionDecoder {
     }
 
     passwords.set(session, password);
-    this.#session = session;
+    this.#sessionId = session;
     this.#isOpen = true;
     this.#record(
       sessionEventDraft({
