@@ -1,6 +1,14 @@
 import { type Repair, type Zxid, epochOf, formatZxid, plural, makeZxid } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
+type LostRecords = Required<Pick<Repair, "kind" | "zxid" | "lastZxid" | "summary">>;
+
+/** The zxids in a log. A server stops at a torn record: of "1 2 (torn) 4 5", it reads only 1 and 2. */
+interface LoggedZxids {
+  readonly readable: Zxid[];
+  readonly behindEnd: Zxid[];
+}
+
 /**
  * Finds transactions that a server has logged but will not read again: complete records after an incomplete
  * one, and gaps between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids
@@ -9,22 +17,30 @@ import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 export function lostRecords(
   logs: Readonly<Record<string, Buffer>>,
   snapshots: readonly Zxid[],
-): Required<Pick<Repair, "kind" | "zxid" | "lastZxid" | "summary">> | undefined {
-  const newest = Math.max(0, ...snapshots);
-  const readable = new Set<Zxid>();
-  const behind = new Set<Zxid>();
-  for (const log of Object.values(logs)) {
-    for (const [zxid, isBehind] of recordsOf(log)) {
-      if (zxid > newest) (isBehind ? behind : readable).add(zxid);
-    }
-  }
-  const unread = [...behind].filter((zxid) => !readable.has(zxid));
-  if (unread.length > 0) {
-    const zxid = Math.min(...unread);
-    const summary = `${plural(unread.length, "record follows", "records follow")} a torn record, from ${formatZxid(zxid)} on`;
-    return { kind: "records-behind-end", zxid, lastZxid: Math.max(...unread), summary };
-  }
-  let before = newest;
+): LostRecords | undefined {
+  const newestSnapshot = Math.max(0, ...snapshots);
+  const isNeeded = (zxid: Zxid): boolean => zxid > newestSnapshot;
+  const contents = Object.values(logs).map((log) => zxidsIn(log));
+  const readable = new Set(contents.flatMap((log) => log.readable).filter(isNeeded));
+  const behindEnd = new Set(contents.flatMap((log) => log.behindEnd).filter(isNeeded));
+  return findUnreadRecords(behindEnd, readable) ?? findHole(readable, newestSnapshot);
+}
+
+/** A record behind the end of one log is not lost if another log has it too. */
+function findUnreadRecords(
+  behindEnd: ReadonlySet<Zxid>,
+  readable: ReadonlySet<Zxid>,
+): LostRecords | undefined {
+  const unread = [...behindEnd].filter((zxid) => !readable.has(zxid));
+  if (unread.length === 0) return undefined;
+  const zxid = Math.min(...unread);
+  const summary = `${plural(unread.length, "record follows", "records follow")} a torn record, from ${formatZxid(zxid)} on`;
+  return { kind: "records-behind-end", zxid, lastZxid: Math.max(...unread), summary };
+}
+
+/** The first gap in the zxids that follow the snapshot. */
+function findHole(readable: ReadonlySet<Zxid>, snapshot: Zxid): LostRecords | undefined {
+  let before = snapshot;
   for (const zxid of [...readable].toSorted((a, b) => a - b)) {
     const expected = successor(before, zxid);
     if (zxid !== expected) {
@@ -36,22 +52,23 @@ export function lostRecords(
   return undefined;
 }
 
-/** The zxids in a log, and whether each comes after the log's end. A file that is not a log has none. */
-function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: boolean]> {
+/** A file that is not a log has no zxids. */
+function zxidsIn(log: Buffer): LoggedZxids {
+  const zxids: LoggedZxids = { readable: [], behindEnd: [] };
   try {
-    const records = readLog(bufferSource(log));
-    for (;;) {
-      const next = records.next();
-      if (next.done === true) {
-        for (const { transaction } of next.value.salvaged?.records ?? [])
-          yield [transaction.header.zxid, true];
-        return;
-      }
-      yield [next.value.transaction.header.zxid, false];
+    // `readLog` yields the readable records. Its return value has the rest, and `for ... of` would drop that.
+    const reader = readLog(bufferSource(log));
+    let next = reader.next();
+    while (next.done !== true) {
+      zxids.readable.push(next.value.transaction.header.zxid);
+      next = reader.next();
     }
+    for (const { transaction } of next.value.salvaged?.records ?? [])
+      zxids.behindEnd.push(transaction.header.zxid);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
   }
+  return zxids;
 }
 
 /**

@@ -35,14 +35,14 @@ export const reconfig: FaultEntry = {
   async inject(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     for (const server of fault.joining) await join(server, ensemble);
-    for (const server of fault.leaving) await removeFromEnsemble(server, ensemble);
+    for (const server of fault.leaving) await changeMembership(server, "remove", ensemble);
   },
   async revert(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     // Servers join before others leave, as in `inject`, so the ensemble is never smaller than necessary.
     for (const server of fault.leaving) await join(server, ensemble);
     for (const server of fault.joining) {
-      await removeFromEnsemble(server, ensemble);
+      await changeMembership(server, "remove", ensemble);
       await ensemble.inTurn(() => ensemble.member(server).killServer());
     }
   },
@@ -50,50 +50,49 @@ export const reconfig: FaultEntry = {
 
 async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const member = ensemble.member(server);
-  const { id, address } = member.plan;
   // A server must follow the leader before it can be added. If it was restarted while it was removed, it has
   // read that it is not a member ("My id 1 not in the peer list"), and has exited.
   if ((await ensemble.awaitServing(server, 0)) !== "serves") {
     await restart(server, ensemble, { revive: true, whileDown: () => member.resetConfiguration() });
   }
   await ensemble.awaitServing(server, servingMsMax);
-  await change(server, ensemble, {
-    joining: memberLine(id, address, "participant"),
-    leaving: null,
-  });
-}
-
-async function removeFromEnsemble(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
-  const { id } = ensemble.member(server).plan;
-  await change(server, ensemble, { joining: null, leaving: String(id) });
+  await changeMembership(server, "add", ensemble);
 }
 
 /**
  * Repeats the request until the ensemble's configuration shows the change. The response to a reconfig may be
  * lost, and always is if the leader leaves. Throws OperationError if the change never happens.
  */
-async function change(
+async function changeMembership(
   server: ServerName,
+  change: "add" | "remove",
   ensemble: DockerEnsemble,
-  wanted: { readonly joining: string | null; readonly leaving: string | null },
 ): Promise<void> {
-  const { id } = ensemble.member(server).plan;
-  const isJoining = wanted.joining !== null;
+  const { id, address } = ensemble.member(server).plan;
+  const isJoining = change === "add";
+  // An incremental reconfig names a joining server by its line in zoo.cfg, and a leaving one by its id.
+  const request = {
+    op: "reconfig",
+    joining: isJoining ? memberLine(id, address, "participant") : null,
+    leaving: isJoining ? null : String(id),
+    members: null,
+    version: -1,
+  } as const;
+
   const deadline = performance.now() + changeMsMax;
-  let last = "no server answered";
+  let lastResponse = "no server answered";
   while (performance.now() < deadline) {
     const members = await membersNow(server, ensemble);
     // Both requests go to other servers than this one. If none answers, `members` is undefined.
     const isDone = members !== undefined && members.has(id) === isJoining;
     if (isDone) return;
-    const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
     const response = await ensemble.requestAsAdmin(request, [server], askMs);
-    if (response !== undefined) last = response.error ?? "it was granted";
+    if (response !== undefined) lastResponse = response.error ?? "it was granted";
     await sleep(pollMs);
   }
   throw new OperationError(
     "reconfig",
-    `${server} could not be ${isJoining ? "added to" : "removed from"} the ensemble within ${changeMsMax} ms: ${last}`,
+    `${server} could not be ${isJoining ? "added to" : "removed from"} the ensemble within ${changeMsMax} ms: ${lastResponse}`,
     "did too many servers fail at the same time?",
   );
 }

@@ -1,4 +1,6 @@
-import type { FaultEntry } from "./effect.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import type { DockerServer } from "../docker-server.ts";
+import { type FaultEntry, hits } from "./effect.ts";
 import { rollingRestarts } from "./repair.ts";
 
 export const rollingRestart: FaultEntry = {
@@ -29,19 +31,15 @@ export const upgrade: FaultEntry = {
   async inject(fault, ensemble) {
     const { upgradeImage } = ensemble;
     if (!("servers" in fault) || upgradeImage === undefined) return;
-    const old = fault.servers.filter((server) => ensemble.member(server).image !== upgradeImage);
-    // A schedule can upgrade one dead server, and start it later.
-    const isDead = (server: string): boolean =>
-      ensemble.inForce().some((fault) => fault.kind === "kill" && fault.servers.includes(server));
-    if (fault.servers.length === 1 && old.every(isDead)) {
-      for (const server of old) await ensemble.member(server).replaceServer(upgradeImage);
+    const outdated = fault.servers.filter((server) => ensemble.member(server).image !== upgradeImage);
+    const replaceImage = (member: DockerServer): Promise<void> => member.replaceServer(upgradeImage);
+
+    // A schedule can upgrade one dead server. It then starts with the new image when its kill is undone.
+    const isKilled = (server: ServerName): boolean => hits(server, ensemble.inForce(), "kill").length > 0;
+    if (fault.servers.length === 1 && outdated.every(isKilled)) {
+      for (const server of outdated) await replaceImage(ensemble.member(server));
       return;
     }
-    await rollingRestarts(
-      old,
-      ensemble,
-      () => ensemble.inForce().includes(fault),
-      (member) => member.replaceServer(upgradeImage),
-    );
+    await rollingRestarts(outdated, ensemble, () => ensemble.inForce().includes(fault), replaceImage);
   },
 };
