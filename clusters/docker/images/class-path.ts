@@ -4,6 +4,8 @@ import { InputError, messageOf, releaseLine, releases } from "../../../model/ind
 import { copyJars } from "./maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 
+const ownArtifacts = ["zookeeper", "zookeeper-jute"];
+
 /** Copies the jars of a release's server into `directory/lib`. Throws the errors of `download`. */
 export async function resolveClassPath(
   release: string,
@@ -14,20 +16,27 @@ export async function resolveClassPath(
   try {
     await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory, progress);
   } catch (error) {
-    const previous = releases[releases.indexOf(release) - 1];
+    // Mirrors can have the jars of a new release before they have its parent POM, which lists the
+    // dependencies.
     const lacksParent = messageOf(error).includes(`org.apache.zookeeper:parent:pom:${release}`);
-    if (!lacksParent || previous === undefined || releaseLine(previous) !== releaseLine(release)) throw error;
-    // Mirrors can have the jars of a new release before they have its list of dependencies.
+    const previous = previousInLine(release);
+    if (!lacksParent || previous === undefined) throw error;
     progress(
       `the repository does not list the dependencies of ${release}: taking its own jars, with those of ${previous}`,
     );
-    const own = ["zookeeper", "zookeeper-jute"];
-    const alone = own.map((artifact) => `org.apache.zookeeper:${artifact}:${release}`);
+    // Fetch the previous release with its dependencies, and swap only ZooKeeper's own jars.
+    const alone = ownArtifacts.map((artifact) => `org.apache.zookeeper:${artifact}:${release}`);
     await copyJars({ ...wanted, artifacts: artifactsOf(previous), alone }, directory, progress);
-    for (const artifact of own) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
+    for (const artifact of ownArtifacts) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
   }
   const logger = missingLogger(readdirSync(join(directory, "lib")));
   if (logger !== undefined) await copyJars({ ...wanted, artifacts: [logger] }, directory, progress);
+}
+
+/** "3.9.4" for "3.9.5". Undefined for the first release of a line, and for an unknown release. */
+function previousInLine(release: string): string | undefined {
+  const previous = releases[releases.indexOf(release) - 1];
+  return previous !== undefined && releaseLine(previous) === releaseLine(release) ? previous : undefined;
 }
 
 /** Some releases name no logger. They get the simple one of the slf4j version with which they were built. */

@@ -25,24 +25,39 @@ const variables: { readonly [variable: string]: string } = {
  */
 export async function settingsOfImage(engine: Engine, image: string): Promise<ImageSettings> {
   const { Config } = await engine.getImage(image).inspect();
-  const environment = new Map(
-    (Config.Env ?? []).map((line) => [line.split("=")[0]!, line.slice(line.indexOf("=") + 1)]),
-  );
-  const words = (name: string): readonly string[] => environment.get(name)?.match(/\S+/g) ?? [];
-  const lines = [
-    ...Object.entries(variables).flatMap(([variable, name]) =>
-      words(variable).map((value) => `${name}=${value}`),
-    ),
-    ...words("ZOO_CFG_EXTRA"),
-  ];
-  // A server needs these, and the official image's entry point gives them these defaults.
-  const written =
-    lines.length === 0 ? undefined : ["tickTime=2000", "initLimit=5", "syncLimit=2", ...lines].join("\n");
-  const text = (await filesInImage(engine, image, "/conf/zoo.cfg"))["conf/zoo.cfg"]?.toString() ?? written;
+  const environment = Config.Env ?? [];
+  const zooCfg = (await filesInImage(engine, image, "/conf/zoo.cfg"))["conf/zoo.cfg"];
+  const text = zooCfg?.toString() ?? zooCfgFromVariables(environment);
   return {
     configuration: text === undefined ? undefined : parseSettings(text, `${image}: /conf/zoo.cfg`),
-    // The server's script adds SERVER_JVMFLAGS itself. Those that ours would contradict are repeated after
-    // ours.
-    jvmFlags: [...words("SERVER_JVMFLAGS").filter((flag) => /^-Xmx|^-XX:/.test(flag)), ...words("JVMFLAGS")],
+    jvmFlags: jvmFlagsFromVariables(environment),
   };
+}
+
+/** The zoo.cfg that the official image's entry point would write; undefined if no variable has a setting. */
+function zooCfgFromVariables(environment: readonly string[]): string | undefined {
+  const settings = Object.entries(variables).flatMap(([variable, name]) =>
+    wordsOf(variable, environment).map((value) => `${name}=${value}`),
+  );
+  const lines = [...settings, ...wordsOf("ZOO_CFG_EXTRA", environment)];
+  if (lines.length === 0) return undefined;
+  // A server needs these, and the entry point gives them these defaults. A later line overrides them.
+  return ["tickTime=2000", "initLimit=5", "syncLimit=2", ...lines].join("\n");
+}
+
+/**
+ * zabcheck replaces the variable JVMFLAGS, so the image's own value must be passed again. The server's script
+ * still reads SERVER_JVMFLAGS, but zabcheck's -Xmx and -XX flags could contradict those. So such flags are
+ * passed again too, and `jvmFlagsWith` puts them after zabcheck's.
+ */
+function jvmFlagsFromVariables(environment: readonly string[]): readonly string[] {
+  const contestedFlags = wordsOf("SERVER_JVMFLAGS", environment).filter((flag) => /^-Xmx|^-XX:/.test(flag));
+  return [...contestedFlags, ...wordsOf("JVMFLAGS", environment)];
+}
+
+/** A variable's value, split at white space. `environment` has lines such as "NAME=value". */
+function wordsOf(variable: string, environment: readonly string[]): readonly string[] {
+  const prefix = `${variable}=`;
+  const line = environment.findLast((each) => each.startsWith(prefix));
+  return line?.slice(prefix.length).match(/\S+/g) ?? [];
 }
