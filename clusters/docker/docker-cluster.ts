@@ -42,6 +42,7 @@ import { ensembleVersion } from "./ensemble-version.ts";
 import { Entrance } from "./entrance.ts";
 import { type DockerFailpoints, openFailpoints, sitesOfImage } from "./failpoints/index.ts";
 import { FaultControl } from "./fault-control.ts";
+import { FaultProbes } from "./fault-probes.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
   faultEntries,
@@ -49,7 +50,6 @@ import {
   hasHeld,
   hasReached,
   type DockerEnsemble,
-  type FaultEntry,
   type ProbeEnvironment,
   type Preparation,
 } from "./faults/index.ts";
@@ -89,7 +89,8 @@ function newRunId(): string {
 
 /**
  * An ensemble in containers. It only ties the parts together: a `DockerServer` for each member, the
- * `Entrance` for clients, `FaultControl`, and on demand `Disks`, the `Interposer` and failpoints.
+ * `Entrance` for clients, `FaultProbes` and `FaultControl`, and on demand `Disks`, the `Interposer` and
+ * failpoints.
  *
  * `prepare`, `recordMessages`, `recordDisks` and `watchMessages` choose those parts, so they come before
  * `start`. Nothing exists in the Engine until then, and `stop` removes all of it.
@@ -116,9 +117,7 @@ export class DockerCluster implements Cluster {
   readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
   readonly #preparations = new Set<Preparation>();
-  /** A probe tests whether this machine can inject a fault, and yields the reason if not. Each runs once. */
-  readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined> | undefined>();
-  #probeEnvironment: Promise<ProbeEnvironment> | undefined;
+  readonly #probes = new FaultProbes(() => this.#createProbeEnvironment());
   /** The servers, then the spares. */
   #members: readonly DockerServer[] = [];
   #failpoints: DockerFailpoints | undefined;
@@ -217,18 +216,13 @@ export class DockerCluster implements Cluster {
       return { supported: false, reason: "it is made for ZooKeeper's servers" };
     if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
       return { supported: false, reason: "TLS hides the messages between the servers" };
-    const entry = faultEntries[kind];
-    const environment = await (this.#probeEnvironment ??= this.#createProbeEnvironment());
-    const whyUnsupported = entry.whyUnsupported?.(environment);
-    if (whyUnsupported !== undefined) return { supported: false, reason: whyUnsupported };
-    // The key is the function itself, so faults that share a probe also share its result.
-    if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(environment));
-    const reason = await this.#probes.get(entry.probe);
-    if (reason !== undefined) return { supported: false, reason, isMachineLimit: true };
-    if (this.#state !== "made" && entry.needs !== undefined && !this.#preparations.has(entry.needs)) {
+    const support = await this.#probes.supports(kind);
+    if (!support.supported) return support;
+    const { needs } = faultEntries[kind];
+    if (this.#state !== "made" && needs !== undefined && !this.#preparations.has(needs)) {
       return { supported: false, reason: "the ensemble was not prepared for it before its start" };
     }
-    return { supported: true, how: entry.how };
+    return support;
   }
 
   async prepare(kinds: readonly FaultKind[]): Promise<void> {
@@ -376,16 +370,13 @@ export class DockerCluster implements Cluster {
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = plannedMembers.members;
+    await inParallel([plannedMembers.create, () => this.#openEntrance(name, entrance)], (step) => step());
+  }
+
+  #openEntrance(network: string, address: string): Promise<void> {
     const offeredPorts = this.#failpoints === undefined ? [] : [this.#failpoints.port];
-    const plan = {
-      run: this.run,
-      toolsImage: this.#images.tools,
-      network: name,
-      address: entrance,
-      offeredPorts,
-    };
-    const enter = (): Promise<void> => this.#entrance.open(this.#engine, plan, this.#members);
-    await inParallel([plannedMembers.create, enter], (step) => step());
+    const plan = { run: this.run, toolsImage: this.#images.tools, network, address, offeredPorts };
+    return this.#entrance.open(this.#engine, plan, this.#members);
   }
 
   async #createNetworkAndDisks(
