@@ -8,12 +8,14 @@ import type { Container } from "dockerode";
  */
 export async function logOf(container: Container, tail?: number): Promise<string> {
   const options = { stdout: true, stderr: true, follow: false } as const;
-  return withoutStreamHeaders(
-    await container.logs(tail === undefined ? options : { ...options, tail }),
-  ).output.toString();
+  const frames = await container.logs(tail === undefined ? options : { ...options, tail });
+  return withoutStreamHeaders(frames).output.toString();
 }
 
-/** Appends all of it to a file. A server that fails in a loop logs more than fits into a job's memory. */
+/**
+ * Appends a container's whole log to a file. A server that fails in a loop logs more than fits into memory.
+ * dockerode's `logs` returns a stream only with `follow`, so this calls the Engine's API directly.
+ */
 export async function saveLog({ id, modem }: Container, path: string): Promise<void> {
   const request = {
     path: `/containers/${id}/logs?`,
@@ -35,18 +37,19 @@ export async function saveLog({ id, modem }: Container, path: string): Promise<v
   }
 }
 
-/**
- * The Engine sends both streams in pieces. Each piece begins with 8 bytes that give the stream and the
- * length.
- */
+/** The Engine sends both streams in frames. A frame's header gives its stream and the length of its text. */
+const frameHeader = { length: 4, bytes: 8 };
+
+/** The text of all complete frames. `rest` is the beginning of a frame whose end has not arrived. */
 function withoutStreamHeaders(bytes: Buffer): { readonly output: Buffer; readonly rest: Buffer } {
   const pieces: Buffer[] = [];
   let at = 0;
-  while (at + 8 <= bytes.length) {
-    const length = bytes.readUInt32BE(at + 4);
-    if (at + 8 + length > bytes.length) break;
-    pieces.push(bytes.subarray(at + 8, at + 8 + length));
-    at += 8 + length;
+  while (at + frameHeader.bytes <= bytes.length) {
+    const start = at + frameHeader.bytes;
+    const end = start + bytes.readUInt32BE(at + frameHeader.length);
+    if (end > bytes.length) break;
+    pieces.push(bytes.subarray(start, end));
+    at = end;
   }
   return { output: Buffer.concat(pieces), rest: bytes.subarray(at) };
 }

@@ -1,9 +1,8 @@
-import { OperationError, type ServerName } from "../../model/index.ts";
+import { OperationError, type ServerName, assert } from "../../model/index.ts";
 import type { ClockReading, ClusterClient, ConnectOptions, ConnectResult, Endpoint } from "../cluster.ts";
 import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import type { Tunnel } from "../tunnel/tunnel.ts";
-import { inParallel } from "./all.ts";
 import { clientPort } from "./configuration.ts";
 import type { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
@@ -22,12 +21,18 @@ export interface EntrancePlan {
   readonly offeredPorts: readonly number[];
 }
 
+/** Where programs on this machine reach the ports of one member. */
+interface ForwardedPorts {
+  readonly client: Endpoint;
+  /** A system's other ports, by their numbers in the member's container. */
+  readonly others: ReadonlyMap<number, Endpoint>;
+}
+
 /** Where the connections of all clients enter the servers' network. No fault affects its address. */
 export class Entrance {
   readonly #options: DockerClusterOptions;
   readonly #clients = new Set<ClusterClient>();
-  /** For each member: where programs on this machine reach its client port, and a system's other ports. */
-  readonly #forwardedPorts = new Map<ServerName, readonly Endpoint[]>();
+  readonly #forwardedPorts = new Map<ServerName, ForwardedPorts>();
   #container: TunnelContainer | undefined;
 
   constructor(options: DockerClusterOptions) {
@@ -54,13 +59,22 @@ export class Entrance {
     };
     this.#container = await startTunnelContainer(engine, container, offeredPorts, address);
     const { tunnel } = this.#container;
-    const { system } = this.#options;
-    const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
     for (const { name, plan } of members)
-      this.#forwardedPorts.set(
-        name,
-        await inParallel(ports, (port) => tunnel.forward({ host: plan.address, port })),
-      );
+      this.#forwardedPorts.set(name, await this.#forwardPorts(tunnel, plan.address));
+  }
+
+  async #forwardPorts(tunnel: Tunnel, host: string): Promise<ForwardedPorts> {
+    const { system } = this.#options;
+    const client = await tunnel.forward({ host, port: system?.port ?? clientPort });
+    const others = new Map<number, Endpoint>();
+    for (const port of system?.otherPorts ?? []) others.set(port, await tunnel.forward({ host, port }));
+    return { client, others };
+  }
+
+  #portsOf(server: ServerName): ForwardedPorts {
+    const ports = this.#forwardedPorts.get(server);
+    assert(ports !== undefined, `the entrance forwards the ports of ${server}`);
+    return ports;
   }
 
   /** Throws OperationError if the tunnel has ended. The servers would look dead, and get the blame. */
@@ -104,19 +118,19 @@ export class Entrance {
 
   /** See `Cluster.endpoints`. A system's other ports have keys such as "s1:8080". */
   endpoints(servers: readonly ServerName[]): ReadonlyMap<ServerName, Endpoint> {
-    const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
-    return new Map(
-      suffixes.flatMap((suffix, index) =>
-        servers.map((name) => [name + suffix, this.#forwardedPorts.get(name)![index]!] as const),
-      ),
-    );
+    const endpoints = new Map<ServerName, Endpoint>();
+    for (const name of servers) endpoints.set(name, this.#portsOf(name).client);
+    for (const port of this.#options.system?.otherPorts ?? []) {
+      for (const name of servers) endpoints.set(`${name}:${port}`, this.#portsOf(name).others.get(port)!);
+    }
+    return endpoints;
   }
 
   /** What a server reports; undefined if it does not answer. */
   async statusOf(server: ServerName): Promise<ServerStatus | undefined> {
     const { system } = this.#options;
     this.requireTunnel();
-    const endpoint = this.#forwardedPorts.get(server)![0]!;
+    const endpoint = this.#portsOf(server).client;
     if (system === undefined) return statusOf(endpoint);
     const role = await system.role(endpoint);
     return role === "none" ? undefined : { role, zxid: undefined, release: undefined };

@@ -43,8 +43,9 @@ export async function restoreSnapshots(
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
   const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${plans.length}`]);
   mkdirSync(folder, { recursive: true });
-  // Only the end of the output is kept, and a mutant says once that it took effect.
-  let marks: readonly string[] = [];
+  // A seeded defect prints "MUTANT NAME fired" when it first takes effect. `tryOut` returns only the end of
+  // the output, so those lines are collected from the whole log.
+  let mutantLines: readonly string[] = [];
   const { output } = await tryOut(engine, temporaryLabels("restore"), {
     image,
     env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
@@ -53,11 +54,11 @@ export async function restoreSnapshots(
       [bytemanRulesFile]: `${mutantRules}\n${toolText("restore.btm")}`,
       "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
       "opt/zabcheck/restored/": "",
-      ...Object.fromEntries(plans.flatMap((plan, i) => dataDirectory(plan, `opt/zabcheck/restore/${i + 1}`))),
+      ...dataDirectories(plans),
     },
     timeoutMs: startMsMax + plans.length * restoreMsMax,
     afterwards: async (container) => {
-      marks = (await logOf(container)).match(/^MUTANT .*\n/gm) ?? [];
+      mutantLines = (await logOf(container)).match(/^MUTANT .*\n/gm) ?? [];
       const results = await filesOf(
         await container.getArchive({ path: "/opt/zabcheck/restored" }),
         () => true,
@@ -65,7 +66,7 @@ export async function restoreSnapshots(
       storeResults(results, plans, folder);
     },
   });
-  writeFileSync(join(folder, "output.txt"), redact(marks.join("") + output), { flag: "a" });
+  writeFileSync(join(folder, "output.txt"), redact(mutantLines.join("") + output), { flag: "a" });
 }
 
 /** restore.btm names each result by the number of its plan, from 1. A restored tree is "1.tree". */
@@ -101,18 +102,20 @@ export async function restoreWithRelease(
   await restoreSnapshots(engine, build, plans, folder);
 }
 
-/** The snapshot, and logs with the original bytes of only the records to replay. */
-function dataDirectory({ snapshot, logs }: PlannedRestore, folder: string): [string, string | Buffer][] {
-  const cut = logs.map(({ path, start, end }): [string, Buffer] => {
-    const bytes = path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path);
-    return [
-      `${folder}/version-2/${basename(path, ".gz")}`,
-      Buffer.concat([logHeader(), bytes.subarray(start, end)]),
-    ];
-  });
-  return [
-    [`${folder}/version-2/`, ""],
-    [`${folder}/version-2/${basename(snapshot.path)}`, readFileSync(snapshot.path)],
-    ...cut,
-  ];
+/**
+ * A data directory for each plan, named by the plan's number from 1. It has the snapshot, and logs with the
+ * original bytes of only the records to replay. The keys are paths in the container, as for `archiveOf`.
+ */
+function dataDirectories(plans: readonly PlannedRestore[]): Record<string, string | Buffer> {
+  const files: Record<string, string | Buffer> = {};
+  for (const [index, { snapshot, logs }] of plans.entries()) {
+    const folder = `opt/zabcheck/restore/${index + 1}/version-2/`;
+    files[folder] = "";
+    files[folder + basename(snapshot.path)] = readFileSync(snapshot.path);
+    for (const { path, start, end } of logs) {
+      const bytes = path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path);
+      files[folder + basename(path, ".gz")] = Buffer.concat([logHeader(), bytes.subarray(start, end)]);
+    }
+  }
+  return files;
 }

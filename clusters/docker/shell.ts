@@ -17,9 +17,12 @@ export interface ShellResult {
  */
 export class Shell {
   readonly #stream: Duplex;
+  /** What the shell has printed since the current command began. */
   #output = "";
-  #waiting: ((closed: boolean) => void) | undefined;
+  /** Wakes the current command while it waits in `#awaitOutputOrEnd`. */
+  #wake: (() => void) | undefined;
   #closed = false;
+  /** The end of the queue of commands. It never rejects, so one failure does not block later commands. */
   #last: Promise<unknown> = Promise.resolve();
 
   private constructor(stream: Duplex, output: PassThrough) {
@@ -27,11 +30,11 @@ export class Shell {
     output.setEncoding("utf8");
     output.on("data", (text: string) => {
       this.#output = (this.#output + text).slice(-outputCharsMax);
-      this.#waiting?.(false);
+      this.#wake?.();
     });
     const close = (): void => {
       this.#closed = true;
-      this.#waiting?.(true);
+      this.#wake?.();
     };
     stream.on("close", close);
     stream.on("end", close);
@@ -79,19 +82,20 @@ export class Shell {
           "did somebody stop the container, or is the machine overloaded?",
         );
       }
-      await this.#change(left);
+      await this.#awaitOutputOrEnd(left);
     }
   }
 
-  #change(timeoutMs: number): Promise<void> {
+  /** Resolves when the shell prints something or ends, or else after the time limit. */
+  #awaitOutputOrEnd(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         clearTimeout(timer);
-        this.#waiting = undefined;
+        this.#wake = undefined;
         resolve();
       };
       const timer = setTimeout(done, timeoutMs);
-      this.#waiting = done;
+      this.#wake = done;
     });
   }
 

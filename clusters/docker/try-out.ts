@@ -25,12 +25,13 @@ export interface Trial {
 }
 
 export interface TrialResult {
-  /** 0 if everything worked; -1 if the container could not start. */
+  /** 0 if everything worked; `noExitCode` if the Engine failed or the time was up. */
   readonly code: number;
   /** Standard output and error, or the Engine's message. */
   readonly output: string;
 }
 
+const noExitCode = -1;
 const trialMsMax = 50_000;
 const outputCharsMax = 16 * 1024;
 
@@ -43,8 +44,23 @@ export async function tryOut(
   labels: Record<string, string>,
   trial: Trial,
 ): Promise<TrialResult> {
-  const { files, copy, whileRunning, timeoutMs = trialMsMax } = trial;
-  const options: ContainerCreateOptions = {
+  let container: Container | undefined;
+  try {
+    container = await engine.createContainer(containerOptions(trial, labels));
+    if (trial.files !== undefined) await container.putArchive(await archiveOf(trial.files), { path: "/" });
+    await container.start();
+    if (trial.whileRunning === undefined) return await awaitResult(container, trial);
+    await trial.whileRunning(container);
+    return { code: 0, output: "" };
+  } catch (error) {
+    return { code: noExitCode, output: reasonOf(error) };
+  } finally {
+    if (container !== undefined) await removeContainer(engine, container.id).catch(() => undefined);
+  }
+}
+
+function containerOptions(trial: Trial, labels: Record<string, string>): ContainerCreateOptions {
+  return {
     Image: trial.image,
     ...(trial.script === undefined ? {} : { Entrypoint: ["sh", "-c"], Cmd: [trial.script] }),
     User: "0",
@@ -53,32 +69,28 @@ export async function tryOut(
     Env: [...(trial.env ?? [])],
     HostConfig: { NetworkMode: "none", LogConfig: { Type: "json-file", Config: {} }, ...trial.host },
   };
-  let id: string | undefined;
-  try {
-    const container = await engine.createContainer(options);
-    id = container.id;
-    if (files !== undefined) await container.putArchive(await archiveOf(files), { path: "/" });
-    await container.start();
-    if (whileRunning !== undefined)
-      return await whileRunning(container).then(() => ({ code: 0, output: "" }));
-    const ended = (await Promise.race([container.wait(), afterMs(timeoutMs)])) as
-      | { StatusCode: number }
-      | undefined;
-    const output = (await logOf(container)).slice(-outputCharsMax);
-    if (ended === undefined) return { code: -1, output: `timed out after ${timeoutMs} ms: ${output}` };
-    await trial.afterwards?.(container);
-    if (ended.StatusCode === 0 && copy !== undefined)
-      await extractFiles(await container.getArchive({ path: copy.from }), copy.into);
-    return { code: ended.StatusCode, output };
-  } catch (error) {
-    return { code: -1, output: reasonOf(error) };
-  } finally {
-    if (id !== undefined) await removeContainer(engine, id).catch(() => undefined);
-  }
 }
 
-function afterMs(ms: number): Promise<undefined> {
+/** Waits for the container's end, and then fetches what the trial wants from it. */
+async function awaitResult(container: Container, trial: Trial): Promise<TrialResult> {
+  const { copy, timeoutMs = trialMsMax } = trial;
+  const code = await Promise.race([exitCodeOf(container), timeOutAfter(timeoutMs)]);
+  const output = (await logOf(container)).slice(-outputCharsMax);
+  if (code === "timed out") return { code: noExitCode, output: `timed out after ${timeoutMs} ms: ${output}` };
+
+  await trial.afterwards?.(container);
+  if (code === 0 && copy !== undefined)
+    await extractFiles(await container.getArchive({ path: copy.from }), copy.into);
+  return { code, output };
+}
+
+async function exitCodeOf(container: Container): Promise<number> {
+  const { StatusCode } = (await container.wait()) as { readonly StatusCode: number };
+  return StatusCode;
+}
+
+function timeOutAfter(ms: number): Promise<"timed out"> {
   return new Promise((resolve) => {
-    setTimeout(() => resolve(undefined), ms).unref();
+    setTimeout(() => resolve("timed out"), ms).unref();
   });
 }

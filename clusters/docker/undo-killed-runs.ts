@@ -27,20 +27,6 @@ export interface SweepOptions {
  * networks, volumes and scratch folders. Throws OperationError if the Engine refuses.
  */
 export async function sweep(engine: Engine, options: SweepOptions = {}): Promise<Swept> {
-  const here = thisOwner();
-  const kept = new Set<string>();
-  const isAbandoned = (owner: Owner | undefined): boolean => {
-    const isThisProcess = owner?.pid === here.pid && owner.start === here.start && owner.host === here.host;
-    if (isThisProcess) return false;
-    return options.all === true || (owner !== undefined && livenessOf(owner, here) === "dead");
-  };
-  /** Also notes the runs that are kept. */
-  const isOver = (labels: Readonly<Record<string, string>> | undefined): boolean => {
-    if (labels?.[runLabel] === undefined) return false;
-    if (isAbandoned(ownerOf(labels))) return true;
-    kept.add(labels[runLabel]);
-    return false;
-  };
   const folders = listScratch().filter(({ liveness }) => liveness === "dead");
   for (const { folder } of folders) for (const step of openSteps(folder)) await takeStep(engine, step);
 
@@ -52,21 +38,52 @@ export async function sweep(engine: Engine, options: SweepOptions = {}): Promise
   ]).catch((error: unknown) => {
     throw engineFailure("list what earlier runs left", error);
   });
-  const containers = allContainers.filter(({ Labels }) => isOver(Labels));
-  const networks = allNetworks.filter(({ Labels }) => isOver(Labels));
-  const volumes = (allVolumes ?? []).filter(({ Labels }) => isOver(Labels));
+  const here = thisOwner();
+  const containers = sortOut(allContainers, here, options);
+  const networks = sortOut(allNetworks, here, options);
+  const volumes = sortOut(allVolumes ?? [], here, options);
+  const keptRuns = new Set([...containers.keptRuns, ...networks.keptRuns, ...volumes.keptRuns]);
 
-  await Promise.all(containers.map(({ Id }) => removeContainer(engine, Id)));
-  await Promise.all(networks.map(({ Id }) => removeNetwork(engine, Id)));
-  await Promise.all(volumes.map(({ Name }) => removeVolume(engine, Name)));
+  await Promise.all(containers.abandoned.map(({ Id }) => removeContainer(engine, Id)));
+  await Promise.all(networks.abandoned.map(({ Id }) => removeNetwork(engine, Id)));
+  await Promise.all(volumes.abandoned.map(({ Name }) => removeVolume(engine, Name)));
   for (const { folder } of folders) removeScratch(folder);
   return {
-    containers: containers.length,
-    networks: networks.length,
-    volumes: volumes.length,
+    containers: containers.abandoned.length,
+    networks: networks.abandoned.length,
+    volumes: volumes.abandoned.length,
     folders: folders.length,
-    kept: [...kept].toSorted(),
+    kept: [...keptRuns].toSorted(),
   };
+}
+
+/** A container, a network or a volume, as the Engine lists it. */
+interface Labelled {
+  readonly Labels?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Divides the objects of runs into those to remove, and the others, of which it returns the runs' ids. */
+function sortOut<T extends Labelled>(
+  objects: readonly T[],
+  here: Owner,
+  options: SweepOptions,
+): { readonly abandoned: readonly T[]; readonly keptRuns: readonly string[] } {
+  const abandoned: T[] = [];
+  const keptRuns: string[] = [];
+  for (const object of objects) {
+    const labels: Readonly<Record<string, string>> = object.Labels ?? {};
+    const run = labels[runLabel];
+    if (run === undefined) continue;
+    if (isAbandoned(ownerOf(labels), here, options)) abandoned.push(object);
+    else keptRuns.push(run);
+  }
+  return { abandoned, keptRuns };
+}
+
+function isAbandoned(owner: Owner | undefined, here: Owner, options: SweepOptions): boolean {
+  const isThisProcess = owner?.pid === here.pid && owner.start === here.start && owner.host === here.host;
+  if (isThisProcess) return false;
+  return options.all === true || (owner !== undefined && livenessOf(owner, here) === "dead");
 }
 
 /**
