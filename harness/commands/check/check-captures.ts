@@ -59,7 +59,11 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
   try {
     history?.append(encodeHeader({ hasOneClock }));
     const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
-    await readUntilStopped(input, isLive ? check : undefined, deadlineMs);
+    await readUntilStopped(input, deadlineMs, () => {
+      if (!isLive) return;
+      input.flush();
+      check.preview();
+    });
     // Handshakes without any response are still ZooKeeper's traffic. `checkHandshakes` reports on them.
     if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
     history?.complete();
@@ -92,12 +96,8 @@ function announce(check: string, finding: Finding): void {
   printLine(`${new Date().toISOString()}  VIOLATED  ${check}  ${describeFinding(finding)}`);
 }
 
-/** Reads up to the end of the input, a signal or the deadline. Meanwhile, `live` checks what has arrived. */
-function readUntilStopped(
-  input: CaptureInput,
-  live: WindowCheck | undefined,
-  deadlineMs: number,
-): Promise<void> {
+/** Reads up to the end of the input, a signal or the deadline. It calls `onTick` every `tickMs`. */
+function readUntilStopped(input: CaptureInput, deadlineMs: number, onTick: () => void): Promise<void> {
   const read = async (interruption: AbortSignal): Promise<void> => {
     interruption.addEventListener("abort", () => input.stop());
     const ticks = new AbortController();
@@ -105,11 +105,10 @@ function readUntilStopped(
       for (;;) {
         await setTimeout(tickMs, undefined, { signal: ticks.signal });
         if (performance.now() >= deadlineMs) input.stop();
-        if (live !== undefined) input.flush();
-        live?.preview();
+        onTick();
       }
     };
-    // `tick` never returns. It is in the race so that an error in a preview ends the command.
+    // `tick` never returns. It is in the race so that an error in `onTick` ends the command.
     await Promise.race([input.read(), tick()]).finally(() => ticks.abort());
   };
   return withInterruption(read, printLine, "checking what has arrived");

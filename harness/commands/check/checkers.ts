@@ -1,63 +1,87 @@
 import { dirname } from "node:path";
-import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
+import type { FileHistory } from "../../../checkers/index.ts";
 import { EventError, InputError } from "../../../model/errors.ts";
-import type { Event, Partiality } from "../../../model/index.ts";
-import { hintOfNames, isModule } from "../../terminal/names.ts";
-import { loadWorkload, workloadNames } from "../../workloads/index.ts";
-import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
-import { historyTypes } from "./history-types.ts";
+import type { Partiality } from "../../../model/index.ts";
+import { isModule } from "../../terminal/names.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
+import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { countUnchecked, notChecked } from "./not-checked.ts";
+import { type PropertyChecker, resolveType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
 import { downgradeForExcerpt } from "./uncertain.ts";
 
+/*
+ * A history in memory is checked in one of three ways:
+ *
+ * - `analyzePartial`: a *partial* history, such as one made from a packet capture, may lack writes.
+ * - `analyzeObject`: the history of an object, such as a register, must be linearizable.
+ * - `analyzeProperties`: a workload, a recipe and ZooKeeper itself each have their own checker.
+ *
+ * Each way imports its code only when it is used, so that the command starts fast.
+ */
+
 /**
- * Checks a history by the type in `--as`: a workload of a run, an object, or one of the checks of recipes and
- * ZooKeeper. Throws InputError with file and line if the history has another type.
+ * Checks a history by the type in `--as`, or else by the type that its file shows. Throws InputError for an
+ * option that does not apply, and with file and line if the history has another type.
  */
 export async function evaluate(history: FileHistory, flags: CheckFlags): Promise<HistoryAnalysis> {
-  if (flags.initial === "unknown") {
-    // That is the same as an excerpt: a history that begins in the middle of a recording.
-    const { initial: _, ...others } = flags;
-    return evaluate({ ...history, isExcerpt: true }, others);
-  }
-
   const hasSeveralClocks = history.partial?.hasOneClock === false;
   if (!hasSeveralClocks) flags.given.refuse(["--clock-error"], "a history with one clock");
-  if (history.partial !== undefined) {
-    flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
-    return analyzePartial(history, history.partial, flags);
-  }
-  flags.given.refuse(electionOptions, "a history that is not a capture");
-  if (flags.logs !== undefined)
+  if (history.partial !== undefined) return analyzePartial(history, history.partial, flags);
+
+  refusePartialOptions(history, flags);
+  const name = flags.as ?? inferType(history);
+  const type = await resolveType(name, history.events);
+  const task = taskOf(history, name, flags);
+  return type.kind === "object" ? analyzeObject(task) : analyzeProperties(task, type.checker);
+}
+
+/** Throws InputError for an option that only a partial history can use. */
+function refusePartialOptions({ file }: FileHistory, { given, logs }: CheckFlags): void {
+  given.refuse(electionOptions, "a history that is not a capture");
+  if (logs !== undefined)
     throw new InputError(
-      `--logs: ${history.file} has all writes`,
+      `--logs: ${file} has all writes`,
       "to compare it with the servers' disks, use zabcheck diagnose",
     );
+}
 
+/** A history that has all writes, and how to check it. */
+interface CheckTask {
+  readonly history: FileHistory;
+  /** The name of its type, such as "cas-register". */
+  readonly name: string;
+  /** Here `initial` is a value or undefined, and never the word "unknown". */
+  readonly flags: CheckFlags;
+}
+
+/** `--initial unknown` makes the history an *excerpt*: one that begins in the middle of a recording. */
+function taskOf(history: FileHistory, name: string, flags: CheckFlags): CheckTask {
+  if (flags.initial !== "unknown") return { history, name, flags };
+  return { history: { ...history, isExcerpt: true }, name, flags: { ...flags, initial: undefined } };
+}
+
+async function analyzeObject({ history, name, flags }: CheckTask): Promise<HistoryAnalysis> {
+  const { checkObject } = await import("./check-object.ts");
   // A file may declare its own type and initial value. `--as` overrides both, and `--initial` the value.
-  const declared = flags.as === undefined ? history.declared : undefined;
-  const name = flags.as ?? inferType(history);
-  const check = await findChecks(name, history.events);
-  if (check === undefined) {
-    const { checkObject } = await import("./check-object.ts");
-    if (declared?.initial === undefined) return checkObject(history, name, flags);
-    return checkObject(history, name, {
-      ...flags,
-      initial: flags.initial ?? JSON.stringify(declared.initial),
-    });
-  }
+  const declared = flags.as === undefined ? history.declared?.initial : undefined;
+  const declaredText = declared === undefined ? undefined : JSON.stringify(declared);
+  return checkObject(history, name, { ...flags, initial: flags.initial ?? declaredText });
+}
 
+async function analyzeProperties(
+  { history, name, flags }: CheckTask,
+  checker: PropertyChecker,
+): Promise<HistoryAnalysis> {
   if (flags.initial !== undefined)
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
   flags.given.refuse(searchOptions, `a history of the type ${name}`);
-  const verdicts = await withFileLocation(history, () => check.check(history.events, history));
+
+  const verdicts = await withFileLocation(history, () => checker.check(history.events, history));
+  const unchecked = countUnchecked(history.events, (f) => checker.covers(f));
   return {
     verdicts: history.isExcerpt ? verdicts.map(downgradeForExcerpt) : verdicts,
-    warnings: notChecked(
-      history.file,
-      countUnchecked(history.events, (f) => check.covers(f)),
-    ),
+    warnings: notChecked(history.file, unchecked),
   };
 }
 
@@ -82,6 +106,7 @@ async function analyzePartial(
   partial: Partiality,
   flags: CheckFlags,
 ): Promise<HistoryAnalysis> {
+  flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
   if (flags.as !== undefined && flags.as !== "zookeeper" && flags.as !== "znodes")
     throw new InputError(
       `${history.file}:1: a partial history cannot be checked as ${flags.as}`,
@@ -94,68 +119,6 @@ async function analyzePartial(
     ...checkPartialHistory({ ...partial, steps, events: history.events }, flags),
     warnings: notChecked(history.file, steps.otherOperationCounts),
   };
-}
-
-interface Checks extends Pick<NamedCheck, "covers"> {
-  check(
-    events: readonly Event[],
-    history: Pick<FileHistory, "isExcerpt">,
-  ): readonly Verdict[] | Promise<readonly Verdict[]>;
-}
-
-/**
- * The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification.
- *
- * The order of the lookups matters, because a name such as "register" is both a workload and an object. The
- * workload comes first if the history looks like that of a run, and last otherwise.
- */
-async function findChecks(name: string, events: readonly Event[]): Promise<Checks | undefined> {
-  if (name === "election") return workloadChecks("leader-election", events);
-  const isFromRun = events.some(({ f }) => zookeeperOperations.has(f) || f === "program");
-  if (workloadNames.includes(name) && isFromRun) return workloadChecks(name, events);
-  const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
-  const isObject = namedSpecifications.some((specification) => specification.name === name);
-  if (isObject) return undefined;
-  const { namedChecks } = await import("../../../checkers/index.ts");
-  const check = namedChecks.find((check) => check.name === (name === "znodes" ? "zookeeper" : name));
-  if (check !== undefined) return check;
-  if (workloadNames.includes(name) || isModule(name)) return workloadChecks(name, events);
-  const names = [...new Set([...historyTypes.map((type) => type.name), ...workloadNames])];
-  throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
-}
-
-/**
- * Operations of ZooKeeper's clients. Some workloads have the names of objects, and these operations
- * distinguish their histories.
- */
-const zookeeperOperations: ReadonlySet<string> = new Set([
-  "create",
-  "delete",
-  "setData",
-  "multi",
-  "getData",
-  "exists",
-  "getChildren",
-  "connect",
-  "sync+getData",
-  "sync+exists",
-  "sync+getChildren",
-]);
-
-async function workloadChecks(name: string, allEvents: readonly Event[]): Promise<Checks> {
-  const { findCheckers } = await import("../../workloads/checks.ts");
-  const { checksFor } = await import("../../analysis/check-table.ts");
-  const { evidenceInHistory } = await import("../../analysis/evidence.ts");
-  const { checksRequest } = await import("../../../checkers/index.ts");
-  const workload = await loadWorkload(name);
-  const { functions } = findCheckers(workload, allEvents);
-  const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
-    const verdicts: Verdict[] = [];
-    for (const chosen of checksFor(evidenceInHistory(events, workload)))
-      verdicts.push(...[await chosen.run(events)].flat());
-    return verdicts;
-  };
-  return { check, covers: (f) => checksRequest(f) || functions.includes(f) };
 }
 
 /** Adds file and line to the errors of checks, which know only an event's index. */

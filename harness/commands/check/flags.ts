@@ -8,7 +8,7 @@ export interface CheckFlags extends Verbosity {
   readonly as?: string;
   readonly workload?: string;
   readonly format: string;
-  readonly initial?: string;
+  readonly initial?: string | undefined;
   readonly time: number;
   readonly memory: number;
   readonly independentKeys?: boolean;

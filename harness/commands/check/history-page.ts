@@ -14,10 +14,25 @@ function hasClock(events: readonly Event[]): boolean {
   return events.some(({ time }, index) => index > 0 && time - events[index - 1]!.time > counterStepMaxNs);
 }
 
-/** The line numbers of events, if they are complete. In an excerpt, missing invocations have no line. */
+/**
+ * Maps an event's index to its line in the file. Undefined unless the lines increase from event to event. In
+ * an excerpt they may not, because an invocation that began before the file has no line of its own.
+ */
 function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
-  const lines = lineOf === undefined ? [] : events.map(({ index }) => lineOf(index));
+  if (lineOf === undefined) return undefined;
+  const lines = events.map(({ index }) => lineOf(index));
   return lines.every((line, index) => index === 0 || line > lines[index - 1]!) ? lineOf : undefined;
+}
+
+type Renumber = <Item extends Event>(event: Item) => Item;
+
+/** A violation has its own list of events, which must get the same numbers as those of the history. */
+function renumberViolation({ violation, ...verdict }: Verdict, renumber: Renumber): Verdict {
+  if (violation === undefined) return verdict;
+  const { earliest } = violation;
+  const renumbered = { ...violation, events: violation.events.map(renumber) };
+  if (earliest === undefined) return { ...verdict, violation: renumbered };
+  return { ...verdict, violation: { ...renumbered, earliest: renumber(earliest) } };
 }
 
 /** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */
@@ -28,6 +43,7 @@ export async function writeHistoryPage(
   notes: readonly string[],
   observations?: readonly Observation[],
 ): Promise<void> {
+  // The page's code is imported only now, so that a check without a report starts fast.
   const { renderHistory } = await import("../../../results/index.ts");
   let { events } = history;
   const facts = [`${events.length} events, ${history.format}`, ...notes];
@@ -44,18 +60,7 @@ export async function writeHistoryPage(
     title: history.file,
     observations,
     notes: facts.map((note) => `${note}.`),
-    verdicts: verdicts.map(({ violation, ...verdict }): Verdict => {
-      if (violation === undefined) return verdict;
-      const { earliest } = violation;
-      return {
-        ...verdict,
-        violation: {
-          ...violation,
-          events: violation.events.map(byLine),
-          ...(earliest === undefined ? {} : { earliest: byLine(earliest) }),
-        },
-      };
-    }),
+    verdicts: verdicts.map((verdict) => renumberViolation(verdict, byLine)),
     events: events.map(byLine),
   });
   writeReport(path, page);

@@ -34,7 +34,8 @@ const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
 /**
  * Checks a partial history of any length in bounded memory. It keeps the newest events in a window, and
- * checks the window each time that it is full. Each check keeps its worst verdict.
+ * checks the window each time that it is full. Each check keeps its worst verdict. Call `add` for each event,
+ * and `end` once. In between, a *preview* checks a window early, only to announce its violations.
  *
  * A capture can contain several ensembles, whose zxids contradict each other. If the servers fall into
  * unrelated groups that are each consistent, the verdict is `unknown` instead of `violated`.
@@ -48,8 +49,7 @@ export class WindowCheck {
   readonly #servers = new ServerGroups();
   /** By the name of a check. */
   readonly #worstVerdicts = new Map<string, Verdict>();
-  /** By check: the last event of a violation that was announced. */
-  readonly #announcedEnds = new Map<string, number>();
+  readonly #announcer: ViolationAnnouncer;
   /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
   #closedWindows = 0;
@@ -59,6 +59,7 @@ export class WindowCheck {
   constructor(options: WindowOptions) {
     this.#options = options;
     this.#window = new HistoryWindow(options.window);
+    this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
 
   add(event: Event): void {
@@ -123,7 +124,7 @@ export class WindowCheck {
     let verdicts = this.#verdictsOf(events, steps);
     if (this.#holdsOnlyPerGroup(verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
     if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
-    for (const verdict of verdicts.filter(isViolated)) this.#announce(verdict);
+    for (const verdict of verdicts.filter(isViolated)) this.#announcer.announce(verdict);
 
     const tookMs = performance.now() - startMs;
     this.seconds += tookMs / 1000;
@@ -135,21 +136,6 @@ export class WindowCheck {
 
   #verdictsOf(events: readonly Event[], steps = readEvents(events)): readonly Verdict[] {
     return partialVerdicts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
-  }
-
-  /** Previews and overlapping windows find a violation again. It is new only if it ends at a later event. */
-  #announce({ name, findings = [] }: Verdict): void {
-    const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
-    const announcedEnd = this.#announcedEnds.get(name);
-    const unannounced = findings
-      .filter(({ severity }) => severity === "violation")
-      .filter((finding) => announcedEnd === undefined || endOf(finding) > announcedEnd);
-    const newestFinding = maxBy(unannounced, endOf);
-    if (newestFinding === undefined) return;
-
-    // Only the first new violation is printed, but all of them count as announced.
-    this.#announcedEnds.set(name, endOf(newestFinding));
-    this.#options.onViolation?.(name, unannounced[0]!);
   }
 
   get #mayBeSeveralEnsembles(): boolean {
@@ -189,6 +175,34 @@ export class WindowCheck {
       findings: [],
       evidence: this.#servers.groups,
     };
+  }
+}
+
+/**
+ * Passes on each violation once, although previews and overlapping windows find it again. A violation is new
+ * only if it ends at a later event than all earlier ones of its check.
+ */
+class ViolationAnnouncer {
+  readonly #onViolation: WindowOptions["onViolation"];
+  /** By check: the last event of a violation that was announced. */
+  readonly #announcedEnds = new Map<string, number>();
+
+  constructor(onViolation: WindowOptions["onViolation"]) {
+    this.#onViolation = onViolation;
+  }
+
+  announce({ name, findings = [] }: Verdict): void {
+    const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
+    const announcedEnd = this.#announcedEnds.get(name);
+    const unannounced = findings
+      .filter(({ severity }) => severity === "violation")
+      .filter((finding) => announcedEnd === undefined || endOf(finding) > announcedEnd);
+    const newestFinding = maxBy(unannounced, endOf);
+    if (newestFinding === undefined) return;
+
+    // Only the first new violation is printed, but all of them count as announced.
+    this.#announcedEnds.set(name, endOf(newestFinding));
+    this.#onViolation?.(name, unannounced[0]!);
   }
 }
 
