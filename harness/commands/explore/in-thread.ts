@@ -12,11 +12,10 @@ export interface ThreadInput {
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
 }
 
-/** What the thread prints. Its last message is its exit code. */
-export interface ThreadOutput {
-  readonly stream: "stdout" | "stderr";
-  readonly text: string | Uint8Array;
-}
+/** What the thread sends: its output, and last its exit code. */
+export type ThreadOutput =
+  | { readonly kind: "text"; readonly stream: "stdout" | "stderr"; readonly text: string | Uint8Array }
+  | { readonly kind: "exit"; readonly code: number };
 
 /** How long a function of the model may still run after the exploration should have ended. */
 const graceMs = 2000;
@@ -46,7 +45,10 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
     const stuck = new Promise<never>((_resolve, reject) => {
       watchdog = setInterval(() => {
         const call = threads.running(performance.now());
-        if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + graceMs) return;
+        if (call === undefined) return;
+        // A call that has begun after the end still gets its whole grace period.
+        const overdueAtMs = Math.max(endAtMs, call.sinceMs) + graceMs;
+        if (performance.now() < overdueAtMs) return;
         reject(new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"));
       }, pollMs);
     });
@@ -68,8 +70,8 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
 /** Prints the thread's output, and resolves to its exit code. */
 function relayOutput(thread: Worker, modelName: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    thread.on("message", (message: ThreadOutput | number) => {
-      if (typeof message === "number") resolve(message);
+    thread.on("message", (message: ThreadOutput) => {
+      if (message.kind === "exit") resolve(message.code);
       else process[message.stream].write(message.text);
     });
     thread.once("error", (error: NodeJS.ErrnoException) => reject(translateError(error)));

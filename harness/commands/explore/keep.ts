@@ -1,4 +1,10 @@
-import { describePath, traceOf } from "../../../checkers/exploration/index.ts";
+import {
+  type Counterexample,
+  type ExplorationResult,
+  describePath,
+  traceOf,
+} from "../../../checkers/exploration/index.ts";
+import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
 import { shellQuote } from "../../terminal/command-line.ts";
@@ -41,48 +47,60 @@ export function startStoring(
     host: hostOf(),
     seed: flags.seed,
   });
-  return { log, finish: (explored) => keep(found, model, explored, flags, { startedAt, command, log }) };
+  const started = { found, model, flags, startedAt, command, log };
+  return { log, finish: (explored) => storeResult(started, explored) };
 }
 
-async function keep(
-  { definition, module }: FoundModel,
-  model: Model<unknown>,
-  explored: ShownExploration,
-  flags: Flags,
-  { startedAt, command, log }: { startedAt: string; command: string; log: ExplorationLog },
-): Promise<string> {
+/** What is known about an exploration when it starts. */
+interface StartedExploration {
+  readonly found: FoundModel;
+  readonly model: Model<unknown>;
+  readonly flags: Flags;
+  readonly startedAt: string;
+  readonly command: string;
+  readonly log: ExplorationLog;
+}
+
+async function storeResult(started: StartedExploration, explored: ShownExploration): Promise<string> {
+  const { found, model, flags, startedAt, command, log } = started;
   const { result } = explored;
   const { counterexample } = result;
-  const checking = await withItsGuarantees(model);
-  const trace = counterexample === null ? null : traceOf(checking, module, counterexample);
-  const described = counterexample === null ? undefined : describePath(checking, counterexample);
-  // A simulation that broke nothing shows one of its walks instead.
-  const showsWalk = flags.simulate === true && counterexample === null;
-  const others = (showsWalk ? sampleWalk(model, flags) : (result.counterexamples ?? []))
-    .filter((each) => each.property !== counterexample?.property)
-    .map((counterexample) => describePath(checking, counterexample));
-  const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
-  const { summary, source, variants } = definition;
-  const variant = variants?.[flags.variant ?? ""]?.summary;
+  // A counterexample may break a guarantee about histories, which is not a property of the plain model.
+  const fullModel = await withItsGuarantees(model);
+  const trace = counterexample === null ? null : traceOf(fullModel, found.module, counterexample);
+  const described = counterexample === null ? undefined : describePath(fullModel, counterexample);
+  const others = otherPaths(started, result).map((path) => describePath(fullModel, path));
+
   const keptExploration: KeptExploration = {
     result,
     spaceTime: described?.spaceTime ?? null,
     words: described?.words ?? [],
-    ...(described === undefined ? {} : { details: described.details }),
-    ...(others.length === 0 ? {} : { others }),
-    about: {
-      summary,
-      ...(source === undefined ? {} : { source }),
-      ...(variant === undefined ? {} : { variant }),
-      isBuiltIn: module === null,
-    },
+    ...omitUndefined({ details: described?.details, others: others.length === 0 ? undefined : others }),
+    about: aboutModel(started),
     measures: labelSteps(model, result).measures,
     histories: keptHistories(explored),
     command,
     startedAt,
   };
+  const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
   const directory = storeExploration(flags.results, keptExploration, trace, host, log.run);
   writeHistories(historyFiles(explored, directory));
   await renderRun(directory);
   return directory;
+}
+
+/** The paths that the report shows besides the first counterexample. */
+function otherPaths(
+  { model, flags }: StartedExploration,
+  { counterexample, counterexamples }: ExplorationResult,
+): readonly Counterexample[] {
+  // A simulation that broke nothing shows one of its walks instead.
+  if (flags.simulate === true && counterexample === null) return sampleWalk(model, flags);
+  return (counterexamples ?? []).filter(({ property }) => property !== counterexample?.property);
+}
+
+function aboutModel({ found, flags }: StartedExploration): NonNullable<KeptExploration["about"]> {
+  const { summary, source, variants } = found.definition;
+  const variant = variants?.[flags.variant ?? ""]?.summary;
+  return { summary, ...omitUndefined({ source, variant }), isBuiltIn: found.module === null };
 }

@@ -17,6 +17,11 @@ import { hintOfNames } from "../../terminal/names.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 
+/*
+ * The model `zookeeper` has the known defects of a release, and a fix for each. If the model can show a
+ * defect, the defect's record has `explorations`: for some releases, the bounds in which a search finds it.
+ */
+
 /** The minimum time allowed for finding the defect behind a violation. */
 const timeMinMs = 20_000;
 
@@ -65,17 +70,9 @@ export function chooseDefect(
   const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
   const release = String(givenParameters["release"] ?? defaultReleaseFor(asked));
 
-  const isFixAdded = (defect: ServerDefect): boolean => isListed(defect, givenParameters["with"]);
-  const isFixRemoved = (defect: ServerDefect): boolean => isListed(defect, givenParameters["without"]);
-  const isInRelease = (defect: ServerDefect): boolean => hasDefect(release, defect) && !isFixAdded(defect);
-  const present = serverDefects
-    .filter((defect) => isInRelease(defect) || isFixRemoved(defect))
-    .toSorted((one, other) => compareDefects(one, other, release));
-
-  const candidates = present.filter(({ explorations }) => explorations !== undefined);
-  let chosen = asked;
-  // A user who takes out a fix wants to see its defect, even if the release has a worse one.
-  if (!hasOwnGoal(givenParameters, flags)) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
+  const present = presentDefects(release, givenParameters);
+  const hasGoal = hasOwnGoal(givenParameters, flags);
+  const chosen = asked ?? (hasGoal ? undefined : defaultDefect(present, givenParameters));
   if (chosen === undefined) return { parameters: givenParameters, present };
 
   // Repair all defects except the chosen one, those that its exploration keeps `beside` it, and those that
@@ -86,6 +83,25 @@ export function chooseDefect(
   const fixes = fixesExcept(kept, definition, release, givenParameters);
   // The user's bounds override the defect's. `fixes` already includes the user's own `with`.
   return { parameters: { ...bounds, ...givenParameters, release, with: fixes }, present, chosen };
+}
+
+/** The defects of the release with the user's `with` and `without`, the worst first. */
+function presentDefects(release: string, givenParameters: Parameters): readonly ServerDefect[] {
+  const isPresent = (defect: ServerDefect): boolean => {
+    if (isListed(defect, givenParameters["without"])) return true;
+    return hasDefect(release, defect) && !isListed(defect, givenParameters["with"]);
+  };
+  return serverDefects.filter(isPresent).toSorted((one, other) => compareDefects(one, other, release));
+}
+
+/** The worst defect that the model can show; undefined if there is none. */
+function defaultDefect(
+  present: readonly ServerDefect[],
+  givenParameters: Parameters,
+): ServerDefect | undefined {
+  const candidates = present.filter(({ explorations }) => explorations !== undefined);
+  // A user who takes out a fix wants to see its defect, even if the release has a worse one.
+  return candidates.find((defect) => isListed(defect, givenParameters["without"])) ?? candidates[0];
 }
 
 /** A defect that the default release has fixed is explored on the release of its first exploration. */

@@ -5,6 +5,30 @@ import type { Progress } from "../../terminal/progress.ts";
 /** The rate is that of the last few seconds. */
 const rateMs = 5000;
 
+/** The number of distinct states at one time. */
+interface Sample {
+  readonly atMs: number;
+  readonly distinct: number;
+}
+
+/** Measures how many distinct states a search finds in a second. */
+class RateMeter {
+  /** The oldest first. Only the first sample may be older than `rateMs`. */
+  #samples: Sample[] = [];
+
+  /** Adds a sample, and returns the rate up to it. */
+  add(sample: Sample): number {
+    // With --continue, the next exploration counts from zero.
+    if (sample.distinct < (this.#samples.at(-1)?.distinct ?? 0)) this.#samples = [];
+    const samples = this.#samples;
+    samples.push(sample);
+    while (samples.length > 2 && sample.atMs - samples[1]!.atMs > rateMs) samples.shift();
+
+    const [oldest = sample] = samples;
+    return (1000 * (sample.distinct - oldest.distinct)) / Math.max(1, sample.atMs - oldest.atMs);
+  }
+}
+
 /**
  * Shows an exploration's progress: "1,200,000 states, 310,000 a second, 13 steps deep, 45,000 still to
  * explore, 312 MB". How much is left is known only if there is a time limit.
@@ -14,15 +38,10 @@ export function progressOf(
   timeMs: number | undefined,
 ): (now: ExplorationProgress) => void {
   const started = performance.now();
-  const samples: { readonly atMs: number; readonly distinct: number }[] = [];
+  const meter = new RateMeter();
   return ({ distinct, level, waiting, bytes }) => {
     const atMs = performance.now();
-    // With --continue, the next exploration counts from zero.
-    if (distinct < (samples.at(-1)?.distinct ?? 0)) samples.length = 0;
-    samples.push({ atMs, distinct });
-    while (samples.length > 2 && atMs - samples[1]!.atMs > rateMs) samples.shift();
-    const [first] = samples;
-    const rate = (1000 * (distinct - first!.distinct)) / Math.max(1, atMs - first!.atMs);
+    const rate = meter.add({ atMs, distinct });
     const parts = [
       `${number(distinct)} states`,
       `${number(rate)} a second`,

@@ -7,11 +7,16 @@ import type { ThreadInput, ThreadOutput } from "./in-thread.ts";
  * The thread of `exploreInThread`: runs the command, and reports its exit code once everything is printed.
  */
 const { words, terminal } = workerData as ThreadInput;
+
+function send(message: ThreadOutput): void {
+  parentPort?.postMessage(message);
+}
+
 // Node passes a thread's output to the main thread one stream at a time. A progress bar would then be erased
 // too late, along with the first results. Messages keep their order.
 for (const stream of ["stdout", "stderr"] as const) {
   process[stream].write = (text) => {
-    parentPort?.postMessage({ stream, text } satisfies ThreadOutput);
+    send({ kind: "text", stream, text });
     return true;
   };
 }
@@ -19,7 +24,7 @@ Object.assign(process.stderr, terminal);
 
 const onSignal = (signal: NodeJS.Signals): void => {
   // If there is no listener yet, there is nothing to shut down gracefully.
-  if (!process.emit(signal, signal)) parentPort?.postMessage(codeOfSignal(signal));
+  if (!process.emit(signal, signal)) send({ kind: "exit", code: codeOfSignal(signal) });
 };
 parentPort?.on("message", onSignal).unref();
 
@@ -31,4 +36,4 @@ process.on("unhandledRejection", (reason) => {
 const code = await exitCodeOfCommand(async () =>
   (await import("./explore-command.ts")).exploreCommand(words),
 );
-parentPort?.postMessage(code);
+send({ kind: "exit", code });

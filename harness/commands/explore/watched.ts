@@ -8,37 +8,54 @@ import {
 import { equal, InputError, nameOf, type Model, type Value, messageOf } from "../../../model/index.ts";
 
 /**
- * Expressions over `now`, in which identities are available by name: `now.history[s1].length`. Throws
- * InputError for one that is not JavaScript.
+ * Compiles the expressions of `--watch`, such as `now.history[s1].length`. An expression can use the state
+ * `now`, the function `equal`, and the model's identities by name. Throws InputError for one that is not
+ * JavaScript.
  */
 export function watchOf(model: Model<unknown>, expressions: readonly string[]): ShownExpressions {
-  const variables = Object.keys(model.initial[0] as object).filter((name) => name !== "now");
-  const leadingName = (expression: string): string => /^\s*([\w$]+)/.exec(expression)?.[1] ?? "";
-  const bare = expressions.find((expression) => variables.includes(leadingName(expression)));
-  if (bare !== undefined)
-    throw new InputError(`--watch '${bare}': a variable needs the prefix now.`, `write now.${bare.trim()}`);
-  const identities = model.identities.flatMap(({ members }) => members);
-  const names = identities.map(nameOf).filter((name) => /^[a-z_$][\w$]*$/i.test(name));
-  const values = identities.filter((identity) => names.includes(nameOf(identity)));
-  const functions = expressions.map((expression) => {
-    try {
-      return compileFunction(`return (${expression}\n);`, ["now", "equal", ...names]) as (
-        ...given: unknown[]
-      ) => Value;
-    } catch (error) {
-      const reason = messageOf(error);
-      throw new InputError(
-        `--watch '${expression}': ${reason}`,
-        "expected an expression of now, such as now.history[s1].length",
-        error,
-      );
-    }
-  });
+  for (const expression of expressions) refuseBareVariable(expression, model);
+  const identities = model.identities
+    .flatMap(({ members }) => members)
+    .filter((identity) => javaScriptName.test(nameOf(identity)));
+  const parameters = ["now", "equal", ...identities.map(nameOf)];
+  const watches = expressions.map((expression) => ({
+    expression,
+    evaluate: compile(expression, parameters),
+  }));
+
   return (state) =>
-    functions.map(
-      (evaluate, index) =>
-        `${expressions[index]} = ${showResult(() => evaluate(decodeValue(state), equal, ...values))}`,
+    watches.map(({ expression, evaluate }) => {
+      const result = showResult(() => evaluate(decodeValue(state), equal, ...identities));
+      return `${expression} = ${result}`;
+    });
+}
+
+const javaScriptName = /^[a-z_$][\w$]*$/i;
+
+/** Throws InputError for `history[s1]` where the user means `now.history[s1]`. */
+function refuseBareVariable(expression: string, model: Model<unknown>): void {
+  const variables = Object.keys(model.initial[0] as object).filter((name) => name !== "now");
+  const leadingName = /^\s*([\w$]+)/.exec(expression)?.[1] ?? "";
+  if (variables.includes(leadingName))
+    throw new InputError(
+      `--watch '${expression}': a variable needs the prefix now.`,
+      `write now.${expression.trim()}`,
     );
+}
+
+type CompiledExpression = (...given: unknown[]) => Value;
+
+function compile(expression: string, parameters: string[]): CompiledExpression {
+  try {
+    // The newline keeps a trailing `//` comment from hiding the closing parenthesis.
+    return compileFunction(`return (${expression}\n);`, parameters) as CompiledExpression;
+  } catch (error) {
+    throw new InputError(
+      `--watch '${expression}': ${messageOf(error)}`,
+      "expected an expression of now, such as now.history[s1].length",
+      error,
+    );
+  }
 }
 
 function showResult(evaluate: () => Value): string {
