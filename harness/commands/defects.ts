@@ -29,34 +29,40 @@ export function defineDefects(command: Command): void {
 }
 
 /** Throws InputError for a text that is not a release, and for a release before those of the table. */
-function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
-  const asked = given.flatMap((list) => list.split(","));
-  for (const release of asked) requireKnownRelease(release);
-  // `knownRelease` may substitute a release of the table for the given one, and the user must learn of that.
-  for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
+function defectsCommand(lists: readonly string[], flags: DefectsFlags): void {
+  const asked = lists.flatMap((list) => list.split(",")).map(resolveRelease);
+  // The user must learn if another release stands in for the given one.
+  for (const line of asked.flatMap(({ given }) => describeSubstitution(given) ?? []))
     process.stderr.write(`${line}\n`);
 
-  const shown = (asked.length === 0 ? [defaultRelease] : asked).map((release) => ({
-    release,
-    defects: defectsOf(knownRelease(release)!),
-  }));
+  const listed = asked.length === 0 ? [resolveRelease(defaultRelease)] : asked;
+  const shown = listed.map(({ given, known }) => ({ release: given, defects: defectsOf(known) }));
   // Exactly two releases are compared as an upgrade. Any other number is listed one by one.
-  const [from = "", to = ""] = asked;
-  const upgrade = asked.length === 2 ? compareDefects(knownRelease(from)!, knownRelease(to)!) : undefined;
-  if (flags.json === true)
-    return printJson({ releases: shown, ...(upgrade === undefined ? {} : { upgrade }) });
+  const [from, to] = asked;
+  if (asked.length === 2 && from !== undefined && to !== undefined) {
+    const upgrade = compareDefects(from.known, to.known);
+    if (flags.json === true) return printJson({ releases: shown, upgrade });
+    return printWithHints(upgradeLines(from.given, to.given, upgrade));
+  }
+  if (flags.json === true) return printJson({ releases: shown });
+  printWithHints(shown.flatMap(({ release, defects }) => releaseLines(release, defects)));
+}
 
-  const lines =
-    upgrade === undefined
-      ? shown.flatMap(({ release, defects }) => releaseLines(release, defects))
-      : upgradeLines(from, to, upgrade);
+function printWithHints(lines: readonly string[]): void {
   for (const line of lines) print(line);
   print("on real servers: zabcheck reproduce DEFECT");
   print("in the model:    zabcheck explore zookeeper --defect DEFECT");
 }
 
-function requireKnownRelease(name: string): void {
-  if (knownRelease(name) !== undefined) return;
+/** The release that the user gave, and the release of the table that stands for it. */
+interface ResolvedRelease {
+  readonly given: string;
+  readonly known: string;
+}
+
+function resolveRelease(name: string): ResolvedRelease {
+  const known = knownRelease(name);
+  if (known !== undefined) return { given: name, known };
   if (serverDefectNamed(name) !== undefined)
     throw new InputError(`'${name}' is a defect, not a release`, `did you mean: zabcheck reproduce ${name}?`);
   // Suggest the releases of the same line, such as 3.8, if there are any.
