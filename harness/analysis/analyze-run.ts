@@ -3,6 +3,7 @@ import {
   type ElectionOptions,
   type Observation,
   type Outcome,
+  type ReadServerLog,
   type Verdict,
   attribute,
   observe,
@@ -79,8 +80,9 @@ export interface CheckingOptions {
 export async function analyzeRun(directory: string, options: CheckingOptions = {}): Promise<RunAnalysis> {
   const { progress = noProgress } = options;
   const run = await readRun(directory, options.events);
-  const { manifest, events, schedule, stoppedNs } = run;
-  const { workload, problem: whyNoWorkload } = await findWorkload(run, options.workload);
+  const { manifest, events } = run;
+  const lookup = await findWorkload(run, options.workload);
+  const workload = lookup.kind === "found" ? lookup.workload : undefined;
   const operations = countOperations(events);
 
   progress.stage("comparing the servers' disks");
@@ -92,7 +94,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   progress.stage(`checking ${operations} operations`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
   const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
-  const oldVerdicts = whyNoWorkload === undefined ? [] : keptVerdicts(manifest, newVerdicts, whyNoWorkload);
+  const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);
 
   // Known defects are blamed only now, because a finding of one check can explain those of another.
   const causes = {
@@ -104,19 +106,25 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const verdicts = [...attribute(newVerdicts, causes).map(storedVerdict), ...oldVerdicts];
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
 
-  const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
   const observations = evidence.application && observe(readEvents(events), election?.election);
-  // `evidence` above was the input of the checks. The result's field of that name is something else: it
-  // counts what the run has exercised.
-  const exercised = logs && runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...omitUndefined({ observations, evidence: exercised }),
+    ...omitUndefined({ observations, evidence: logs && countExercised(run, logs, verdicts) }),
     warnings:
-      whyNoWorkload === undefined ? [] : [`the workload's own checks did not run again: ${whyNoWorkload}`],
+      lookup.kind === "found" ? [] : [`the workload's own checks did not run again: ${lookup.problem}`],
   };
+}
+
+/** What the run has exercised: its elections, the effects of its faults, and so on. No check reads this. */
+function countExercised(
+  { manifest, events, schedule, stoppedNs }: StoredRun,
+  logs: readonly ReadServerLog[],
+  verdicts: readonly Verdict[],
+): RunEvidence {
+  const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
+  return runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
 }
 
 /**
@@ -160,14 +168,19 @@ async function readRun(directory: string, preloaded: readonly Event[] | undefine
 }
 
 /** The run's workload, or why it cannot be loaded. */
+type WorkloadLookup =
+  | { readonly kind: "found"; readonly workload: Workload }
+  | { readonly kind: "unavailable"; readonly problem: string };
+
 async function findWorkload(
   { directory, manifest: { spec, origin } }: StoredRun,
   preloaded: Workload | undefined,
-): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
-  if (preloaded !== undefined) return { workload: preloaded };
+): Promise<WorkloadLookup> {
+  if (preloaded !== undefined) return { kind: "found", workload: preloaded };
   // The directory may come from a stranger, so we never load a module only because its manifest names it.
   if (isModule(spec.workload)) {
     return {
+      kind: "unavailable",
       problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
     };
   }
@@ -175,12 +188,12 @@ async function findWorkload(
   try {
     if (origin?.kind === "trace") {
       const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
-      return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
+      return { kind: "found", workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
     }
-    return { workload: await loadWorkload(spec.workload) };
+    return { kind: "found", workload: await loadWorkload(spec.workload) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return { problem: error.message };
+    return { kind: "unavailable", problem: error.message };
   }
 }
 

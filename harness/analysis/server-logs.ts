@@ -11,8 +11,8 @@ import { failsDisk, serversOf } from "../../model/fault.ts";
 import { type Event, type Fault, type FaultKind, type ServerName, faultEvents } from "../../model/index.ts";
 
 /**
- * The errors that each kind of fault causes. They can appear later, because lost data shows when the server
- * reads its disk again.
+ * The errors that each kind of fault may cause in a server's log. An error can appear long after its fault,
+ * because a server notices lost data only when it reads its disk again.
  */
 const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
   kill: ["damaged files"],
@@ -39,8 +39,8 @@ export interface ServerLogInput {
 }
 
 /**
- * Reads the log of each server, and leaves out those that cannot be read. An error that a fault explains is
- * ordinary.
+ * Reads the log of each server, and leaves out those that cannot be read. If an injected fault explains an
+ * error in a log, the error is only counted, and does not become a finding.
  */
 export async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
   const { events, kind, folder, zeroMs, patterns = [] } = input;
@@ -48,21 +48,28 @@ export async function readServerLogs(input: ServerLogInput): Promise<readonly Re
   const clock = logClock(events, zeroMs);
   const read: ReadServerLog[] = [];
   for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
-    const explains = (cause: Cause, timeMs: number | undefined): boolean =>
-      faults.some(
+    const explains = (cause: Cause, timeMs: number | undefined): boolean => {
+      const errorNs = clock(server, timeMs);
+      return faults.some(
         ({ fault, time }) =>
-          fault !== undefined &&
-          causes(fault, server, cause) &&
-          (clock(server, timeMs) ?? time) >= time - toleranceNs,
+          fault !== undefined && canCause(fault, server, cause) && mayFollow(errorNs, time),
       );
+    };
     const log = await readServerLog(join(folder, server, "server.log"), { server, kind, explains, patterns });
     if (log !== undefined) read.push(log);
   }
   return read;
 }
 
-function causes(fault: Fault, server: ServerName, cause: Cause): boolean {
+/** An error whose time is unknown, as after a fault of the server's clock, may follow any fault. */
+function mayFollow(errorNs: number | undefined, faultNs: number): boolean {
+  return errorNs === undefined || errorNs >= faultNs - toleranceNs;
+}
+
+function canCause(fault: Fault, server: ServerName, cause: Cause): boolean {
   // A reconfiguration affects every server.
   const isHit = fault.kind === "reconfig" || serversOf(fault).includes(server);
-  return isHit && leadsTo[failsDisk(fault) ? "disk-error" : fault.kind]?.includes(cause) === true;
+  // All faults that make writes fail, such as a full disk, share the row of "disk-error".
+  const possibleCauses = leadsTo[failsDisk(fault) ? "disk-error" : fault.kind] ?? [];
+  return isHit && possibleCauses.includes(cause);
 }
