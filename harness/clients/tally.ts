@@ -22,12 +22,14 @@ export class HistoryTally {
   hasWatchEvents = false;
   hasClockFaults = false;
   readonly #clients: number;
-  /** For programs, the operations that they were asked for count, and not their requests. */
-  readonly #programs: readonly string[];
+  readonly #hasPrograms: boolean;
+  /** "client-0" and so on: the processes under which the history records what programs were asked to do. */
+  readonly #clientProcesses: readonly string[];
 
   constructor(clients: number, hasPrograms: boolean) {
     this.#clients = clients;
-    this.#programs = hasPrograms ? Array.from({ length: clients }, (_, i) => clientProcess(i)) : [];
+    this.#hasPrograms = hasPrograms;
+    this.#clientProcesses = Array.from({ length: clients }, (_, i) => clientProcess(i));
   }
 
   add(event: Event): void {
@@ -37,16 +39,17 @@ export class HistoryTally {
     this.hasWatchEvents ||= process === watchesProcess;
     this.hasClockFaults ||= process === faultsProcess && parseFaultEvent(event)?.fault?.kind === "clock";
     if (!this.#isWorker(process)) return;
-    const count = this.operations.get(f) ?? { invoked: 0, answered: 0 };
+
+    const count = this.operations.get(f);
     if (type === "invoke") {
-      this.operations.set(f, count);
-      count.invoked++;
-    } else if (isResponse(event)) count.answered++;
+      if (count === undefined) this.operations.set(f, { invoked: 1, answered: 0 });
+      else count.invoked++;
+    } else if (count !== undefined && isResponse(event)) count.answered++;
   }
 
+  /** For programs, the operations that they were asked for count. For our own clients, their requests do. */
   #isWorker(process: Event["process"]): boolean {
-    return typeof process === "number"
-      ? this.#programs.length === 0 && workerOf(process, this.#clients) !== undefined
-      : this.#programs.includes(process);
+    if (this.#hasPrograms) return typeof process === "string" && this.#clientProcesses.includes(process);
+    return typeof process === "number" && workerOf(process, this.#clients) !== undefined;
   }
 }
