@@ -42,7 +42,7 @@ function write(
   const overwrites = writes.size > 0 && hasAction(transitions, "OrphanedCommitProcessor");
   out.emit({ do: overwrites ? "overwrite" : "write", server: out.name(actor) });
   const peer = after.peer[actor];
-  if (peer.state === "LEADING") writes.set(peer.lastProposed, ++out.operations);
+  if (peer.state === "LEADING") writes.set(peer.lastProposed, out.countOperation());
   busy.add(actor);
 }
 

@@ -1,6 +1,7 @@
 import type { Breakpoint, Server } from "../../../model/index.ts";
 import { breakpoints } from "../../../model/zookeeper/index.ts";
 import * as step from "../../faults/build-steps.ts";
+import type { ScheduleStep } from "../../faults/step.ts";
 import {
   type ActionTranslations,
   type LocatedTransition,
@@ -11,6 +12,7 @@ import {
 import {
   type PathTransition,
   Obstacle,
+  breakpointOf,
   hasNewEpoch,
   isLooking,
   serversIn,
@@ -90,19 +92,24 @@ function killElected({ out }: TranslationContext, transition: LocatedTransition)
   const [, , isAccepted] = transition.parameters;
   const from = out.name(leader);
   const to = out.name(follower);
+  const breakpoint = breakpoints[action];
+  const electAndKill = (stopLeader: ScheduleStep, awaitStop: ScheduleStep): void => {
+    out.emit(stopLeader);
+    for (const server of servers) out.restore(server);
+    out.emit(awaitStop);
+    out.kill(leader);
+    out.cut(follower);
+  };
+  if (breakpoint !== undefined) return electAndKill(step.breakAt(breakpoint, from), step.awaitBreak(from));
+
   // Without a breakpoint, the leader is stopped by holding a message. If the follower has accepted the new
   // epoch in the model, we hold its answer. Otherwise we hold the leader's offer of that epoch.
   const heldMessage =
     isAccepted === true
       ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
       : ({ types: ["LEADERINFO"], from, to } as const);
-  const breakpoint = breakpoints[action];
-  out.emit(breakpoint === undefined ? { do: "hold", ...heldMessage } : step.breakAt(breakpoint, from));
-  for (const server of servers) out.restore(server);
-  out.emit(breakpoint === undefined ? { do: "await message", ...heldMessage } : step.awaitBreak(from));
-  out.kill(leader);
-  out.cut(follower);
-  if (breakpoint === undefined) out.emit({ do: "release", ...heldMessage });
+  electAndKill({ do: "hold", ...heldMessage }, { do: "await message", ...heldMessage });
+  out.emit({ do: "release", ...heldMessage });
 }
 
 /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
@@ -112,7 +119,7 @@ function failLog(context: TranslationContext, transition: LocatedTransition): vo
   const name = out.name(transition.actor);
   out.emit(step.awaitBreak(name));
   awaitState(context, transition.before);
-  const failure = leftOnDisk === "nothing" ? breakpoints["DiskError"]! : tornWrite;
+  const failure = leftOnDisk === "nothing" ? breakpointOf("DiskError") : tornWrite;
   out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   removeServer(context, transition, "disconnect");
 }
@@ -135,7 +142,7 @@ function failEpoch(
     out.emit({ do: "await message", ...held(server) });
   }
   // The third server goes first, and its handler meets the error. Only then may the follower join.
-  out.emit(step.breakAt(breakpoints[action]!, to), { do: "release", ...held(third) }, step.awaitBreak(to));
+  out.emit(step.breakAt(breakpointOf(action), to), { do: "release", ...held(third) }, step.awaitBreak(to));
   out.cut(third);
   out.emit({ do: "release", ...held(follower) });
   out.connectServers(leader, follower, []);
@@ -146,15 +153,17 @@ function awaitAndRemove(context: TranslationContext, transition: LocatedTransiti
   removeServer(context, transition, removal);
 }
 
-/**
- * Ends the term of the acting server. Others may lose their leader or their quorum with it. They must not
- * hold an election that the model lacks, so they are cut off, unless they take part in the model's next one.
- */
-function removeServer(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
-  const { out, transitions, busy, deposedLeaders } = context;
-  const { index, actor, before, after } = transition;
-  busy.clear();
+/** The other servers that lose their leader or their quorum when the actor fails. */
+interface Bystanders {
+  readonly cutBeforeActor: readonly Server[];
+  readonly cutAfterActor: readonly Server[];
+  /** These servers stay connected, because they take part in the model's next election. */
+  readonly staying: readonly Server[];
+}
 
+/** Bystanders must not hold an election that the model lacks, so most of them are cut off. */
+function bystandersOf(transitions: readonly PathTransition[], transition: LocatedTransition): Bystanders {
+  const { index, actor, before } = transition;
   const laterTransitions = transitions.slice(index + 1);
   // A server that crashes in the very next transition is left to that transition.
   const crashesNext = laterTransitions[0]?.action === "Crash" ? laterTransitions[0].servers[0] : undefined;
@@ -166,18 +175,27 @@ function removeServer(context: TranslationContext, transition: LocatedTransition
   const staying = otherServers.filter(
     (server) => nextElectors.includes(server) && !waitsForQuorum(before, server),
   );
-  const toDisconnect = otherServers.filter((server) => !staying.includes(server));
+  const toCut = otherServers.filter((server) => !staying.includes(server));
 
   // One server stays connected until the actor is hit, so that a leader does not lose its quorum too early.
   const isOneLeft = staying.length > 0 || crashesNext !== undefined;
-  const disconnectedLast = isOneLeft ? undefined : toDisconnect.shift();
+  if (isOneLeft) return { cutBeforeActor: toCut, cutAfterActor: [], staying };
+  return { cutBeforeActor: toCut.slice(1), cutAfterActor: toCut.slice(0, 1), staying };
+}
 
-  for (const server of toDisconnect) disconnect(context, transition, server);
+/** Ends the term of the acting server, and the terms of its bystanders. */
+function removeServer(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
+  const { out, transitions, busy, deposedLeaders } = context;
+  const { actor, after } = transition;
+  const { cutBeforeActor, cutAfterActor, staying } = bystandersOf(transitions, transition);
+  busy.clear();
+
+  for (const server of cutBeforeActor) disconnect(context, transition, server);
   if (removal === "disconnect") disconnect(context, transition, actor);
   else out.kill(actor, removal);
   // If the actor was a leader behind a partition (`depose`), the partition has done its job.
   if (deposedLeaders.delete(actor)) out.emit(step.undo("partition", out.name(actor)));
-  if (disconnectedLast !== undefined) disconnect(context, transition, disconnectedLast);
+  for (const server of cutAfterActor) disconnect(context, transition, server);
   for (const server of staying)
     out.emit(...out.threads.endTerm(server, after), step.awaitRole(out.name(server), "is down"));
 }

@@ -17,6 +17,7 @@ export type Letters = ReadonlyMap<Server, string>;
  * Earlier entries are preferred, because it takes extra steps to make B the leader, and more for A.
  */
 const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
+const observerLetter = "C";
 
 /**
  * Names the servers so that each election has the winner that the model chose. Between two equal servers, the
@@ -30,17 +31,19 @@ function lettersFor(transitions: readonly PathTransition[]): Letters | undefined
     return initial.peer[server].state === "LEADING" ? 0 : 1;
   };
   const servers = serversIn(initial).toSorted((one, other) => rank(one) - rank(other));
-  const ties = transitions.filter(({ action }) => elections.has(action)).filter(isTie);
+  const ties = electionsIn(transitions).filter(isTie);
   // The alphabet has the letters in the order of the servers' numbers.
   const winsAllTies = (letters: Letters): boolean =>
-    ties.every(({ servers: [winner, loser] }) => letters.get(winner!)! > letters.get(loser!)!);
+    ties.every(({ winner, loser }) => letters.get(winner)! > letters.get(loser)!);
   return orders.map((order) => assignLetters(servers, order)).find(winsAllTies);
 }
 
 /** `servers` has the leader, its followers, and then the observer. The result sorts all but the leader. */
 function assignLetters(servers: readonly Server[], order: string): Letters {
-  const [leader, ...others] = servers.map((server, index) => [server, order[index] ?? "C"] as const);
-  return new Map([leader!, ...others.toSorted(([, one], [, other]) => one.localeCompare(other))]);
+  const named = servers.map((server, index) => ({ server, letter: order[index] ?? observerLetter }));
+  const leader = named[0]!;
+  const others = named.slice(1).toSorted((one, other) => one.letter.localeCompare(other.letter));
+  return new Map([leader, ...others].map(({ server, letter }) => [server, letter]));
 }
 
 /**
@@ -59,10 +62,22 @@ export function castOf(
   return { transitions, letters };
 }
 
+interface Election {
+  readonly winner: Server;
+  readonly loser: Server;
+  readonly before: PathTransition["before"];
+}
+
+function electionsIn(transitions: readonly PathTransition[]): readonly Election[] {
+  return transitions
+    .filter(({ action }) => elections.has(action))
+    .map(({ servers: [winner, loser], before }) => ({ winner: winner!, loser: loser!, before }));
+}
+
 /** Whether both servers have the same epoch and history, so that only their numbers decide. */
-function isTie({ before: { disk, database }, servers: [one, other] }: PathTransition): boolean {
+function isTie({ before: { disk, database }, winner, loser }: Election): boolean {
   return (
-    disk[one!].currentEpoch === disk[other!].currentEpoch &&
-    database[one!].lastProcessedZxid === database[other!].lastProcessedZxid
+    disk[winner].currentEpoch === disk[loser].currentEpoch &&
+    database[winner].lastProcessedZxid === database[loser].lastProcessedZxid
   );
 }

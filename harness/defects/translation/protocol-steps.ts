@@ -1,4 +1,3 @@
-import { breakpoints } from "../../../model/zookeeper/index.ts";
 import * as step from "../../faults/build-steps.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
 import { awaitResponses } from "./client-steps.ts";
@@ -8,7 +7,7 @@ import {
   type TranslationContext,
   noSteps,
 } from "./context.ts";
-import { serves } from "./transitions.ts";
+import { breakpointOf, serves } from "./transitions.ts";
 import { keepFromLogging, lateMs } from "./thread-steps.ts";
 
 /*
@@ -43,7 +42,7 @@ export const protocolActions: ActionTranslations = {
     // `passAck` has stopped the leader's main thread. It waits until an expired session causes a proposal.
     const name = out.name(leader);
     out.emit(step.breakAt({ method: "Leader.propose" }, name), step.awaitBreak(name));
-    out.emit(...out.threads.resume(leader), step.awaitRole(name, "leads"));
+    out.emit(...out.threads.resumeAll(leader), step.awaitRole(name, "leads"));
   },
   AckProposalBeforeNewLeader(context, transition) {
     const { out } = context;
@@ -64,7 +63,7 @@ function beginJoin(
   const peer = after.peer[leader];
   const isHandlerSlow = peer.state === "LEADING" && peer.withoutNewLeader.has(follower);
   if (!isHandlerSlow) return out.connectServers(leader, follower, [follower]);
-  out.emit(out.threads.stop(leader, "QueueNewLeader"));
+  out.emit(out.threads.stopUntil(leader, "QueueNewLeader"));
   out.restore(follower);
   out.emit(step.awaitBreak(out.name(leader)));
   context.joining = { leader, follower, postponed: [] };
@@ -78,7 +77,7 @@ export function completeJoin(context: TranslationContext): void {
   const { out, joining } = context;
   if (joining === undefined) return;
   context.joining = undefined;
-  out.emit(...out.threads.resume(joining.leader));
+  out.emit(...out.threads.resumeAll(joining.leader));
   out.connectServers(joining.leader, joining.follower, []);
   for (const transition of joining.postponed) passToFollower(context, transition);
 }
@@ -98,7 +97,7 @@ function passToFollower(context: TranslationContext, transition: LocatedTransiti
     // For a voter we hold the thread, because old releases lack the breakpoint's method. For an observer we
     // use the breakpoint, because its thread cannot be held in time.
     const stop: ScheduleStep = after.isObserver[follower]
-      ? out.threads.stop(follower, "CommitProcessor")
+      ? out.threads.stopUntil(follower, "CommitProcessor")
       : { do: "hold thread", thread: "CommitProcessor", server: to };
     out.emit(step.awaitMessage(["UPTODATE"], from, to), stop);
   }
@@ -123,7 +122,7 @@ function passAck(context: TranslationContext, transition: LocatedTransition): vo
     .find(({ action, servers }) => servers[0] === leader && action !== "ProcessAck");
   const pausesInStart = beginsToServe && nextOfLeader?.action === "ProposeInStartZkServer";
 
-  if (pausesInStart) out.emit(out.threads.stop(leader, nextOfLeader.action));
+  if (pausesInStart) out.emit(out.threads.stopUntil(leader, "ProposeInStartZkServer"));
   out.emit(step.pass("ACK", out.name(follower), name));
   busy.delete(follower);
   awaitResponses(context, transition);
@@ -142,5 +141,5 @@ export function stopInNewLeader(
   const from = out.name(leader);
   const to = out.name(follower);
   out.dropPasses(from, to);
-  out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+  out.emit(step.breakAt(breakpointOf(action), to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
 }

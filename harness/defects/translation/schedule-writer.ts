@@ -11,13 +11,11 @@ const firstOfSynchronization = ["DIFF", "TRUNC", "SNAP"] as const;
 export class ScheduleWriter {
   readonly steps: ScheduleStep[] = [];
   readonly threads: SlowThreads;
-  /** Servers with a slow disk. */
-  readonly slow: Set<Server> = new Set();
-  /** How many operations the clients were given. */
-  operations: number = 0;
   readonly #letters: Letters;
   readonly #dead = new Set<Server>();
   readonly #cutOff = new Set<Server>();
+  readonly #withSlowDisk = new Set<Server>();
+  #operationCount = 0;
 
   constructor(letters: Letters) {
     this.#letters = letters;
@@ -33,12 +31,17 @@ export class ScheduleWriter {
     return this.#letters.get(server)!;
   }
 
+  /** Counts an operation of a client, and returns the number by which steps refer to it. The first is 1. */
+  countOperation(): number {
+    return ++this.#operationCount;
+  }
+
   /**
    * The steps for a client's operation and the wait for its response, which ends after `orMs` if that is
    * given. Each call uses up an operation's number, so emit all results, in the order of the calls.
    */
   requestSteps(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
-    return [{ do: what, server }, step.awaitResponse(++this.operations, orMs)];
+    return [{ do: what, server }, step.awaitResponse(this.countOperation(), orMs)];
   }
 
   /**
@@ -63,9 +66,15 @@ export class ScheduleWriter {
     if (this.#dead.delete(server)) this.emit(step.start(this.name(server)));
   }
 
+  /** The disk stays slow until the server is killed. */
+  slowDownDisk(server: Server, delayMs: number): void {
+    this.emit(step.fault("slow-disk", this.name(server), delayMs));
+    this.#withSlowDisk.add(server);
+  }
+
   kill(server: Server, how: "kill" | "power-cut" = "kill"): void {
-    this.emit(step.fault(how, this.name(server)), ...this.threads.resume(server));
-    if (this.slow.delete(server)) this.emit(step.undo("slow-disk", this.name(server)));
+    this.emit(step.fault(how, this.name(server)), ...this.threads.resumeAll(server));
+    if (this.#withSlowDisk.delete(server)) this.emit(step.undo("slow-disk", this.name(server)));
     this.#dead.add(server);
   }
 

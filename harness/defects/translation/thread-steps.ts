@@ -1,5 +1,5 @@
 import type { Server } from "../../../model/index.ts";
-import { type ZooKeeperState, breakpoints } from "../../../model/zookeeper/index.ts";
+import type { ZooKeeperState } from "../../../model/zookeeper/index.ts";
 import * as step from "../../faults/build-steps.ts";
 import { awaitResponses } from "./client-steps.ts";
 import {
@@ -9,7 +9,7 @@ import {
   awaitState,
   noSteps,
 } from "./context.ts";
-import { Obstacle, endsUnlogged, isLooking, serversIn, serves } from "./transitions.ts";
+import { Obstacle, breakpointOf, endsUnlogged, isLooking, serversIn, serves } from "./transitions.ts";
 import { shortPause } from "./slow-threads.ts";
 
 /*
@@ -34,7 +34,7 @@ export const threadActions: ActionTranslations = {
   },
   StartSnapshotThread({ out }, { action, actor }) {
     // `beginSchedule` has stopped this thread in advance, and `finishSnapshots` releases it.
-    if (!out.threads.waits(actor, action))
+    if (!out.threads.waitsFor(actor, action))
       throw new Obstacle("a server cannot be made to take a snapshot after its restart");
   },
   FinishSnapshotThread: noSteps,
@@ -47,12 +47,12 @@ export const threadActions: ActionTranslations = {
 };
 
 function resumeThread({ out }: TranslationContext, { action, actor }: LocatedTransition): void {
-  out.emit(...out.threads.resume(actor, action), shortPause);
+  out.emit(...out.threads.resumeAt(actor, action), shortPause);
 }
 
 function resumeLeaderThread(context: TranslationContext, transition: LocatedTransition): void {
   const { out, busy } = context;
-  out.emit(...out.threads.resume(transition.actor, transition.action));
+  out.emit(...out.threads.resumeAt(transition.actor, transition.action));
   busy.add(transition.actor);
   awaitResponses(context, transition);
 }
@@ -60,7 +60,7 @@ function resumeLeaderThread(context: TranslationContext, transition: LocatedTran
 /** `passToFollower` either holds this thread or stops it at a breakpoint, so both are undone. */
 function resumeCommitProcessor({ out }: TranslationContext, { actor }: LocatedTransition): void {
   out.emit({ do: "release thread", thread: "CommitProcessor", server: out.name(actor) });
-  out.emit(...out.threads.resume(actor, "CommitProcessor"), shortPause);
+  out.emit(...out.threads.resumeAt(actor, "CommitProcessor"), shortPause);
 }
 
 /** Releases the thread of each snapshot that reaches the disk in this transition. */
@@ -73,7 +73,7 @@ export function finishSnapshots(
   for (const server of serversIn(before)) {
     const hasEnded = before.snapshotThread[server] !== null && after.snapshotThread[server] === null;
     if (hasEnded && after.disk[server] !== before.disk[server])
-      out.emit(...out.threads.resume(server, "StartSnapshotThread"), shortPause);
+      out.emit(...out.threads.resumeAt(server, "StartSnapshotThread"), shortPause);
   }
 }
 
@@ -123,13 +123,12 @@ export function keepFromLogging(context: TranslationContext, transition: Located
     // A thread that waits with an earlier transaction does not get to this one.
     if (unloggedCount(before, follower) > 0) return;
     awaitState(context, before);
-    out.emit(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
+    out.emit(step.breakAt(breakpointOf("SyncRequestProcessor"), name));
   } else if (serves(before, follower)) {
     awaitState(context, before);
     out.emit({ do: "hold thread", thread: logThread, server: name });
   } else if (endsUnlogged(termEnd, follower)) {
-    out.emit(step.fault("slow-disk", name, lateMs));
-    out.slow.add(follower);
+    out.slowDownDisk(follower, lateMs);
   }
 }
 

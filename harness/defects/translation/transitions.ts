@@ -1,5 +1,5 @@
-import type { Server, Value } from "../../../model/index.ts";
-import type { ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import { type Breakpoint, type Server, type Value, assert } from "../../../model/index.ts";
+import { type ZooKeeperState, breakpoints } from "../../../model/zookeeper/index.ts";
 
 /** One step of a counterexample of the model `zookeeper`. */
 export interface PathTransition {
@@ -31,6 +31,13 @@ export function endsUnlogged({ action, servers, before, after }: PathTransition,
 /** Whether a server has written the epoch that it accepted as its current one. */
 export function hasNewEpoch({ disk }: ZooKeeperState, server: Server): boolean {
   return disk[server].currentEpoch === disk[server].acceptedEpoch;
+}
+
+/** Where a real server must stop or fail to take this action. The action must have such a place. */
+export function breakpointOf(action: string): Breakpoint {
+  const breakpoint = breakpoints[action];
+  assert(breakpoint !== undefined, `a breakpoint for ${action}`);
+  return breakpoint;
 }
 
 /** Why stock servers cannot be made to take a path. */

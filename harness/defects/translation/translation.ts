@@ -92,12 +92,12 @@ function beginSchedule({ out, transitions, servers }: TranslationContext, parame
   const needsEmptyCommittedLog = Number(parameters["committedLog"]) < usualCommittedLog;
   out.emit(...stepsToElect(leader, needsEmptyCommittedLog));
   // Steps refer to operations by number, so the writes of this preparation must be counted.
-  out.operations = out.steps.filter((step) => step.do === "write").length;
+  for (const { do: what } of out.steps) if (what === "write") out.countOperation();
 
   // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
   for (const transition of transitions.filter(({ action }) => action === "StartSnapshotThread")) {
     const server: Server = transition.servers[0]!;
-    out.emit(out.threads.stop(server, transition.action));
+    out.emit(out.threads.stopUntil(server, "StartSnapshotThread"));
     // With the `snapCount` of `runOptionsFor`, two writes begin a snapshot.
     out.emit(...out.requestSteps("write", leader), ...out.requestSteps("write", leader));
     out.emit(step.awaitBreak(out.name(server)), { do: "await quiet" });
@@ -125,7 +125,7 @@ function translateTransition(context: TranslationContext, transition: LocatedTra
   const emitSteps = translations[action];
   assert(emitSteps !== undefined, `a translation of ${action}`);
   // If this action gives work to a thread that the model delays, set the breakpoint first and await it after.
-  const breakSteps = out.threads.stopFor(transition, transitions[index + 1]);
+  const breakSteps = out.threads.stopLateProcessor(transition, transitions[index + 1]);
   out.emit(...breakSteps);
   emitSteps(context, transition);
   if (breakSteps.length > 0) out.emit(step.awaitBreak(out.name(actor)));
@@ -152,7 +152,7 @@ function endSchedule(context: TranslationContext): void {
   for (const leader of deposedLeaders)
     out.emit(...out.requestSteps("read", out.name(leader)), step.undo("partition", out.name(leader)));
 
-  out.emit(step.releaseAll, ...serversIn(after).flatMap((server) => out.threads.resume(server)));
+  out.emit(step.releaseAll, ...serversIn(after).flatMap((server) => out.threads.resumeAll(server)));
   for (const server of servers) out.restore(server);
   // A run in which no client gets a response has tested nothing.
   if (!out.steps.some((step) => step.do === "await answer")) out.emit(...out.requestSteps("read", "leader"));
