@@ -13,17 +13,35 @@ export interface SideResult {
   readonly unfinished: number;
 }
 
-/** "Reproduced on 3.9.3, not on 3.9.4." A side counts as "not" only if a run of it got to its end. */
-export function headlineOfSides({ reproduction }: NamedReproduction, sides: readonly SideResult[]): string {
-  const where = (group: readonly SideResult[], conjunction: string): string =>
+/** What the runs on one side prove about the defect. */
+export interface SideConclusion extends Pick<SideResult, "on" | "isControl"> {
+  readonly conclusion: "reproduced" | "absent" | "undecided";
+}
+
+/** The defect counts as absent only if a run got to its end. */
+export function concludeSide({ on, isControl, runs, shown, unfinished }: SideResult): SideConclusion {
+  if (shown > 0) return { on, isControl, conclusion: "reproduced" };
+  return { on, isControl, conclusion: unfinished === runs ? "undecided" : "absent" };
+}
+
+/** The headline for sides of which only the counts are known, as in the track record. */
+export function headlineOfSides(chosenReproduction: NamedReproduction, sides: readonly SideResult[]): string {
+  return headlineOfConclusions(chosenReproduction, sides.map(concludeSide));
+}
+
+/** "Reproduced on 3.9.3, not on 3.9.4." */
+export function headlineOfConclusions(
+  { reproduction }: NamedReproduction,
+  sides: readonly SideConclusion[],
+): string {
+  const where = (group: readonly SideConclusion[], conjunction: string): string =>
     group
       .map(({ on, isControl }) => (isControl ? `without ${describeDecisive(reproduction)}` : `on ${on}`))
       .join(conjunction);
 
-  const reproduced = sides.filter(({ shown }) => shown > 0);
-  const withoutSymptom = sides.filter(({ shown }) => shown === 0);
-  const undecided = withoutSymptom.filter(({ unfinished, runs }) => unfinished === runs);
-  let absent = withoutSymptom.filter((side) => !undecided.includes(side));
+  const reproduced = sides.filter(({ conclusion }) => conclusion === "reproduced");
+  const undecided = sides.filter(({ conclusion }) => conclusion === "undecided");
+  let absent = sides.filter(({ conclusion }) => conclusion === "absent");
 
   // A control run says nothing if the defect did not show with the decisive step either.
   const withoutControls = absent.filter(({ isControl }) => !isControl);

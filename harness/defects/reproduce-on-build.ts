@@ -24,7 +24,10 @@ export interface BuildResult extends MeasuredPresence {
   readonly directory: string;
 }
 
-/** Some schedules miss their defect in one run of ten. */
+/**
+ * A run is *clean* if it takes every step and passes every check. A defect counts as absent only after this
+ * many clean runs, because some schedules miss their defect in one run of ten.
+ */
 const cleanRunsMin = 3;
 
 /**
@@ -54,20 +57,17 @@ export async function reproduceOnBuild(
   const origin = { kind: "reproduction", of: defect.id } as const;
 
   const runs: AnalyzedRun[] = [];
-  let release: string | undefined;
+  let buildVersion = "unknown";
   while (!signal.aborted && !hasEnoughRuns(chosenReproduction, runs, cleanMin)) {
     const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
     const prepared = await prepareRun(spec, progress);
     const { directory, manifest } = await performRun(prepared, { results, progress, signal, origin, model });
     if (!signal.aborted) runs.push({ directory, verdicts: manifest.verdicts });
-    [release] = /\d+\.\d+\.\d+/.exec(manifest.cluster.version) ?? [];
+    buildVersion = manifest.cluster.version;
   }
 
   const measured = presenceIn(chosenReproduction, runs, cleanMin);
-  const isExpected =
-    release !== undefined &&
-    hasDefect(release, defect) &&
-    !defectIdsIn(build.fixed ?? "").includes(defect.id);
+  const isExpected = isExpectedIn(build, buildVersion, defect);
   const verdicts = [presenceVerdict(defect, measured, isExpected), ...measured.otherViolations];
 
   const flags = Object.entries(build).map(([option, value]) => `--${option} ${shellQuote(value)}`);
@@ -80,6 +80,12 @@ export async function reproduceOnBuild(
   const stored = { report, runs: runs.map(({ directory }) => directory), verdicts, startedAt };
   const { path } = await storeReproduction(stored, { results, signal });
   return { defect: defect.id, ...measured, verdicts, directory: path };
+}
+
+/** True if the build's version names a release with the defect, and the user has not declared it fixed. */
+function isExpectedIn({ fixed = "" }: OwnBuild, buildVersion: string, defect: ServerDefect): boolean {
+  const release = /\d+\.\d+\.\d+/.exec(buildVersion)?.[0];
+  return release !== undefined && hasDefect(release, defect) && !defectIdsIn(fixed).includes(defect.id);
 }
 
 /** The runs end when one shows the defect, when `cleanMin` have passed, or when as many have not. */

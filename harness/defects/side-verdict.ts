@@ -1,6 +1,6 @@
 import type { Verdict } from "../../checkers/verdict.ts";
 import { inWords } from "../../model/index.ts";
-import { headlineOfSides } from "./headline.ts";
+import { type SideConclusion, concludeSide, headlineOfConclusions } from "./headline.ts";
 import { type NamedReproduction, describeDecisive } from "./reproductions.ts";
 import type { ReproductionResult, ReproductionSide } from "./run-side.ts";
 
@@ -57,17 +57,19 @@ export function describeResult(
   return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}${others}`;
 }
 
-/** A run that broke a guarantee in another way shows neither the defect nor its absence. */
+/** "Reproduced on 3.9.3, not on 3.9.4." */
 export function headlineOfResults(
   chosenReproduction: NamedReproduction,
   results: readonly ReproductionResult[],
 ): string {
-  const sides = results.map((result) => {
-    const isInconclusive = result.isAffected
-      ? result.shown === 0 && (result.otherViolations ?? []).length > 0
-      : result.shown > 0;
-    if (isInconclusive) return { ...result, shown: 0, unfinished: result.runs };
-    return { ...result, unfinished: result.unfinished.length };
-  });
-  return headlineOfSides(chosenReproduction, sides);
+  return headlineOfConclusions(chosenReproduction, results.map(concludeResult));
+}
+
+/** A run that broke a guarantee in another way shows neither the defect nor its absence. */
+function concludeResult(result: ReproductionResult): SideConclusion {
+  const { on, isAffected, isControl, runs, shown, unfinished, otherViolations = [] } = result;
+  // On a side that should be free of the defect, `shown` counts the runs that broke any guarantee.
+  const isUnexpectedlyBroken = isAffected ? shown === 0 && otherViolations.length > 0 : shown > 0;
+  if (isUnexpectedlyBroken) return { on, isControl, conclusion: "undecided" };
+  return concludeSide({ on, isControl, runs, shown, unfinished: unfinished.length });
 }

@@ -20,28 +20,27 @@ export function releaseLines(release: string, rows: readonly DefectRow[]): reado
 /** What `zabcheck defects FROM TO` prints. */
 export function upgradeLines(from: string, to: string, upgrade: Upgrade): readonly string[] {
   const parts = [
-    [`gone in ${to}`, upgrade.fixed],
-    [`new in ${to}`, upgrade.new],
-    [`in both releases`, upgrade.remaining],
-  ] as const;
-  const [fixed, added, remaining] = parts.map(([, rows]) => reproduced(rows).length);
-  const [lossesGone, lossesNew, lossesLeft] = parts.map(
-    ([, rows]) => reproduced(rows).filter(({ impact }) => impact === "lost writes").length,
-  );
+    { where: `gone in ${to}`, rows: upgrade.fixed },
+    { where: `new in ${to}`, rows: upgrade.new },
+    { where: "in both releases", rows: upgrade.remaining },
+  ];
+  const describeCounts = (count: (rows: readonly DefectRow[]) => number): string =>
+    `${count(upgrade.fixed)} gone, ${count(upgrade.new)} new, ${count(upgrade.remaining)} remaining`;
+  const countDefects = (rows: readonly DefectRow[]): number => reproduced(rows).length;
+  const countLosses = (rows: readonly DefectRow[]): number =>
+    reproduced(rows).filter(({ impact }) => impact === "lost writes").length;
+  const allRows = parts.flatMap(({ rows }) => rows);
   return [
-    ...parts.flatMap(([where, rows]) => section(`Defects ${where}`, rows, "defect")),
-    ...parts.flatMap(([where, rows]) =>
+    ...parts.flatMap(({ where, rows }) => section(`Defects ${where}`, rows, "defect")),
+    ...parts.flatMap(({ where, rows }) =>
       section(`Harmless behaviour ${where}, which is not counted`, rows, "harmless"),
     ),
-    ...parts.flatMap(([where, rows]) =>
+    ...parts.flatMap(({ where, rows }) =>
       section(`Unconfirmed defects ${where}, which no command reproduces`, rows, "unconfirmed"),
     ),
-    `From ${from} to ${to}, of the reproduced defects: ${fixed} gone, ${added} new, ${remaining} remaining.`,
-    `Of those that lose acknowledged writes: ${lossesGone} gone, ${lossesNew} new, ${lossesLeft} remaining.`,
-    ...inferenceLines(
-      parts.flatMap(([, rows]) => rows),
-      [from, to],
-    ),
+    `From ${from} to ${to}, of the reproduced defects: ${describeCounts(countDefects)}.`,
+    `Of those that lose acknowledged writes: ${describeCounts(countLosses)}.`,
+    ...inferenceLines(allRows, [from, to]),
     "",
   ];
 }
