@@ -24,7 +24,7 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
  * `zabcheck replay TRACE`. The exit code is 1 if the property is violated again, and 2 if the model has
  * changed so that the trace is not possible.
  */
-export async function replayCommand(path: string, flags: Flags): Promise<void> {
+export async function replayInModel(path: string, flags: Flags): Promise<void> {
   const trace = readTrace(path);
   try {
     printReplay(await definitionOf(trace, path, flags.yes), trace, flags);

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { flagOfOption } from "../../run/parse-spec.ts";
+import type { RunOptions } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
 import { resultsOption } from "../../terminal/command-line.ts";
 import { consentHelp } from "../../terminal/consent.ts";
@@ -39,24 +40,56 @@ The options of a run, such as --set, supply the secrets that its manifest lacks.
 A trace is replayed in its model. With --cluster, an ensemble performs the trace of a recipe, such as
 leader-election or lock, and its history is compared with the model's (docs/traces.md).`,
     )
-    .action(async (runOrTrace: string, flags: ReplayFlags) => {
-      const given = new GivenOptions(command);
-      const directory = isRun(runOrTrace, flags.results) ? findRun(runOrTrace, flags.results) : undefined;
-      const trace = directory === undefined ? undefined : explorationTrace(directory);
-      if (directory !== undefined && trace === undefined) {
-        given.refuse(["--changes", ...serverOptions.map(flagOfOption)], "a run");
-        const { replayRun } = await import("./replay-run.ts");
-        return replayRun(directory, flags, givenSecrets());
-      }
-      given.refuse(secretOptions.map(flagOfOption), "a counterexample");
-      if (Object.keys(givenServerOptions()).length > 0) {
-        given.refuse(["--changes"], "a counterexample on an ensemble");
-        const { replayOnCluster } = await import("./replay-on-cluster.ts");
-        // Options for the servers, such as --cluster, ask for an ensemble.
-        return replayOnCluster(trace ?? runOrTrace, givenServerOptions(), flags);
-      }
-      given.refuse(["--known-defects", "--quiet"], "a counterexample");
-      const { replayCommand } = await import("./replay-trace.ts");
-      return replayCommand(trace ?? runOrTrace, flags);
-    });
+    .action((runOrTrace: string, flags: ReplayFlags) =>
+      replayTarget(findTarget(runOrTrace, flags.results), flags, {
+        given: new GivenOptions(command),
+        servers: givenServerOptions(),
+        secrets: givenSecrets(),
+      }),
+    );
+}
+
+type ReplayTarget =
+  | { readonly kind: "run"; readonly directory: string }
+  | { readonly kind: "trace"; readonly path: string };
+
+/** The directory of an exploration stands for the trace in it. */
+function findTarget(runOrTrace: string, results: string): ReplayTarget {
+  if (!isRun(runOrTrace, results)) return { kind: "trace", path: runOrTrace };
+  const directory = findRun(runOrTrace, results);
+  const path = explorationTrace(directory);
+  return path === undefined ? { kind: "run", directory } : { kind: "trace", path };
+}
+
+/** The options that the user has typed. */
+interface TypedOptions {
+  readonly given: GivenOptions;
+  readonly servers: RunOptions;
+  readonly secrets: RunOptions;
+}
+
+/** Each kind of replay is imported only when it is needed, which keeps the command's start fast. */
+async function replayTarget(
+  target: ReplayTarget,
+  flags: ReplayFlags,
+  { given, servers, secrets }: TypedOptions,
+): Promise<void> {
+  if (target.kind === "run") {
+    given.refuse(["--changes", ...serverOptions.map(flagOfOption)], "a run");
+    const { replayRun } = await import("./replay-run.ts");
+    return replayRun(target.directory, flags, secrets);
+  }
+
+  given.refuse(secretOptions.map(flagOfOption), "a counterexample");
+  // Options for the servers, such as --cluster, ask for an ensemble.
+  const wantsEnsemble = Object.keys(servers).length > 0;
+  if (wantsEnsemble) {
+    given.refuse(["--changes"], "a counterexample on an ensemble");
+    const { replayOnCluster } = await import("./replay-on-cluster.ts");
+    return replayOnCluster(target.path, servers, flags);
+  }
+
+  given.refuse(["--known-defects", "--quiet"], "a counterexample");
+  const { replayInModel } = await import("./replay-trace.ts");
+  return replayInModel(target.path, flags);
 }
