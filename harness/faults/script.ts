@@ -1,55 +1,13 @@
-import { nsPerMs } from "../../checkers/time-units.ts";
-import { type ServerRole, ServedCluster } from "../../clusters/index.ts";
-import {
-  OperationError,
-  type MessageEvent,
-  type Fault,
-  type Link,
-  type ServerName,
-  assert,
-  placeOf,
-} from "../../model/index.ts";
+import { ServedCluster } from "../../clusters/index.ts";
+import { OperationError, type Fault, type Link, type ServerName, assert } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
-import { isSentOn, linksBetween } from "./links.ts";
-import type { MessageLog, SeenMessages } from "./seen-messages.ts";
-import {
-  faultOfStep,
-  isSelected,
-  isFaultStep,
-  type AwaitedRole,
-  type MessageSelection,
-  type ScheduleStep,
-} from "./step.ts";
 import type { ProgramStep } from "./program-steps.ts";
-
-/** How long a step waits for the servers. Throttled ones can take half a minute to start. */
-const stepTimeoutMs = 60_000;
-/** How often a script polls the messages that it has seen, and the roles that it has to ask for. */
-const pollMs = { messages: 1, roles: 20 };
-
-/**
- * Interposers batch the messages that nobody is waiting for, so a write may be in flight that has not been
- * reported yet.
- */
-const quietMs = 100;
-
-/** After these steps, `wait for` accepts only a message that is still held, or that comes later. */
-const resetsMessageLog: ReadonlySet<ScheduleStep["do"]> = new Set([
-  "fault",
-  "undo",
-  "hold",
-  "hold thread",
-  "break",
-  "write",
-  "overwrite",
-  "connect",
-  "send",
-  "read",
-]);
-
-/** Resolves to false or undefined until the awaited thing has happened. */
-type Probe<T> = () => Promise<T | false | undefined>;
+import { Poller, stepError } from "./script-poller.ts";
+import { ScriptServers, namesLetter } from "./script-servers.ts";
+import { type ActiveFault, ScriptWaits } from "./script-waits.ts";
+import type { SeenMessages } from "./seen-messages.ts";
+import { faultOfStep, isFaultStep, type MessageSelection, type ScheduleStep } from "./step.ts";
 
 /** The parts of a run that a script uses. */
 export interface ScriptContext {
@@ -69,13 +27,6 @@ export interface ScriptContext {
   onStepTaken?(id: number): void;
 }
 
-interface ActiveFault {
-  readonly id: number;
-  readonly fault: Fault;
-  /** The servers that its step named. */
-  readonly targets: readonly ServerName[];
-}
-
 /** The step at which a script could not continue. */
 export interface ScriptStop {
   readonly stoppedAt: number;
@@ -86,21 +37,19 @@ export interface ScriptStop {
  * Takes the steps of a schedule, one after the other. A step applies a fault, ends faults, gives the clients
  * something to do, or waits. A fault stays active until a step ends it, even one of a later `run`.
  *
- * Steps can name servers by letters, which are fixed when `run` begins: L stays the same server after an
- * election. The name "leader" is looked up again at each step.
- *
- * A message can pass before the step that waits for it begins. So the script logs all messages that any of
- * its steps awaits, and clears that log at the steps in `resetsMessageLog`.
+ * Steps can name servers by letters, which are fixed when `run` begins (`ScriptServers`). `ScriptWaits` takes
+ * the steps that wait.
  */
 export class Script {
   readonly #context: ScriptContext;
-  readonly #letters = new Map<string, ServerName>();
-  /** The recent messages for which one of the steps may wait. */
-  #messageLog: MessageLog = { events: [] };
+  readonly #poller: Poller;
+  readonly #servers: ScriptServers;
   #activeFaults: ActiveFault[] = [];
 
   constructor(context: ScriptContext) {
     this.#context = context;
+    this.#poller = new Poller(context);
+    this.#servers = new ScriptServers(context.run.cluster, this.#poller);
   }
 
   /**
@@ -108,18 +57,17 @@ export class Script {
    */
   async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
     let id = firstId;
-    const awaited = steps.filter((step) => step.do === "await message");
-    this.#messageLog = this.#context.seenMessages.begin((event) =>
-      awaited.some((step) => isSelected(step, event)),
-    );
+    const parts = { poller: this.#poller, servers: this.#servers, activeFaults: () => this.#activeFaults };
+    const waits = new ScriptWaits(this.#context, parts, steps);
     try {
-      if (steps.some(namesLetter)) await this.#nameServers();
+      if (steps.some(namesLetter)) await this.#servers.assignLetters();
       const { scripted } = this.#context;
       if (scripted !== undefined)
-        await this.#poll("a session of every client", async () => scripted.areReady);
+        await this.#poller.poll("a session of every client", async () => scripted.areReady);
       for (const step of steps) {
         if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
-        await this.#takeStep(id, step);
+        waits.noteStep(step);
+        await this.#takeStep(id, step, waits);
         if (!isFaultStep(step)) this.#context.onStepTaken?.(id);
         id++;
       }
@@ -130,7 +78,7 @@ export class Script {
       if (steps.some((step) => step.do === "end")) this.#context.run.stop();
       return { stoppedAt: id, reason: error.message };
     } finally {
-      this.#context.seenMessages.end(this.#messageLog);
+      waits.close();
     }
   }
 
@@ -141,44 +89,33 @@ export class Script {
 
   /** The server that each letter stands for, once the script has begun. */
   get letters(): ReadonlyMap<string, ServerName> {
-    return this.#letters;
-  }
-
-  /** L is the leader, and A, B, ... are the others. */
-  async #nameServers(): Promise<void> {
-    const { cluster } = this.#context.run;
-    const leader = await this.#poll("a leader", () => this.#leader());
-    this.#letters.set("L", leader);
-    const others = cluster.servers.filter((server) => server !== leader);
-    for (const [i, server] of others.entries())
-      this.#letters.set(String.fromCodePoint("A".codePointAt(0)! + i), server);
+    return this.#servers.letters;
   }
 
   /** Throws OperationError for a step that could not be taken in time, or that names no server. */
-  async #takeStep(id: number, step: ScheduleStep): Promise<void> {
+  async #takeStep(id: number, step: ScheduleStep, waits: ScriptWaits): Promise<void> {
     const { run } = this.#context;
-    if (resetsMessageLog.has(step.do)) this.#messageLog.events = [];
     switch (step.do) {
       case "fault": {
-        const targets = await this.#resolveServers(step.server);
+        const targets = await this.#servers.resolve(step.server);
         return this.#apply(id, faultOfStep(step, targets, run.cluster), targets);
       }
       case "hold": {
         const { do: kind, from: _from, to: _to, ...which } = step;
-        return this.#apply(id, { kind, links: await this.#resolveLinks(step), ...which });
+        return this.#apply(id, { kind, links: await this.#servers.resolveLinks(step), ...which });
       }
       case "hold thread": {
-        const servers = await this.#resolveServers(step.server);
+        const servers = await this.#servers.resolve(step.server);
         return this.#apply(id, { kind: "hold-thread", servers, thread: step.thread });
       }
       case "break": {
-        const servers = await this.#resolveServers(step.server);
+        const servers = await this.#servers.resolve(step.server);
         return this.#apply(id, { kind: "breakpoint", servers, ...step.breakpoint }, servers);
       }
       case "program":
         return this.#context.direct?.(id, step);
       case "pass":
-        return this.#pass(step);
+        return waits.pass(step);
       case "expire":
       case "disconnect":
       case "lose-reply":
@@ -188,7 +125,7 @@ export class Script {
       case "connect":
       case "send":
       case "read":
-        this.#context.scripted?.give({ do: step.do, server: await this.#resolveServer(step.server) });
+        this.#context.scripted?.give({ do: step.do, server: await this.#servers.resolveOne(step.server) });
         return;
       case "heal":
         return this.heal();
@@ -201,7 +138,7 @@ export class Script {
       case "await quiet":
       case "await message":
       case "await role":
-        return this.#waitFor(step);
+        return waits.waitFor(step);
       default:
         return this.#endFaults(step);
     }
@@ -211,7 +148,7 @@ export class Script {
   async #endFaults(step: ScheduleStep): Promise<void> {
     switch (step.do) {
       case "undo": {
-        const named = await this.#resolveServers(step.server);
+        const named = await this.#servers.resolve(step.server);
         const ending = this.#activeFaults.filter(
           (active) => step.kinds.some((kind) => kind === active.fault.kind) && hitsAnyOf(active, named),
         );
@@ -221,15 +158,15 @@ export class Script {
         return this.#undo((fault) => ending.includes(fault));
       }
       case "release": {
-        const links = await this.#resolveLinks(step);
+        const links = await this.#servers.resolveLinks(step);
         return this.#undo(({ fault }) => holdsExactly(fault, step, links));
       }
       case "release thread": {
-        const named = await this.#resolveServers(step.server);
+        const named = await this.#servers.resolve(step.server);
         return this.#undo(({ fault }) => holdsThread(fault, step.thread, named));
       }
       case "continue": {
-        const named = await this.#resolveServers(step.server);
+        const named = await this.#servers.resolve(step.server);
         return this.#undo((active) => stopsAtBreakpoint(active.fault) && hitsAnyOf(active, named));
       }
       case "release all":
@@ -237,117 +174,8 @@ export class Script {
     }
   }
 
-  async #waitFor(step: ScheduleStep): Promise<void> {
-    const { run } = this.#context;
-    switch (step.do) {
-      case "await break":
-        return this.#awaitBreak(step);
-      case "await answer": {
-        const isDone = async (): Promise<boolean> => this.#context.scripted?.isDone(step.number) === true;
-        await this.#poll(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
-        return;
-      }
-      case "await quiet":
-        await this.#poll("the end of all writes", () => this.#staysQuiet(), pollMs.messages, step.orMs);
-        return;
-      case "await message":
-        return this.#awaitMessage(step);
-      case "await role": {
-        const named = await this.#resolveServers(step.server);
-        const hasRole = async (): Promise<boolean> => {
-          const roles = await run.cluster.roles();
-          return named.every((server) => matchesRole(step.role, roles.get(server) ?? "none"));
-        };
-        await this.#poll(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
-        return;
-      }
-    }
-  }
-
-  /** True if no write is in flight, and none is reported within `quietMs`. */
-  async #staysQuiet(): Promise<boolean> {
-    const { run, seenMessages } = this.#context;
-    const writesBefore = seenMessages.writes;
-    if (!seenMessages.isQuiet) return false;
-    await run.sleep(quietMs);
-    return seenMessages.isQuiet && seenMessages.writes === writesBefore;
-  }
-
-  async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
-    const links = await this.#resolveLinks(step);
-    const matches = (event: MessageEvent): boolean => {
-      if (!isSelected(step, event) || !isSentOn(links, event)) return false;
-      // After a `hold`, the script waits for a message that is really held. One that slipped through just
-      // before the hold took effect must not count.
-      const hasSlippedThrough = event.action === "pass" && this.#hasHoldFor(event);
-      return !hasSlippedThrough;
-    };
-    const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
-    const isHeldNow = (link: Link): boolean => {
-      const event = this.#context.seenMessages.heldMessage(link);
-      return event !== undefined && matches(event);
-    };
-    const hasCome = async (): Promise<boolean> =>
-      this.#messageLog.events.some(matches) || links.some(isHeldNow);
-    await this.#poll(what, hasCome, pollMs.messages, step.orMs);
-    // A message that has passed must not satisfy the next wait, too.
-    this.#messageLog.events = [];
-  }
-
-  /** Waits until a thread has got to the newest breakpoint of these servers. */
-  async #awaitBreak({ server, orMs }: Extract<ScheduleStep, { do: "await break" }>): Promise<void> {
-    const { cluster } = this.#context.run;
-    const named = await this.#resolveServers(server);
-    const isNamed = (each: ServerName): boolean => named.includes(each);
-    const newestFault = this.#activeFaults.findLast(
-      ({ fault, targets }) => fault.kind === "breakpoint" && targets.some(isNamed),
-    );
-    if (newestFault?.fault.kind !== "breakpoint")
-      throw stepError(`no breakpoint is set on ${server}`, "set one with 'break at'");
-
-    const { fault, targets } = newestFault;
-    const isReached = async (): Promise<boolean> => {
-      for (const each of targets.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
-      return false;
-    };
-    await this.#poll(`the break at ${placeOf(fault)}`, isReached, pollMs.roles, orMs);
-  }
-
-  /** Lets held messages pass, up to and including the next one of these types. */
-  async #pass(selection: MessageSelection): Promise<void> {
-    const { types, from, to } = selection;
-    const { run, seenMessages } = this.#context;
-    const links = await this.#resolveLinks(selection);
-    const what = `${types.join(" or ")} from ${from} to ${to}`;
-    const findHeld: Probe<{ link: Link; event: MessageEvent }> = async () => {
-      for (const link of links) {
-        const event = seenMessages.heldMessage(link);
-        if (event !== undefined) return { link, event };
-      }
-      return undefined;
-    };
-    for (;;) {
-      const { link, event } = await this.#poll(what, findHeld, pollMs.messages);
-      run.cluster.letPass?.(link);
-      // Wait until this message has left. Otherwise the next round would find it again, and pass one too
-      // many.
-      await this.#poll(
-        `the passing of ${what}`,
-        async () => seenMessages.heldMessage(link) !== event,
-        pollMs.messages,
-      );
-      if (isSelected(selection, event)) return;
-    }
-  }
-
-  #hasHoldFor(event: MessageEvent): boolean {
-    return this.#activeFaults.some(
-      ({ fault }) => fault.kind === "hold" && isSelected(fault, event) && isSentOn(fault.links, event),
-    );
-  }
-
   async #apply(id: number, fault: Fault, targets: readonly ServerName[] = []): Promise<void> {
-    if (await this.#context.apply(id, fault, this.#letters.get("L")))
+    if (await this.#context.apply(id, fault, this.#servers.letters.get("L")))
       this.#activeFaults.push({ id, fault, targets });
   }
 
@@ -355,23 +183,6 @@ export class Script {
     const ending = this.#activeFaults.filter(matches);
     this.#activeFaults = this.#activeFaults.filter((fault) => !ending.includes(fault));
     for (const { id } of ending.toReversed()) await this.#context.undo(id);
-  }
-
-  async #resolveServer(name: string): Promise<ServerName> {
-    if (name === "leader") return await this.#poll("a leader", () => this.#leader());
-    const server = this.#letters.get(name) ?? name;
-    const { servers, spares } = this.#context.run.cluster;
-    if (servers.includes(server) || spares.includes(server)) return server;
-    const letters = [...this.#letters].map(([letter, each]) => `${letter} (${each})`).join(", ");
-    throw stepError(`there is no server ${name}`, `there are ${letters}`);
-  }
-
-  async #resolveServers(name: string): Promise<readonly ServerName[]> {
-    return name === "all" ? this.#context.run.cluster.servers : [await this.#resolveServer(name)];
-  }
-
-  async #resolveLinks({ from, to }: MessageSelection): Promise<readonly Link[]> {
-    return linksBetween(await this.#resolveServers(from), await this.#resolveServers(to));
   }
 
   #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
@@ -387,45 +198,6 @@ export class Script {
       else if (client.session !== "") cluster.expireSession(client.session);
     }
   }
-
-  async #leader(): Promise<ServerName | undefined> {
-    const roles = await this.#context.run.cluster.roles();
-    return [...roles].find(([, role]) => matchesRole("leads", role))?.[0];
-  }
-
-  /** Repeats a probe until it finds something. Throws OperationError after a timeout, or at the run's end. */
-  async #poll<T>(what: string, probe: Probe<T>, everyMs?: number): Promise<T>;
-  /** Resolves to undefined if it does not happen within `orMs`. */
-  async #poll<T>(
-    what: string,
-    probe: Probe<T>,
-    everyMs: number,
-    orMs: number | undefined,
-  ): Promise<T | undefined>;
-  async #poll<T>(
-    what: string,
-    probe: Probe<T>,
-    everyMs = pollMs.roles,
-    orMs?: number,
-  ): Promise<T | undefined> {
-    const { run } = this.#context;
-    const untilNs = run.cluster.clock.now() + (orMs ?? stepTimeoutMs) * nsPerMs;
-    for (;;) {
-      const found = await probe();
-      if (found !== undefined && found !== false) return found;
-      if (run.stopping || this.#context.isOver?.() === true)
-        throw stepError(`the run ended while waiting for ${what}`);
-      if (run.cluster.clock.now() >= untilNs) {
-        if (orMs !== undefined) return undefined;
-        throw stepError(`timed out after ${stepTimeoutMs / 1000} s while waiting for ${what}`);
-      }
-      await run.sleep(everyMs);
-    }
-  }
-}
-
-function stepError(message: string, hint: string = ""): OperationError {
-  return new OperationError("step", message, hint);
 }
 
 function hitsAnyOf({ targets }: ActiveFault, servers: readonly ServerName[]): boolean {
@@ -448,23 +220,4 @@ function holdsThread(fault: Fault, thread: string, servers: readonly ServerName[
 /** False for a breakpoint that makes the thread fail instead of wait. */
 function stopsAtBreakpoint(fault: Fault): boolean {
   return fault.kind === "breakpoint" && fault.fails === undefined;
-}
-
-function matchesRole(wantedRole: AwaitedRole, role: ServerRole): boolean {
-  switch (wantedRole) {
-    case "leads":
-      return role === "leader" || role === "standalone";
-    case "follows":
-      return role === "follower" || role === "observer";
-    case "serves":
-      return role !== "none";
-    case "is down":
-      return role === "none";
-  }
-}
-
-function namesLetter(step: ScheduleStep): boolean {
-  const isLetter = (name: string): boolean => /^[A-Z]$/.test(name);
-  if ("server" in step) return isLetter(step.server);
-  return "from" in step && (isLetter(step.from) || isLetter(step.to));
 }

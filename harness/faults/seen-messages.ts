@@ -4,8 +4,8 @@ import { type MessageEvent, type MessageType, type Link, serverName } from "../.
 /** The messages that one script has seen, as far as it may wait for them. */
 export interface MessageLog {
   events: MessageEvent[];
-  /** Selects the messages that are appended to `events`. Without it, none are. */
-  readonly wants?: (event: MessageEvent) => boolean;
+  /** Selects the messages that are appended to `events`. */
+  readonly wants: (event: MessageEvent) => boolean;
 }
 
 /**
@@ -24,11 +24,15 @@ const partOf: { readonly [type in MessageType]?: keyof Progress } = {
   COMMIT: "committed",
 };
 
-/** The messages between the servers, for as many scripts as need them. */
+/**
+ * Watches the messages between the servers, for as many scripts as need them. It passes each message on to
+ * logs and listeners. It also remembers which messages are held, and how far the writes have come.
+ */
 export class SeenMessages {
   readonly #logs = new Set<MessageLog>();
   /** The message that is held, by connection and direction. */
   readonly #heldMessages = new Map<string, MessageEvent>();
+  /** By connection. */
   readonly #progress = new Map<string, Progress>();
   readonly #listeners = new Set<(event: MessageEvent) => void>();
   #writes = 0;
@@ -76,21 +80,34 @@ export class SeenMessages {
   }
 
   #onMessage(event: MessageEvent): void {
-    const { action, link, from, to, type, zxid } = event;
-    if (type === undefined) {
-      // This event is about the connection itself, so what we knew of it is outdated.
-      for (const way of [`${from}>${to}`, `${to}>${from}`]) this.#heldMessages.delete(`${link} ${way}`);
-      this.#progress.delete(link);
-      return;
-    }
-    for (const { events, wants } of this.#logs) if (wants?.(event) === true) events.push(event);
+    // An event without a type is about the connection itself, so what we knew of that is outdated.
+    if (event.type === undefined) return this.#forgetConnection(event);
+    for (const { events, wants } of this.#logs) if (wants(event)) events.push(event);
     for (const listener of this.#listeners) listener(event);
-    const way = `${link} ${from}>${to}`;
-    if (action === "hold") this.#heldMessages.set(way, event);
-    else this.#heldMessages.delete(way);
+    this.#trackHeld(event);
+    this.#trackWrite(event, event.type);
+  }
+
+  #forgetConnection({ link, from, to }: MessageEvent): void {
+    this.#heldMessages.delete(directionKey(link, from, to));
+    this.#heldMessages.delete(directionKey(link, to, from));
+    this.#progress.delete(link);
+  }
+
+  #trackHeld(event: MessageEvent): void {
+    const key = directionKey(event.link, event.from, event.to);
+    if (event.action === "hold") this.#heldMessages.set(key, event);
+    else this.#heldMessages.delete(key);
+  }
+
+  #trackWrite({ link, zxid }: MessageEvent, type: MessageType): void {
     const part = partOf[type];
     if (part === undefined || zxid === undefined) return;
     this.#writes++;
     this.#progress.set(link, { ...this.#progress.get(link), [part]: zxid.padStart(16, "0") });
   }
+}
+
+function directionKey(connection: string, from: number, to: number): string {
+  return `${connection} ${from}>${to}`;
 }
