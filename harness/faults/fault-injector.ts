@@ -46,18 +46,18 @@ export class FaultInjector {
     this.#context = context;
   }
 
-  /** Undefined if the fault could not be applied. With `inForce`, the fault is only recorded. */
-  async apply(
-    entry: NumberedPlan,
-    resolved: ResolvedFault,
-    inForce?: AppliedFault,
-  ): Promise<AppliedFault | undefined> {
-    const { family, id, plan } = entry;
-    const { fault, leader = null } = resolved;
-    this.record({ family, id, action: "apply", plan, fault, leader });
-    const handle = inForce ?? (await this.#recordingErrors(entry, () => this.#applyWithRetry(fault)));
-    if (handle !== undefined) this.record({ family, id, action: "applied" });
+  /** Has the cluster apply a fault. Undefined if it could not be applied. */
+  async apply(entry: NumberedPlan, resolved: ResolvedFault): Promise<AppliedFault | undefined> {
+    this.#recordApply(entry, resolved);
+    const handle = await this.#recordingErrors(entry, () => this.#applyWithRetry(resolved.fault));
+    if (handle !== undefined) this.record({ family: entry.family, id: entry.id, action: "applied" });
     return handle;
+  }
+
+  /** Records a fault that the caller applies itself, such as the delay of a thread at a failpoint. */
+  recordApplied(entry: NumberedPlan, fault: Fault): void {
+    this.#recordApply(entry, { fault });
+    this.record({ family: entry.family, id: entry.id, action: "applied" });
   }
 
   /** Also records the repairs that the cluster has made since the last undo. */
@@ -87,6 +87,10 @@ export class FaultInjector {
 
   record(event: FaultEvent): void {
     this.#context.record(faultEventDraft(event));
+  }
+
+  #recordApply({ family, id, plan }: NumberedPlan, { fault, leader }: ResolvedFault): void {
+    this.record({ family, id, action: "apply", plan, fault, leader: leader ?? null });
   }
 
   /**

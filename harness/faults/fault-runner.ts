@@ -169,9 +169,9 @@ export class FaultRunner {
 
   readonly #inject: Inject = async (id, plan, fault, undo) => {
     const entry = { id, family: failpointFamily.name, plan };
-    // A strike that brings its own `undo` has applied itself, and the injector only records it.
-    const ownHandle = undo && { fault, undo };
-    const handle = await this.#injector.apply(entry, { fault }, ownHandle);
+    // A strike that brings its own `undo` applies itself, and the injector only records it.
+    if (undo !== undefined) this.#injector.recordApplied(entry, fault);
+    const handle = undo === undefined ? await this.#injector.apply(entry, { fault }) : { fault, undo };
     if (handle === undefined) return undefined;
     this.#injector.appliedCount++;
     return () => this.#injector.undo(entry, handle);

@@ -4,34 +4,37 @@ import { packagePath } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 
 /**
- * The files of rules that a list names: files, folders, or the beginnings of built-in names. Throws
- * InputError.
+ * A *mutant* is a file of Byteman rules that seeds a bug into a server. Returns the mutants that a list
+ * names, and all built-in ones by default. Throws InputError.
  */
 export function findMutants(list: string | undefined): readonly string[] {
-  const rulesIn = (folder: string): readonly string[] =>
-    readdirSync(folder)
-      .filter((name) => name.endsWith(".btm"))
-      .toSorted()
-      .map((name) => resolve(folder, name));
   const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
-  // Without a list, the empty prefix selects all built-in mutants.
-  const files = (list?.split(",") ?? [""]).flatMap((word) => {
-    const given = statSync(word, { throwIfNoEntry: false });
-    let found: readonly string[];
-    if (given === undefined) found = builtIn.filter((path) => basename(path).startsWith(word));
-    else found = given.isDirectory() ? rulesIn(word) : [resolve(word)];
-    if (found.length === 0)
-      throw new InputError(
-        `unknown mutant '${word}'`,
-        "expected a .btm file, a folder of them, or a built-in one such as m07",
-      );
-    return found;
-  });
+  const files = list === undefined ? builtIn : list.split(",").flatMap((word) => filesNamed(word, builtIn));
   const unique = [...new Set(files)];
   const duplicate = unique.map(mutantName).find((name, index, all) => all.indexOf(name) < index);
   if (duplicate !== undefined)
     throw new InputError(`--mutants: two files have the name '${duplicate}'`, "rename one of them");
   return unique;
+}
+
+/** `word` is a file, a folder, or the beginning of built-in names. Throws InputError if it names nothing. */
+function filesNamed(word: string, builtIn: readonly string[]): readonly string[] {
+  const entry = statSync(word, { throwIfNoEntry: false });
+  if (entry !== undefined && !entry.isDirectory()) return [resolve(word)];
+  const files =
+    entry === undefined ? builtIn.filter((path) => basename(path).startsWith(word)) : rulesIn(word);
+  if (files.length > 0) return files;
+  throw new InputError(
+    `unknown mutant '${word}'`,
+    "expected a .btm file, a folder of them, or a built-in one such as m07",
+  );
+}
+
+function rulesIn(folder: string): readonly string[] {
+  return readdirSync(folder)
+    .filter((name) => name.endsWith(".btm"))
+    .toSorted()
+    .map((name) => resolve(folder, name));
 }
 
 /** A mutant is named after its file. */

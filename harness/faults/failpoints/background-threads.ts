@@ -12,30 +12,38 @@ const newThreadsMin = 3;
  * with the highest id so far, whereas a long-lived thread keeps arriving with an old one.
  */
 export class BackgroundThreads {
-  /** By server: the highest number of a thread in its current term. */
-  readonly #newest = new Map<ServerName, number>();
-  /** By code: how often it was a server's newest thread. */
-  readonly #newThreadCounts = new Map<string, number>();
-  /** By code: how often it was an older one. */
-  readonly #oldThreadCounts = new Map<string, number>();
+  /** By server: the highest id of a thread in its current term. */
+  readonly #highestIds = new Map<ServerName, number>();
+  /** By entry method: its arrivals on a thread that was newer than all before, and those on an older one. */
+  readonly #arrivals = new Map<string, { onNewThread: number; onOldThread: number }>();
 
   noteArrival(arrival: Arrival): void {
     const { server, thread, point } = arrival;
-    if (point.role === "none") return void this.#newest.delete(server);
-    const newest = this.#newest.get(server) ?? 0;
-    if (thread === newest) return;
-    const counts = thread > newest ? this.#newThreadCounts : this.#oldThreadCounts;
-    counts.set(entryMethod(arrival), (counts.get(entryMethod(arrival)) ?? 0) + 1);
-    this.#newest.set(server, Math.max(newest, thread));
+    // A server without a role is between two terms. It may have restarted, and then its ids begin again.
+    if (point.role === "none") {
+      this.#highestIds.delete(server);
+      return;
+    }
+    const highestId = this.#highestIds.get(server) ?? 0;
+    // The newest thread has been counted already.
+    if (thread === highestId) return;
+
+    const method = entryMethod(arrival);
+    const counts = this.#arrivals.get(method) ?? { onNewThread: 0, onOldThread: 0 };
+    if (thread > highestId) counts.onNewThread++;
+    else counts.onOldThread++;
+    this.#arrivals.set(method, counts);
+    this.#highestIds.set(server, Math.max(highestId, thread));
   }
 
-  /** True if its code has mostly run on a thread that was newer than all others. */
+  /** True if the arrival's code has mostly run on a thread that was newer than all others. */
   has(arrival: Arrival): boolean {
-    const code = entryMethod(arrival);
-    return (this.#newThreadCounts.get(code) ?? 0) >= newThreadsMin + (this.#oldThreadCounts.get(code) ?? 0);
+    const counts = this.#arrivals.get(entryMethod(arrival));
+    return counts !== undefined && counts.onNewThread - counts.onOldThread >= newThreadsMin;
   }
 }
 
+/** The method of the outermost frame, without its line number. */
 function entryMethod({ stack }: Arrival): string {
   return stack.at(-1)?.split(":")[0] ?? "";
 }
