@@ -10,6 +10,8 @@ import { readWholeLines } from "./whole-lines.ts";
 
 /** How long an application may take to get its first response. */
 const startMs = 180_000;
+/** A script may start its programs in the background, and exit. They get this time to connect. */
+const backgroundStartMs = 10_000;
 /** How long an application may take to exit after SIGTERM. */
 const shutdownGraceMs = 10_000;
 const pollMs = 50;
@@ -56,28 +58,37 @@ export class Application {
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
     const child = await launchProgram({ ...this.#program, environment, ports: this.#network.ports });
     this.#process = child;
+    this.#recordOutputAndExit(child);
+  }
+
+  /** Writes the output to the log. An exit before `stop` also becomes an event of the history. */
+  #recordOutputAndExit(child: ProcessHandle): void {
     const log = createWriteStream(this.#log).on("error", () => undefined);
     for (const output of [child.stdout, child.stderr])
       readWholeLines(output, (lines) => log.write(redact(lines)));
     void child.ended.then((reason) => {
       log.end(() => (this.#exitReason = reason));
       if (!this.#isStopped)
-        context.record({ process: applicationProcess, type: "info", f: "ended", value: reason });
+        this.#context.record({ process: applicationProcess, type: "info", f: "ended", value: reason });
       return reason;
     });
   }
 
   /** Resolves after its first response. Throws OperationError if it fails, or does not connect. */
   async begun(): Promise<void> {
-    let sinceExitMs = 0;
-    for (let waitedMs = 0; !this.#hasResponses && !this.#context.stopping; waitedMs += pollMs) {
-      // A script may start its programs in the background, and end. They get some time to connect.
-      const hasExited = this.#exitReason !== undefined;
-      const hasFailed = hasExited && this.#exitReason !== "exit code 0";
-      const isLate = hasExited ? sinceExitMs > shutdownGraceMs : waitedMs > startMs;
-      if (hasFailed || isLate) throw this.#startError();
-      if (hasExited) sinceExitMs += pollMs;
-      await this.#context.sleep(pollMs);
+    const context = this.#context;
+    const isWaiting = (): boolean => !this.#hasResponses && !context.stopping;
+    const hasExited = (): boolean => this.#exitReason !== undefined;
+
+    for (let runningMs = 0; isWaiting() && !hasExited(); runningMs += pollMs) {
+      if (runningMs > startMs) throw this.#startError();
+      await context.sleep(pollMs);
+    }
+    // If we are still waiting here, the command has exited.
+    for (let sinceExitMs = 0; isWaiting(); sinceExitMs += pollMs) {
+      const hasFailed = this.#exitReason !== "exit code 0";
+      if (hasFailed || sinceExitMs > backgroundStartMs) throw this.#startError();
+      await context.sleep(pollMs);
     }
   }
 

@@ -14,12 +14,10 @@ import { ProgramProcess } from "./program.ts";
 const pollMs = 20;
 /** The longest sleep within a pause. */
 const sleepMsMax = 100;
-/**
- * How long a client may have stale data after changes have stopped, in session timeouts, and how often to
- * ask.
- */
+/** How long a client may have stale data after changes have stopped, in session timeouts. */
 const catchUpTimeouts = 5;
-const catchUpPauseMs = 100;
+/** The pause before a failed start or a stale read is repeated. */
+const retryPauseMs = 100;
 
 /** A program's response to a completed operation. */
 export interface Done {
@@ -36,6 +34,13 @@ interface ProgramOperation {
 
 /** Resolves to undefined if the copy dies first. */
 type PendingResponse = Promise<ProgramResponse | undefined>;
+
+/** How the wait for a response has ended. */
+type WaitEnd =
+  | { readonly kind: "responded"; readonly response: ProgramResponse }
+  | { readonly kind: "copy died" }
+  /** The response may still come. */
+  | { readonly kind: "run stopped" };
 
 // Programs have no request `lead`, so the client makes up these two responses for it.
 const alreadyJoined: ProgramResponse = { id: 0, ok: true };
@@ -71,7 +76,7 @@ export class ProgramClient {
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
   #hasAcquired = false;
-  #counted = 0;
+  #nextNumber = 0;
   #copy = 0;
   #completedOperations = 0;
 
@@ -102,7 +107,7 @@ export class ProgramClient {
 
   /** The operation that waits for its response. `start` does not count, because nobody requested it. */
   get operation(): string | undefined {
-    return this.#operations.open === "start" ? undefined : this.#operations.open;
+    return this.#isStarting ? undefined : this.#operations.open;
   }
 
   /** Its process in the history: "client-0". */
@@ -119,7 +124,12 @@ export class ProgramClient {
   }
 
   get isReady(): boolean {
-    return this.isRunning && this.#operations.open !== "start";
+    return this.isRunning && !this.#isStarting;
+  }
+
+  /** True from the launch of a copy until `finish` has recorded the end of its operation `start`. */
+  get #isStarting(): boolean {
+    return this.#operations.open === "start";
   }
 
   get claimsRole(): boolean {
@@ -139,13 +149,13 @@ export class ProgramClient {
   }
 
   /** Returns 0, 1, 2 and so on. */
-  count(): number {
-    return this.#counted++;
+  nextNumber(): number {
+    return this.#nextNumber++;
   }
 
   /** A name that no other client of the run uses. */
   uniqueName(): string {
-    return `${this.#worker.number}.${this.count()}`;
+    return `${this.#worker.number}.${this.nextNumber()}`;
   }
 
   /** The number of the current copy of the program; changes when it dies. */
@@ -179,7 +189,7 @@ export class ProgramClient {
     while (!this.#worker.context.stopping) {
       const program = await this.#ensureRunning();
       if (program !== undefined) return;
-      await this.pause(catchUpPauseMs);
+      await this.pause(retryPauseMs);
     }
   }
 
@@ -206,14 +216,19 @@ export class ProgramClient {
   async finish(): Promise<Done | undefined> {
     const pending = this.#pending;
     if (pending === undefined) return undefined;
-    const response = await this.#raceWithRunEnd(pending.response);
+    const end = await this.#awaitResponse(pending.response);
     // `#pending` stays set, so that a later call can wait for the same response.
-    if (response === "over") return undefined;
+    if (end.kind === "run stopped") return undefined;
     this.#pending = undefined;
+    if (end.kind === "copy died") {
+      this.#operations.info("the program died");
+      return undefined;
+    }
 
-    if (response?.ok === true) return this.#recordSuccess(response, pending.shape);
-    if (response?.ok === false) this.#operations.fail(response.error ?? "the program says so");
-    else this.#operations.info(response?.error ?? "the program died");
+    const { response } = end;
+    if (response.ok === true) return this.#recordSuccess(response, pending.shape);
+    if (response.ok === false) this.#operations.fail(response.error ?? "the program says so");
+    else this.#operations.info(response.error ?? "the program died");
     return undefined;
   }
 
@@ -227,7 +242,7 @@ export class ProgramClient {
     if (op === "release") this.#hasAcquired = false;
     if (op === "leave") this.#isCandidate = false;
 
-    this.#operations.ok(this.#nextSession(), value);
+    this.#operations.ok(this.#inventSession(), value);
     return { value: value ?? null };
   }
 
@@ -241,20 +256,20 @@ export class ProgramClient {
     while (!context.stopping) {
       const program = await this.#ensureRunning();
       if (program === undefined) {
-        await this.pause(catchUpPauseMs);
+        await this.pause(retryPauseMs);
         continue;
       }
 
       if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
-      const response = await this.#raceWithRunEnd(program.request(op));
-      if (response === "over") return;
-      if (response === undefined) this.#operations.info("the program died");
-      if (response?.ok === true) {
-        const value = parseResponseValue(this.#options.command, op, response, shape);
+      const end = await this.#awaitResponse(program.request(op));
+      if (end.kind === "run stopped") return;
+      if (end.kind === "copy died") this.#operations.info("the program died");
+      if (end.kind === "responded" && end.response.ok === true) {
+        const value = parseResponseValue(this.#options.command, op, end.response, shape);
         const isTimeUp = context.cluster.clock.now() > untilNs;
-        if (isRight(value ?? null) || isTimeUp) return this.#operations.ok(this.#nextSession(), value);
+        if (isRight(value ?? null) || isTimeUp) return this.#operations.ok(this.#inventSession(), value);
       }
-      await this.pause(catchUpPauseMs);
+      await this.pause(retryPauseMs);
     }
   }
 
@@ -282,7 +297,7 @@ export class ProgramClient {
    */
   async restart(): Promise<void> {
     const program = this.#program;
-    this.#onProgramExit();
+    this.#dropCopy();
     await program?.kill();
   }
 
@@ -310,8 +325,8 @@ export class ProgramClient {
     await this.network.close();
   }
 
-  /** The program has died. */
-  #onProgramExit(): void {
+  /** Forgets the current copy and all that it held, and records its end. */
+  #dropCopy(): void {
     if (this.#program === undefined) return;
     this.#program = undefined;
     this.#copy++;
@@ -325,7 +340,7 @@ export class ProgramClient {
   async #ensureRunning(): Promise<ProgramProcess | undefined> {
     this.#launcher.throwIfContractBroken();
     // An earlier call has left this copy starting when the run stopped. Wait for it instead of launching one.
-    if (this.#operations.open === "start") {
+    if (this.#isStarting) {
       const started = await this.finish();
       if (started === undefined) return this.#handleFailedStart();
     }
@@ -346,14 +361,14 @@ export class ProgramClient {
       onEvent: ({ value, token }) => this.#claim.report(value, token),
       onExit: () => {
         // A copy that was replaced may report its end late.
-        if (this.#copy === copy) this.#onProgramExit();
+        if (this.#copy === copy) this.#dropCopy();
       },
     });
   }
 
   /** A copy that could not start is replaced later. One that is still starting gets more time. */
   async #handleFailedStart(): Promise<undefined> {
-    if (this.#operations.open !== "start") await this.restart();
+    if (!this.#isStarting) await this.restart();
   }
 
   /** Programs have no request `lead`. This sends `join`, and waits until the program claims the role. */
@@ -387,25 +402,26 @@ export class ProgramClient {
     context.record({ process: programProcess(number), type: "info", f, value });
   }
 
-  /** Resolves to "over" if the run ends first. Throws if the program broke its contract. */
-  async #raceWithRunEnd<Result>(promise: Promise<Result>): Promise<Result | "over"> {
-    // This flag ends the polling once `promise` has won.
+  /** Waits until the copy responds or dies, or the run stops. Throws if the program broke its contract. */
+  async #awaitResponse(pending: PendingResponse): Promise<WaitEnd> {
+    // This flag ends the polling once `pending` has won.
     let isRaceDecided = false;
-    const runEnd = async (): Promise<"over"> => {
+    const runEnd = async (): Promise<"run stopped"> => {
       while (!isRaceDecided && !this.#worker.context.stopping) await this.pause(pollMs);
-      return "over";
+      return "run stopped";
     };
-    const result = await Promise.race([promise, runEnd()]);
+    const first = await Promise.race([pending, runEnd()]);
     isRaceDecided = true;
     this.#launcher.throwIfContractBroken();
-    return result;
+    if (first === "run stopped") return { kind: "run stopped" };
+    return first === undefined ? { kind: "copy died" } : { kind: "responded", response: first };
   }
 
   /**
    * We cannot see which session a program has used for an operation, and a new session may see older data.
    * So each operation gets an invented session of its own, and the checks assume no order between them.
    */
-  #nextSession(): string {
+  #inventSession(): string {
     return `${this.#operations.process}.${this.#completedOperations++}`;
   }
 }

@@ -71,9 +71,9 @@ export class ProgramLauncher {
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       now: () => context.now(),
       onEvent,
-      onFailure: (error, hasEnded) => {
+      onFailure: (error, kind) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.
-        const isPermittedExit = hasEnded && this.#hasStarted;
+        const isPermittedExit = kind === "exited" && this.#hasStarted;
         if (!isPermittedExit) this.#failure ??= error;
         onExit();
       },

@@ -1,3 +1,6 @@
+import type { RunContext } from "../clients/run-context.ts";
+import type { Worker } from "../clients/worker.ts";
+import type { Done, ProgramClient } from "./client.ts";
 import { type ProgramTask, turnRestMs } from "./task.ts";
 
 /** How long a client usually holds an exclusive resource, in ms. */
@@ -15,29 +18,68 @@ const longHoldTimeouts = 6;
 const impatientShare = 0.7;
 
 /**
- * Each period begins slowly and ends fast; both numbers are session timeouts. Some defects need a long hold,
- * and others a fault in the middle of a request.
+ * A run alternates between a slow and a fast phase, because some defects need a long hold, and others a fault
+ * in the middle of a request. In the fast phase, clients neither rest nor hold on.
  */
-const phases = { slow: 7, period: 11 };
+const slowPhaseTimeouts = 7;
+const fastPhaseTimeouts = 4;
+
+type Phase = "slow" | "fast";
+
+function phaseOf(context: RunContext): Phase {
+  const elapsedTimeouts = context.now() / 1e6 / context.options.sessionTimeoutMs;
+  return elapsedTimeouts % (slowPhaseTimeouts + fastPhaseTimeouts) >= slowPhaseTimeouts ? "fast" : "slow";
+}
+
+/** What a client does in one turn. */
+type TurnPlan =
+  | { readonly kind: "patient"; readonly forMs: number }
+  /** A candidate that leaves the election if it does not lead within `patienceMs`. */
+  | { readonly kind: "impatient"; readonly forMs: number; readonly patienceMs: number };
+
+/** `keepMs` is the user's choice of the time to hold the resource; 0 asks for a random time. */
+function drawTurn(worker: Worker, phase: Phase, take: "acquire" | "lead", keepMs: number): TurnPlan {
+  if (keepMs !== 0) return { kind: "patient", forMs: keepMs };
+  if (phase === "fast") return { kind: "patient", forMs: 1 };
+
+  const forMs = drawHoldMs(worker);
+  // A program cannot be asked to stop waiting for a lock.
+  const isImpatient = take === "lead" && worker.random.chance(impatientShare);
+  return isImpatient
+    ? { kind: "impatient", forMs, patienceMs: drawHoldMs(worker) }
+    : { kind: "patient", forMs };
+}
+
+function drawHoldMs({ random, context }: Worker): number {
+  const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
+  return random.between(1, random.chance(longHoldShare) ? longMs : holdMs);
+}
+
+function leadWithin(
+  client: ProgramClient,
+  context: RunContext,
+  patienceMs: number,
+): Promise<Done | undefined> {
+  const untilNs = context.now() + patienceMs * 1e6;
+  return client.leadUnless(() => context.now() >= untilNs);
+}
 
 /** Acquires an exclusive resource, holds it for a while, and releases it. */
 export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): ProgramTask {
   return {
     turns: { take, give },
-    async turn(client, { random, context }) {
-      const elapsedTimeouts = context.now() / 1e6 / context.options.sessionTimeoutMs;
-      const isFast = elapsedTimeouts % phases.period >= phases.slow;
-      if (!isFast) await context.sleep(random.between(0, turnRestMs));
-      const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
-      const drawHoldMs = (): number =>
-        isFast ? 1 : random.between(1, random.chance(longHoldShare) ? longMs : holdMs);
-      const forMs = client.keepMs === 0 ? drawHoldMs() : client.keepMs;
-      const isImpatient = take === "lead" && !isFast && client.keepMs === 0 && random.chance(impatientShare);
-      const untilNs = isImpatient ? context.now() + drawHoldMs() * 1e6 : Infinity;
-      const taken = isImpatient ? client.leadUnless(() => context.now() >= untilNs) : client.perform(take);
-      if ((await taken) === undefined) return;
+    async turn(client, worker) {
+      const { random, context } = worker;
+      const phase = phaseOf(context);
+      if (phase === "slow") await context.sleep(random.between(0, turnRestMs));
+      const plan = drawTurn(worker, phase, take, client.keepMs);
+
+      const taken = await (plan.kind === "impatient"
+        ? leadWithin(client, context, plan.patienceMs)
+        : client.perform(take));
+      if (taken === undefined) return;
       // The pause continues if the client loses the resource, because the client may get it back.
-      await client.pause(forMs);
+      await client.pause(plan.forMs);
       if (!context.stopping) await client.giveUp(give);
     },
     async settle(client, { context }) {

@@ -4,17 +4,23 @@ type RecordClaim = (isHeld: boolean, token?: number) => void;
 /**
  * Whether one client's program claims to lead, or to hold a lock.
  *
- * Many libraries report no loss of the lead when their user leaves, so such a claim ends with the request. A
- * program that has always reported it is taken at its word. That shows a leader that deletes its znode before
- * it steps down.
+ * When does the claim of a leader end after we send `leave`? Many libraries do not report that loss of the
+ * lead, so by default the claim ends with our request. But if the program has reported the loss during each
+ * earlier `leave`, the claim lasts until its report:
+ *
+ *                         we send `leave`     it reports `false`     it responds
+ *     by default          the claim ends
+ *     it always reports                       the claim ends         (the claim ends here at the latest)
+ *
+ * The longer claim reveals a leader that deletes its znode before it steps down.
  */
 export class ProgramClaim {
   readonly #record: RecordClaim;
   #isHeld = false;
-  /** Undefined unless the program is leaving. A leader is expected to report that it has stepped down. */
-  #leaving: "report pending" | "no report pending" | undefined;
+  /** The progress of a `leave`. Only a leader owes us the report that it has stepped down. */
+  #leaving: "not leaving" | "report pending" | "no report pending" = "not leaving";
   /** True if the program has ever reported the loss of its role while it left. */
-  #hasSteppedDown = false;
+  #hasReportedStepDown = false;
   /** True if it has ever left as the leader without that report. */
   #hasLeftSilently = false;
 
@@ -28,8 +34,8 @@ export class ProgramClaim {
 
   /** The program says that it has the role, or has lost it. */
   report(isHeld: boolean, token?: number): void {
-    if (this.#leaving !== undefined && !isHeld) {
-      this.#hasSteppedDown = true;
+    if (this.#leaving !== "not leaving" && !isHeld) {
+      this.#hasReportedStepDown = true;
       this.#leaving = "no report pending";
     }
     this.#set(isHeld, token);
@@ -43,7 +49,7 @@ export class ProgramClaim {
   /** The program is asked to leave the election. */
   beginLeaving(): void {
     this.#leaving = this.#isHeld ? "report pending" : "no report pending";
-    const reportsReliably = this.#hasSteppedDown && !this.#hasLeftSilently;
+    const reportsReliably = this.#hasReportedStepDown && !this.#hasLeftSilently;
     if (!reportsReliably) this.#set(false);
   }
 
@@ -53,18 +59,21 @@ export class ProgramClaim {
       this.#hasLeftSilently = true;
       this.#set(false);
     }
-    this.#leaving = undefined;
+    this.#leaving = "not leaving";
   }
 
-  /** The program has left while it waited, and may have become the leader just before. */
+  /**
+   * A candidate has left before its turn, but may have become the leader just before. That claim ends now,
+   * unless the program is known to report its end.
+   */
   endWaiting(): void {
-    if (!this.#hasSteppedDown) this.#set(false);
+    if (!this.#hasReportedStepDown) this.#set(false);
   }
 
   /** The program has exited. The event `killed` ends the claim in the history. */
   forget(): void {
     this.#isHeld = false;
-    this.#leaving = undefined;
+    this.#leaving = "not leaving";
   }
 
   #set(isHeld: boolean, token?: number): void {

@@ -25,6 +25,9 @@ const shownMax = 120;
  */
 const transcriptMebibytesMax = 64;
 
+/** A copy fails if it exits without being asked to, or if we kill it because it broke the contract. */
+type FailureKind = "exited" | "killed";
+
 export interface ProgramProcessOptions extends LaunchOptions {
   /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
@@ -32,7 +35,7 @@ export interface ProgramProcessOptions extends LaunchOptions {
   readonly now: () => number;
   readonly onEvent: (event: ProgramNotification) => void;
   /** Called once if the program ends without being asked to, or breaks the contract. */
-  readonly onFailure: (error: OperationError, hasEnded: boolean) => void;
+  readonly onFailure: (error: OperationError, kind: FailureKind) => void;
 }
 
 /**
@@ -57,7 +60,8 @@ export class ProgramProcess {
   /** The end of its standard error. */
   #stderrTail = "";
   #rateWindow = { begunMs: 0, lines: 0 };
-  #isExitExpected = false;
+  /** "ending" after `close`, `kill` or a failure. The process may still exist. */
+  #phase: "running" | "ending" = "running";
 
   private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
@@ -68,7 +72,7 @@ export class ProgramProcess {
     readWholeLines(child.stderr, (lines) => this.#readStderr(lines));
     // Every exit goes to `#fail`, which ignores it if we have asked for it.
     this.#exited = child.ended.then((how) =>
-      this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", true),
+      this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", "exited"),
     );
   }
 
@@ -85,7 +89,7 @@ export class ProgramProcess {
     value?: Json,
     onResponse?: (response: ProgramResponse) => void,
   ): Promise<ProgramResponse | undefined> {
-    if (this.#isExitExpected) return undefined;
+    if (this.#phase === "ending") return undefined;
     const request: ProgramRequest = { id: ++this.#requests, op, ...(value === undefined ? {} : { value }) };
     const line = `${JSON.stringify(request)}\n`;
     return new Promise((resolve) => {
@@ -116,14 +120,14 @@ export class ProgramProcess {
 
   /** As if its machine died. */
   async kill(): Promise<void> {
-    this.#expectExit();
+    this.#beginEnding();
     this.#process.kill();
     await this.#exited;
   }
 
   /** Closes its standard input, and kills it if it does not end. */
   async close(): Promise<void> {
-    this.#expectExit();
+    this.#beginEnding();
     // A frozen process could not notice that its input has ended.
     this.thaw();
     this.#process.stdin.end();
@@ -161,9 +165,10 @@ export class ProgramProcess {
     }
   }
 
-  #expectExit(): void {
+  /** Stops the exchange of lines, and resolves all open requests to undefined. */
+  #beginEnding(): void {
     // This must come first. If the transcript cannot be written, `#fail` would otherwise call us again.
-    this.#isExitExpected = true;
+    this.#phase = "ending";
     this.#appendToTranscript(this.#partialLine);
     this.#partialLine = "";
     for (const { resolve } of this.#waiting.values()) resolve(undefined);
@@ -171,7 +176,7 @@ export class ProgramProcess {
   }
 
   #readStdout(text: string): void {
-    if (this.#isExitExpected) return;
+    if (this.#phase === "ending") return;
     const lines = (this.#partialLine + text).split("\n");
     this.#partialLine = lines.pop() ?? "";
     this.#appendToTranscript(lines.join("\n"));
@@ -209,9 +214,10 @@ export class ProgramProcess {
     resolve(parsed);
   }
 
-  #fail(what: string, hint: string, hasEnded = false): void {
-    if (this.#isExitExpected) return;
-    this.#expectExit();
+  /** Kills the copy and reports the failure, unless the copy is already ending. */
+  #fail(what: string, hint: string, kind: FailureKind = "killed"): void {
+    if (this.#phase === "ending") return;
+    this.#beginEnding();
     this.#process.kill();
     const { command, transcript, onFailure } = this.#options;
     const error = new OperationError(
@@ -219,7 +225,7 @@ export class ProgramProcess {
       `'${command}' failed: ${what}`,
       `${hint}; all that it wrote is in ${transcript}`,
     );
-    onFailure(error, hasEnded);
+    onFailure(error, kind);
   }
 }
 

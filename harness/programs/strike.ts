@@ -3,19 +3,34 @@ import type { StrikeClients } from "../faults/client-faults.ts";
 import type { PacketAction } from "./client-network.ts";
 import type { ProgramClient } from "./client.ts";
 
-/** Applies a fault to a client, and undoes it after its time or at the end of the run. */
+/**
+ * Applies a fault to a client, and undoes it after its time or at the end of the run. `begun` is called when
+ * the fault takes effect. That never happens if no copy is running, or if the reply to lose does not come.
+ */
 export async function strike(
   client: ProgramClient,
-  ...[fault, begun]: Parameters<StrikeClients>
+  { family, holdMs, plan }: Parameters<StrikeClients>[0],
+  begun: () => void,
 ): Promise<void> {
-  const { family, holdMs, plan } = fault;
   if (!client.isRunning) return;
-  // Older schedules say `write`.
-  if (family === "lose-reply")
-    return loseReply(client, plan["request"] ?? plan["write"] ?? "create", holdMs, begun);
-  begun();
-  if (family === "kill-client") return client.restart();
-  if (family !== "cut-client") return client.freeze(holdMs);
+  switch (family) {
+    case "lose-reply":
+      // Older schedules have the key `write` in place of `request`.
+      return loseReply(client, plan["request"] ?? plan["write"] ?? "create", holdMs, begun);
+    case "kill-client":
+      begun();
+      return client.restart();
+    case "freeze-client":
+    case "freeze-clients":
+      begun();
+      return client.freeze(holdMs);
+    case "cut-client":
+      begun();
+      return cutOff(client, holdMs);
+  }
+}
+
+async function cutOff(client: ProgramClient, holdMs: number): Promise<void> {
   client.network.cut();
   client.recordEvent("cut");
   await client.pause(holdMs);
@@ -23,15 +38,16 @@ export async function strike(
   client.recordEvent("mended");
 }
 
+/** Loses the first reply to a request of this group (see `groupOf`), together with its connection. */
 async function loseReply(
   client: ProgramClient,
-  request: unknown,
+  group: unknown,
   withinMs: number,
   begun: () => void,
 ): Promise<void> {
   let isLost = false;
   const intercept = ({ kind, op }: ClientPacket): PacketAction => {
-    if (isLost || kind !== "reply" || groupOf(op) !== request) return "pass";
+    if (isLost || kind !== "reply" || groupOf(op) !== group) return "pass";
     isLost = true;
     begun();
     client.recordEvent("reply-lost");
@@ -42,6 +58,7 @@ async function loseReply(
   client.network.interceptors.delete(intercept);
 }
 
+/** The group of a ZooKeeper request. "other" has the writes except `create`. */
 function groupOf(op: string): "create" | "read" | "other" {
   if (op.startsWith("create")) return "create";
   return ["setData", "delete", "multi"].includes(op) ? "other" : "read";

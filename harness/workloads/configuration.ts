@@ -65,7 +65,7 @@ const readResponse: ResponseShape = {
 const programTask: ProgramTask = {
   async turn(client, { number, random, context }) {
     await context.sleep(random.between(0, turnRestMs));
-    if (number === writerNumber) await client.perform("write", client.count());
+    if (number === writerNumber) await client.perform("write", client.nextNumber());
     else await client.perform("read", null, readResponse);
   },
   async settle(client, { number, context }) {
@@ -77,7 +77,7 @@ const programTask: ProgramTask = {
     if (number === writerNumber) {
       while (isLastWritePending()) {
         // An unacknowledged write may or may not have happened, so each attempt uses a new number.
-        const next = client.count();
+        const next = client.nextNumber();
         const isAcknowledged = (await client.perform("write", next)) !== undefined;
         if (isAcknowledged) lastWrite.number = next;
       }
