@@ -21,7 +21,7 @@ import { recoveryMs } from "./recovery.ts";
 export interface TrialOutcome {
   /** `missed`: nothing went wrong, but the packet at which a fault should strike never came. */
   readonly outcome: "passed" | "missed" | "stuck" | "violated";
-  /** The packets after its last fault. */
+  /** The packets after its last fault. Later trials add one more fault at each of them. */
   readonly places: readonly FaultPlace[];
 }
 
@@ -63,8 +63,8 @@ class TrialRecorder extends HistoryRecorder {
 export class Lane {
   /** The folder with the lane's history, and with what its copies wrote. */
   readonly folder: string;
-  /** The steps of its last trials. */
-  recent: readonly (readonly ProgramStep[])[] = [];
+  /** The steps of its last trials, the current one included. */
+  recentSteps: readonly (readonly ProgramStep[])[] = [];
   readonly #run: PreparedRun;
   readonly #path: string;
   readonly #recorder: TrialRecorder;
@@ -92,6 +92,7 @@ export class Lane {
 
     const { spec, cluster, workload } = this.#run;
     const context = this.#context;
+    // `prepareRun` allows a systematic search only for a program, and a workload that has `turns`.
     const options = {
       command: spec.program!,
       ...omitUndefined({ image: spec.programImage }),
@@ -120,7 +121,7 @@ export class Lane {
   /** Takes the trial's steps, and checks the history that they produce. */
   async play({ steps, faults }: FaultTrial): Promise<TrialOutcome> {
     this.#recorder.beginTrial();
-    this.recent = [...this.recent, steps].slice(-recentMax);
+    this.recentSteps = [...this.recentSteps, steps].slice(-recentMax);
 
     const places: FaultPlace[] = [];
     const pendingFaults = new Set(faults);
@@ -135,18 +136,19 @@ export class Lane {
       await this.#stage.performStep(step, () => pendingFaults.delete(step));
     }
 
-    const failure = await this.#failure();
+    const failure = await this.#findFailure();
     if (failure !== undefined) return { outcome: failure, places };
     return { outcome: pendingFaults.size === 0 ? "passed" : "missed", places };
   }
 
   /** Gives the copies more time, and returns true if the last trial has then ended well. */
-  async recovers(patienceMs: number): Promise<boolean> {
+  async awaitRecovery(patienceMs: number): Promise<boolean> {
     await this.#stage.drain(patienceMs);
-    return (await this.#failure()) === undefined;
+    return (await this.#findFailure()) === undefined;
   }
 
-  async #failure(): Promise<"violated" | "stuck" | undefined> {
+  /** Checks the current trial's history. "stuck" means that it holds, but a copy has not finished. */
+  async #findFailure(): Promise<"violated" | "stuck" | undefined> {
     const verdicts = await runCheck(this.#run.workload.programs!.check, [...this.#recorder.events]);
     if (verdicts.some(({ verdict }) => verdict !== "holds")) return "violated";
     return this.#stage.isEmpty ? undefined : "stuck";

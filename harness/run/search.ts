@@ -25,6 +25,14 @@ import { LaneLimit, SearchClock } from "./search-limits.ts";
  * - A *trial* is a scenario with no, one or two faults. Each trial that passes adds those with one more fault
  *   to the queue (../scenarios/trials.ts).
  * - A *lane* is a set of copies that plays one trial after another. All lanes share one ensemble.
+ *
+ *     queue --> a lane plays the trial --passed--> its successors join the queue
+ *                         |
+ *                 violated or stuck
+ *                         v
+ *               fresh runs repeat it --one is violated--> that run is the result
+ *                         |
+ *                      none is --> the lane is closed as *unconfirmed*, unless its copies were only slow
  */
 
 type FaultSearch = NonNullable<RunManifest["search"]>;
@@ -42,18 +50,22 @@ const warmUp: FaultTrial = {
   key: "",
 };
 
-/** How many chances a race within the program gets. */
-const raceRounds = 12;
+/** How often a trial is repeated within one run, to give a race within the program more chances. */
+const raceRounds = { usual: 12, slowScenario: 2 };
 
 /** The schedules that may show a lane's failure again, in the order in which they are tried. */
-function repetitionsOf({ steps, from }: FaultTrial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
+function repetitionsOf({ steps, from }: FaultTrial, lane: Lane): readonly (readonly ProgramStep[])[] {
   const isSlowScenario = from === noMoreFaults;
-  const rounds = Array.from({ length: isSlowScenario ? 2 : raceRounds }, () => steps);
+  const roundCount = isSlowScenario ? raceRounds.slowScenario : raceRounds.usual;
+  const rounds = Array.from({ length: roundCount }, () => steps);
   const afterWarmUp = [takeTurns, ...steps];
-  const withRecentTrials = [takeTurns, ...recent.flat()];
+  const withRecentTrials = [takeTurns, ...lane.recentSteps.flat()];
   const repeatedForRaces = [takeTurns, ...rounds.flat()];
   return [steps, afterWarmUp, withRecentTrials, repeatedForRaces];
 }
+
+/** What becomes of a lane after a trial. */
+type LaneFate = "continues" | "closes";
 
 /**
  * `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws.
@@ -95,7 +107,7 @@ class Search {
   /** The fresh run that has confirmed a violation. It ends the search. */
   #violatingRun: RunResult | undefined;
   /** The first error that a lane has thrown. It ends the search too. */
-  #failure: { readonly error: unknown } | undefined;
+  #laneError: { readonly error: unknown } | undefined;
 
   constructor(run: PreparedRun, environment: RunEnvironment) {
     this.#run = run;
@@ -114,7 +126,7 @@ class Search {
     progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
     await this.#runLanes();
     // The error's message may name a file in the temporary folder, so the folder is not deleted.
-    if (this.#failure !== undefined && this.#violatingRun === undefined) throw this.#failure.error;
+    if (this.#laneError !== undefined && this.#violatingRun === undefined) throw this.#laneError.error;
     await cluster.stop();
 
     progress.stage("writing the report");
@@ -130,7 +142,7 @@ class Search {
   }
 
   get #isAborted(): boolean {
-    const hasResult = this.#violatingRun !== undefined || this.#failure !== undefined;
+    const hasResult = this.#violatingRun !== undefined || this.#laneError !== undefined;
     return hasResult || this.#environment.signal.aborted;
   }
 
@@ -148,6 +160,7 @@ class Search {
     while (!this.#isOver || this.#activeLanes > 0) {
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
+      // The progress shows only the counts, so `warmUp` is a placeholder for the trial.
       this.#environment.progress.update(
         this.#clock.elapsedShare,
         describeSearch(this.#summary(warmUp, this.#passedByFaultCount)),
@@ -173,7 +186,7 @@ class Search {
     this.#lanes.push(lane);
     this.#activeLanes++;
     const fail = (error: unknown): void => {
-      this.#failure ??= { error };
+      this.#laneError ??= { error };
     };
     void this.#runLane(lane)
       .catch(fail)
@@ -188,28 +201,27 @@ class Search {
     this.#clock.start();
     this.#isLaneStarting = false;
 
-    let isUsable = await this.#judgeTrial(lane, warmUp, await lane.play(warmUp));
-    while (isUsable && !this.#isOver) {
+    let fate = await this.#concludeTrial(lane, warmUp, await lane.play(warmUp));
+    while (fate === "continues" && !this.#isOver) {
       if (this.#laneLimit.isExceededBy(this.#activeLanes)) return;
       const trial = this.#isConfirming ? undefined : this.#queue.next();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
-      else isUsable = await this.#runTrial(lane, trial);
+      else fate = await this.#runTrial(lane, trial);
     }
   }
 
-  /** Returns false if the lane cannot be used any more. */
-  async #runTrial(lane: Lane, trial: FaultTrial): Promise<boolean> {
+  async #runTrial(lane: Lane, trial: FaultTrial): Promise<LaneFate> {
     this.#activeTrials++;
     let played = await lane.play(trial);
     // A trial whose packet never came gets a second chance.
     if (played.outcome === "missed") played = await lane.play(trial);
-    const passes = await this.#judgeTrial(lane, trial, played);
-    if (passes) this.#countPass(trial, played);
+    const fate = await this.#concludeTrial(lane, trial, played);
+    if (fate === "continues") this.#countAndQueueSuccessors(trial, played);
     this.#activeTrials--;
-    return passes;
+    return fate;
   }
 
-  #countPass(trial: FaultTrial, { outcome, places }: TrialOutcome): void {
+  #countAndQueueSuccessors(trial: FaultTrial, { outcome, places }: TrialOutcome): void {
     if (outcome === "missed") {
       this.#missedTrials++;
       return;
@@ -219,21 +231,34 @@ class Search {
     if (level !== "pairs") this.#queue.add(withOneMoreFault(trial, places));
   }
 
+  /** Investigates a trial that has failed. Once the search is aborted, no trial's outcome means anything. */
+  async #concludeTrial(lane: Lane, trial: FaultTrial, { outcome }: TrialOutcome): Promise<LaneFate> {
+    if (outcome === "violated" || outcome === "stuck") {
+      const finding = await this.#investigate(lane, trial, outcome);
+      if (finding === "failed") return "closes";
+    }
+    return this.#isAborted ? "closes" : "continues";
+  }
+
   /**
-   * Returns true if the trial has ended well. A failed one is repeated in fresh runs until one of them fails.
-   * Stuck copies get more time in between, because they may only be slow.
+   * Repeats a failed trial in fresh runs until one of them is violated, which ends the search. If none is,
+   * the lane is recorded as unconfirmed. Stuck copies get more time in between, because they may only be
+   * slow.
    */
-  async #judgeTrial(lane: Lane, trial: FaultTrial, { outcome }: TrialOutcome): Promise<boolean> {
-    if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
+  async #investigate(
+    lane: Lane,
+    trial: FaultTrial,
+    outcome: "violated" | "stuck",
+  ): Promise<"only slow" | "failed"> {
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
-      outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
+      outcome === "stuck" && (await lane.awaitRecovery(spec.sessionTimeout));
 
     for (const steps of repetitionsOf(trial, lane)) {
       // Only one lane confirms at a time. Nothing may be awaited between this loop and `#confirm`, which sets
       // the flag, or else two lanes could both find it unset.
       do {
-        if (await recovers()) return !this.#isAborted;
+        if (await recovers()) return "only slow";
         await cluster.clock.sleep(pollMs);
       } while (this.#isConfirming && !this.#isAborted);
 
@@ -243,11 +268,12 @@ class Search {
       await this.#confirm(trial, steps);
     }
 
-    if (await recovers()) return !this.#isAborted;
+    if (await recovers()) return "only slow";
     if (!this.#isAborted) this.#unconfirmedLanes.push(lane);
-    return false;
+    return "failed";
   }
 
+  /** Takes the steps in a fresh run. Keeps that run as `#violatingRun` if it is violated. */
   async #confirm(trial: FaultTrial, steps: readonly ProgramStep[]): Promise<void> {
     this.#isConfirming = true;
     const what = [trial.scenario, ...trial.faults.map(formatProgramStep)].join("; ");
