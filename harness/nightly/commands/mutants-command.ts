@@ -14,6 +14,7 @@ import { trialsIn } from "../mutants/trial.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import { formatPlan } from "../plan/plan-file.ts";
+import type { WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
 
 interface MutantsFlags {
@@ -29,45 +30,65 @@ interface MutantsFlags {
   readonly results: string;
 }
 
-const usualMs = 15 * 60_000;
+const defaultTimeMs = 15 * 60_000;
 
 /**
  * `zabcheck nightly mutants`: runs the plan `docker` against the mutants, and prints which ones it caught.
  * The exit code is 0 if it caught all, and 2 otherwise. Throws InputError and OperationError.
  */
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
-  const { time = usualMs, processors = availableParallelism() } = flags;
+  const { time = defaultTimeMs, processors = availableParallelism() } = flags;
   const mutants = findMutants(flags.mutants);
-  // A model cannot catch a mutant of the servers.
-  const { explorations: _, ...written } = await shippedPlans["docker"]!(time, 1, [defaultRelease]);
+  const written = await planForOneMutant(time);
   if (flags.print === true) return print(formatPlan(written));
+
   const { results, fresh = false } = flags;
   const sheet = openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
-  const { directory, seed, scores } = sheet;
+  const { directory, seed } = sheet;
   const jobs = jobsOf(await parsePlan(written, "docker"), seed);
-  const note = (line: string): void => void process.stderr.write(`${line}\n`);
-  const show = (score: MutantScore): void => {
-    if (flags.quiet !== true)
-      for (const line of linesOfScore(score)) (flags.json === true ? note : print)(line);
-  };
-  note(`${scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
+  note(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   note(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
-  scores.forEach(show);
+  for (const score of sheet.scores) showScore(score, flags);
+
+  const scored = new Set(sheet.scores.map(({ mutant }) => mutant));
+  const waiting = mutants.filter((file) => !scored.has(mutantName(file)));
   await withInterruption(async (stop) => {
-    const waiting = mutants.filter((rules) => scores.every(({ mutant }) => mutant !== mutantName(rules)));
     await scoreMutants(waiting, jobs, {
       timeMs: time,
+      // A job on real servers takes two processors.
       parallel: Math.max(1, Math.floor(processors / 2)),
       stop,
       tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
       onScore(score) {
         sheet.add(score);
-        show(score);
+        showScore(score, flags);
       },
     });
   }, note);
+
+  const { scores } = sheet;
   const summary = mutantsTerminalSummary(scores, mutants.length, directory);
   if (flags.json === true) printJson({ verdict: summary.outcome, checks: [], directory, scores });
   else printSummary(summary, flags);
   process.exitCode = exitCodeOf(summary.outcome);
+}
+
+/** The runs of the plan `docker`. Its explorations are left out, because a model cannot catch a mutant. */
+async function planForOneMutant(timeMs: number): Promise<WrittenPlan> {
+  const parallelJobs = 1;
+  const { explorations: _, ...written } = await shippedPlans["docker"]!(timeMs, parallelJobs, [
+    defaultRelease,
+  ]);
+  return written;
+}
+
+function showScore(score: MutantScore, { quiet, json }: MutantsFlags): void {
+  if (quiet === true) return;
+  // With `--json`, standard output has only the JSON object.
+  const write = json === true ? note : print;
+  for (const line of linesOfScore(score)) write(line);
+}
+
+function note(line: string): void {
+  process.stderr.write(`${line}\n`);
 }

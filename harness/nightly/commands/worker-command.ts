@@ -52,12 +52,13 @@ interface RunningJob {
   /** Ends the job. */
   readonly stop: AbortController;
   /**
-   * True if the plan stopped the job. Then its results are delivered; otherwise the job goes back to the
-   * queue.
+   * Decides what becomes of a job that ends early.
+   *
+   * - "ours": the job goes back to the queue, because only this worker was interrupted.
+   * - "stopped by plan": its partial results are delivered.
+   * - "lock lost": its results are dropped, because another worker may have the job.
    */
-  isStoppedByPlan: boolean;
-  /** True if another worker may have the job. */
-  isLost: boolean;
+  state: "ours" | "stopped by plan" | "lock lost";
 }
 
 /**
@@ -117,7 +118,7 @@ class Host {
     };
     interruption.addEventListener("abort", end);
     if (interruption.aborted) end();
-    const timer = setInterval(() => void this.#pollStopRequests().catch(() => undefined), pollMs);
+    const timer = setInterval(() => void this.#obeyStopRequests().catch(() => undefined), pollMs);
     void this.#worker.run();
     try {
       await shutdown;
@@ -134,7 +135,7 @@ class Host {
     const order = readOrder(entry.data);
     const { job } = order;
     if (order.zabcheck !== version()) {
-      this.#refuse(order);
+      this.#refuseOtherVersion(order);
       return requeue(entry, token);
     }
     if (this.#refusal !== undefined) return requeue(entry, token);
@@ -148,11 +149,11 @@ class Host {
       return requeue(entry, token);
     }
 
-    const active: RunningJob = { order, stop: new AbortController(), isStoppedByPlan: false, isLost: false };
+    const active: RunningJob = { order, stop: new AbortController(), state: "ours" };
     signal?.addEventListener("abort", () => active.stop.abort());
     this.#running.set(entry.id ?? "", active);
     try {
-      await this.#pollStopRequests();
+      await this.#obeyStopRequests();
       return await this.#runJob(entry, token, active);
     } finally {
       this.#running.delete(entry.id ?? "");
@@ -170,10 +171,10 @@ class Host {
       const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
       const { result } = outcome;
       // We no longer hold the lock, so the queue ignores whatever we return or throw.
-      if (active.isLost) throw new Error(`${job.id} is another worker's`);
+      if (active.state === "lock lost") throw new Error(`${job.id} is another worker's`);
       // A violation is a result even if the job was cut short, so it is always delivered.
       const isUnfinished = result.status === "ended early" && result.verdict !== "violated";
-      if (isUnfinished && !active.isStoppedByPlan) {
+      if (isUnfinished && active.state === "ours") {
         this.#log(`${job.id} goes back to the queue`);
         return await requeue(entry, token);
       }
@@ -218,23 +219,25 @@ class Host {
     this.#log(
       `${active.order.job.id} was given to another worker, because the queue did not hear from this one`,
     );
-    active.isLost = true;
+    active.state = "lock lost";
     active.stop.abort();
   }
 
-  async #pollStopRequests(): Promise<void> {
+  /** Stops the running jobs whose plan has set its stop key. */
+  async #obeyStopRequests(): Promise<void> {
     const active = [...this.#running.values()].filter(({ stop }) => !stop.signal.aborted);
     if (active.length === 0) return;
     const stops = await this.#redis.mget(active.map(({ order }) => stopKey(order.nightlyRun)));
     for (const [i, job] of active.entries()) {
       if (stops[i] === null || stops[i] === undefined) continue;
-      job.isStoppedByPlan = true;
+      // The lock may have been lost while we waited for Redis.
+      if (job.state === "ours") job.state = "stopped by plan";
       job.stop.abort();
     }
   }
 
-  /** Two versions may interpret the same arguments differently. */
-  #refuse({ zabcheck, nightlyRun }: Order): void {
+  /** Ends the worker with an error, because two versions may interpret the same arguments differently. */
+  #refuseOtherVersion({ zabcheck, nightlyRun }: Order): void {
     this.#refusal ??= new OperationError(
       "queue",
       `the plan ${nightlyRun} needs zabcheck ${zabcheck}, this worker runs ${version()}`,

@@ -17,8 +17,8 @@ const smokeTestMsMax = 10_000;
 interface PossibleRun {
   /** The position of its seed among those of its combination. */
   readonly round: number;
-  /** How well earlier nightly runs have exercised it. */
-  readonly share: number;
+  /** The share of its faults that had an effect on its workload in earlier nightly runs. */
+  readonly exercisedShare: number;
   readonly seed: number;
   readonly job: Job;
   /**
@@ -82,7 +82,13 @@ function expandMatrix(
     const isSeedFree = options.vary === true && typeof matrix.seeds === "number";
     return seedsOf(matrix, nightlySeed, `${position}/${k}`).map((seed, round) => {
       const job = withSeed(seed);
-      return { round, share: exercised(job.topic), seed, job, withSeed: isSeedFree ? withSeed : undefined };
+      return {
+        round,
+        exercisedShare: exercised(job.topic),
+        seed,
+        job,
+        withSeed: isSeedFree ? withSeed : undefined,
+      };
     });
   });
 }
@@ -92,14 +98,14 @@ function expandMatrix(
  * a group of three 0, 1/3 and 2/3. Smoke tests come first.
  */
 function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
-  return groups
-    .flatMap((group) =>
-      group
-        .toSorted(byNeed)
-        .map((run, index) => ({ run, turn: isSmokeTest(run.job) ? -1 : index / group.length })),
-    )
-    .toSorted((a, b) => a.turn - b.turn)
-    .map(({ run }) => run);
+  const beforeAllTurns = -1;
+  const turns = groups.flatMap((group) =>
+    group.toSorted(byNeed).map((run, index) => {
+      const turn = isSmokeTest(run.job) ? beforeAllTurns : index / group.length;
+      return { run, turn };
+    }),
+  );
+  return turns.toSorted((a, b) => a.turn - b.turn).map(({ run }) => run);
 }
 
 /** Every pair of settings is covered long before this many runs, and choosing a seed takes time. */
@@ -137,8 +143,9 @@ function isSmokeTest({ topic, expectedMs }: Job): boolean {
   );
 }
 
+/** Earlier rounds come first, and within a round the runs that were exercised least. */
 function byNeed(a: PossibleRun, b: PossibleRun): number {
-  return a.round - b.round || a.share - b.share;
+  return a.round - b.round || a.exercisedShare - b.exercisedShare;
 }
 
 /**

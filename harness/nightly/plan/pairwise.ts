@@ -1,8 +1,8 @@
 import { Random } from "../../../model/index.ts";
 import { settingNames, settingsOf } from "../../run/drawn-settings.ts";
 
-/** One seed in 45 has the two rarest settings together. */
-const candidates = 100;
+/** How many seeds are tried for a run. About one in 45 has the two rarest settings together. */
+const candidateCount = 100;
 
 /** "a with b" for each two of these, in their order. */
 export function pairsOf(names: readonly string[]): readonly string[] {
@@ -18,21 +18,24 @@ export class PairwiseSeeds {
   readonly #coveredPairs = new Set<string>();
 
   /**
-   * `seed` itself, or one that follows from it and adds more pairs. `traitsOf` names what else a seed decides
-   * for this run.
+   * Returns `seed` itself, or a seed drawn from it that covers more new pairs. These pairs then count as
+   * covered. `traitsOf` names what else a seed decides for this run.
    */
   choose(seed: number, traitsOf: (seed: number) => readonly string[] = () => []): number {
     const random = new Random(seed).fork("pairwise");
-    const offers = [seed, ...Array.from({ length: candidates }, () => random.below(2 ** 31))].map((each) => {
-      const own = settingsOf(each);
-      const values = settingNames.map((name) => (own.includes(name) ? name : `no ${name}`));
-      return {
-        seed: each,
-        adds: pairsOf([...values, ...traitsOf(each)]).filter((pair) => !this.#coveredPairs.has(pair)),
-      };
+    const drawnSeeds = Array.from({ length: candidateCount }, () => random.below(2 ** 31));
+    const candidates = [seed, ...drawnSeeds].map((each) => {
+      const pairs = pairsOf([...settingValuesOf(each), ...traitsOf(each)]);
+      return { seed: each, newPairs: pairs.filter((pair) => !this.#coveredPairs.has(pair)) };
     });
-    const best = offers.reduce((one, other) => (other.adds.length > one.adds.length ? other : one));
-    for (const pair of best.adds) this.#coveredPairs.add(pair);
+    const best = candidates.reduce((a, b) => (b.newPairs.length > a.newPairs.length ? b : a));
+    for (const pair of best.newPairs) this.#coveredPairs.add(pair);
     return best.seed;
   }
+}
+
+/** Each setting as this seed switches it on or off: ["snapCount", "no commitLogCount", ...]. */
+function settingValuesOf(seed: number): readonly string[] {
+  const switchedOn = settingsOf(seed);
+  return settingNames.map((name) => (switchedOn.includes(name) ? name : `no ${name}`));
 }

@@ -11,7 +11,7 @@ import { failedProperty } from "./job-result.ts";
  * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does
  * not change, because an incomplete run cannot pass. `command` starts zabcheck.
  */
-export async function checkedResult(
+export async function analyzePartialRun(
   job: Job,
   result: JobResult,
   nightlyRun: string,

@@ -98,29 +98,40 @@ async function enforceLimits(
   startMs: number,
   exited: AbortSignal,
 ): Promise<{ readonly ending: ChildEnding; readonly killed: boolean }> {
-  const { limitMs, memoryBytesMax, stop, graceMs } = options;
-  const pause = (ms: number): Promise<void> =>
-    sleep(ms, undefined, { signal: exited }).catch(() => undefined);
-  const stopped = stopOrExit(stop, exited);
-  // "by itself" also stands for "no reason to end it so far".
-  let ending: ChildEnding = "by itself";
-  while (!exited.aborted && ending === "by itself") {
-    const leftMs = limitMs - (performance.now() - startMs);
-    if (stop.aborted) ending = "the supervisor";
-    else if (leftMs <= 0) ending = "its limit";
-    else if (residentBytes(child.pid ?? 0) > memoryBytesMax) ending = "its memory";
-    else await Promise.race([pause(Math.min(pollMs, leftMs)), stopped]);
-  }
-
+  const ending = await awaitEnding(options, child, startMs, exited);
   if (exited.aborted) return { ending: "by itself", killed: false };
+
   child.kill("SIGINT");
   // A child above its memory limit would keep that memory during a graceful shutdown, so it is killed at
   // once.
-  await pause(ending === "its memory" ? 0 : graceMs);
+  await sleepUnlessExited(ending === "its memory" ? 0 : options.graceMs, exited);
   if (exited.aborted) return { ending, killed: false };
+
   killGroup(child.pid ?? 0);
   await once(exited, "abort");
   return { ending, killed: true };
+}
+
+/** Watches the child until it exits, or until there is a reason to end it. */
+async function awaitEnding(
+  { limitMs, memoryBytesMax, stop }: ChildOptions,
+  child: ChildProcess,
+  startMs: number,
+  exited: AbortSignal,
+): Promise<ChildEnding> {
+  const stopped = stopOrExit(stop, exited);
+  while (!exited.aborted) {
+    const leftMs = limitMs - (performance.now() - startMs);
+    if (stop.aborted) return "the supervisor";
+    if (leftMs <= 0) return "its limit";
+    if (residentBytes(child.pid ?? 0) > memoryBytesMax) return "its memory";
+    await Promise.race([sleepUnlessExited(Math.min(pollMs, leftMs), exited), stopped]);
+  }
+  return "by itself";
+}
+
+function sleepUnlessExited(ms: number, exited: AbortSignal): Promise<void> {
+  return sleep(ms, undefined, { signal: exited }).catch(() => undefined);
 }
 
 /**

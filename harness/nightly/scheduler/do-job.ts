@@ -5,7 +5,7 @@ import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
 import { logOf } from "./job-files.ts";
 import { outcomeOfJob, type JobOutcome } from "./job-result.ts";
-import { checkedResult } from "./analyze-partial-run.ts";
+import { analyzePartialRun } from "./analyze-partial-run.ts";
 
 /** Where and how jobs run. */
 export interface JobEnvironment {
@@ -41,7 +41,7 @@ export async function doJob(
   if (job.usesDocker && diedBadly(end)) await runTool(command, ["docker", "clean"]);
   const outcome = outcomeOfJob(job, end, directory);
   if (outcome.kind === "could not start" || outcome.result.status === "done") return outcome;
-  return { kind: "ended", result: await checkedResult(job, outcome.result, directory, command) };
+  return { kind: "ended", result: await analyzePartialRun(job, outcome.result, directory, command) };
 }
 
 /** Limits the process's V8 heap, so that the process fails before the machine runs out of memory. */

@@ -13,6 +13,11 @@ import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journa
 import { nextJob, type Capacity } from "./next-job.ts";
 import type { NightlyRun } from "./nightly.ts";
 
+/*
+ * A nightly run can be interrupted and resumed. A *session* is the part of it that one process of zabcheck
+ * supervises. An *orphan* is a job that an earlier session has started, and whose end it has not recorded.
+ */
+
 /** Receives notifications about jobs, for the display. */
 export interface JobListener {
   /** Called for each attempt, so possibly several times for one job. */
@@ -89,7 +94,6 @@ class JobScheduler {
   #waiting: { readonly job: Job; readonly notBeforeMs: number }[] = [];
   /** Why the run ends before all jobs are done. No job starts after this is set. */
   #ending: NightlyEnding | undefined;
-  #deadlineMs = Number.POSITIVE_INFINITY;
 
   constructor(options: JobSchedulerOptions) {
     const { nightlyRun, state } = options;
@@ -102,21 +106,24 @@ class JobScheduler {
   }
 
   async run(): Promise<NightlyRunOutcome> {
-    const { nightlyRun, state, interruption } = this.#options;
+    const { nightlyRun, state, interruption, budgetMs = Infinity } = this.#options;
     this.#writeJournal({ event: "session", at: now(), owner: thisOwner() });
     this.#diskReserve.allocate();
     const interrupted = (): void => this.#end("ended early");
     interruption.addEventListener("abort", interrupted);
     if (interruption.aborted) interrupted();
 
-    const timer = this.#setDeadline();
+    // The earlier sessions have used a part of the time.
+    const leftMs = Math.max(0, budgetMs - (state?.activeMs ?? 0));
+    const deadlineMs = performance.now() + leftMs;
+    const timer = this.#scheduleEndOfTime(leftMs);
     try {
       await this.#adoptOrphans(state);
       this.#waiting = nightlyRun.jobs
         .filter(({ id }) => !this.#results.has(id))
         .map((job) => ({ job, notBeforeMs: 0 }));
-      await this.#work();
-      return this.#close();
+      await this.#runWaitingJobs(deadlineMs);
+      return this.#finishSession();
     } catch (error) {
       // The other jobs must end while the journal is still open.
       this.#end("ended early");
@@ -131,11 +138,9 @@ class JobScheduler {
   }
 
   /** Returns the timer that ends the running jobs at the deadline, if they must end there. */
-  #setDeadline(): NodeJS.Timeout | undefined {
-    const { nightlyRun, state, budgetMs } = this.#options;
+  #scheduleEndOfTime(leftMs: number): NodeJS.Timeout | undefined {
+    const { nightlyRun, budgetMs } = this.#options;
     if (budgetMs === undefined) return undefined;
-    const leftMs = Math.max(0, budgetMs - (state?.activeMs ?? 0));
-    this.#deadlineMs = performance.now() + leftMs;
     // A job that only fills the time may run over, because half a run proves nothing.
     if (nightlyRun.plan.fillsTime === true) return undefined;
     return setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
@@ -156,9 +161,10 @@ class JobScheduler {
     );
   }
 
-  async #work(): Promise<void> {
+  /** Resolves when no job runs, and none will start any more. */
+  async #runWaitingJobs(deadlineMs: number): Promise<void> {
     for (;;) {
-      this.#startJobs();
+      this.#startJobs(deadlineMs);
       // The end of a job frees capacity. A waiting job may also become ready by time alone.
       const wakeUps = [...this.#running.values()];
       if (this.#waiting.length > 0 && this.#ending === undefined) wakeUps.push(sleep(idleMs));
@@ -167,13 +173,13 @@ class JobScheduler {
     }
   }
 
-  /** Starts as many jobs as fit now. */
-  #startJobs(): void {
+  /** Starts as many jobs as fit now. Ends the nightly run if time or disk space allows no further job. */
+  #startJobs(deadlineMs: number): void {
     while (this.#ending === undefined && this.#waiting.length > 0) {
       const nowMs = performance.now();
       const slowness = this.#slowness();
       // A job that would not end in time is not started.
-      const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
+      const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= deadlineMs);
       // Ending the nightly run would stop the running jobs, so we wait until they are done.
       if (inTime.length === 0 && this.#running.size === 0) return this.#end("out of time");
 
@@ -230,6 +236,7 @@ class JobScheduler {
     }
   }
 
+  /** Records the result, queues the job again, or leaves the job to the next session. */
   #handleOutcome(job: Job, { kind, result }: JobOutcome): void {
     const isConclusive = result.status === "done" || result.verdict === "violated";
     if (!isConclusive) {
@@ -277,13 +284,15 @@ class JobScheduler {
     return false;
   }
 
+  /** Asks the running jobs to end, and lets no other start. The first reason counts. */
   #end(ending: NightlyEnding): void {
     if (this.#ending !== undefined) return;
     this.#ending = ending;
     this.#stop.abort();
   }
 
-  #close(): NightlyRunOutcome {
+  /** Marks the journal as finished unless jobs remain for a next session, and accounts for every job. */
+  #finishSession(): NightlyRunOutcome {
     const { nightlyRun } = this.#options;
     const ending = this.#ending ?? "finished";
     if (!this.#isResumable()) this.#writeJournal({ event: "finished", at: now() });

@@ -1,6 +1,7 @@
 import { markup, type Html } from "../../../results/text/index.ts";
 import {
   describeStatus,
+  type FailedProperty,
   headline,
   type JobSummary,
   type NightlySummary,
@@ -71,25 +72,43 @@ function testcase({ job, result }: Case, suite: string): Html {
 `;
 }
 
-function outcome({ status, detail, failed, command }: JobSummary, result: Result): Html {
-  if (result === "skipped") return xml`<skipped message="${detail}" />`;
-  // A failure is named after a property that really broke, even if an undecided one is listed before it.
-  const worst = result === "failure" ? failed.find(({ verdict }) => verdict !== "unknown") : undefined;
-  const first = worst ?? failed[0];
-  const lines = failed.map(({ name, verdict: each, summary }) => `${name} (${each}): ${summary}`);
-  if (result === "passed")
-    return lines.length === 0 ? xml`` : xml`<system-out>${lines.join("\n")}</system-out>`;
-  const message =
-    first === undefined ? describeStatus({ status, detail }) : `${first.name}: ${first.summary}`;
-  const text = [
-    ...lines,
-    ...(status === "done" ? [] : [describeStatus({ status, detail })]),
-    `reproduce: ${command}`,
-  ];
-  const type = first?.name ?? status;
-  return result === "failure"
-    ? xml`<failure type="${type}" message="${message}">${text.join("\n")}</failure>`
-    : xml`<error type="${type}" message="${message}">${text.join("\n")}</error>`;
+/** The content of a test case. */
+function outcome(job: JobSummary, result: Result): Html {
+  const { detail, failed } = job;
+  switch (result) {
+    case "skipped":
+      return xml`<skipped message="${detail}" />`;
+    case "passed":
+      // A job that passed can still list known defects.
+      return failed.length === 0 ? xml`` : xml`<system-out>${propertyLines(job).join("\n")}</system-out>`;
+    case "failure": {
+      // A failure is named after a property that really broke, even if an undecided one is listed before it.
+      const broken = failed.find(({ verdict }) => verdict !== "unknown");
+      const { type, message, text } = describeProblem(job, broken ?? failed[0]);
+      return xml`<failure type="${type}" message="${message}">${text}</failure>`;
+    }
+    case "error": {
+      const { type, message, text } = describeProblem(job, failed[0]);
+      return xml`<error type="${type}" message="${message}">${text}</error>`;
+    }
+  }
+}
+
+/** The parts of a `<failure>` or `<error>`. Without a property, it is named after the job's status. */
+function describeProblem(
+  job: JobSummary,
+  property: FailedProperty | undefined,
+): { readonly type: string; readonly message: string; readonly text: string } {
+  const lines = propertyLines(job);
+  if (job.status !== "done") lines.push(describeStatus(job));
+  lines.push(`reproduce: ${job.command}`);
+  const text = lines.join("\n");
+  if (property === undefined) return { type: job.status, message: describeStatus(job), text };
+  return { type: property.name, message: `${property.name}: ${property.summary}`, text };
+}
+
+function propertyLines({ failed }: JobSummary): string[] {
+  return failed.map(({ name, verdict, summary }) => `${name} (${verdict}): ${summary}`);
 }
 
 /** Replaces characters that XML does not allow. A server's message may contain any character. */
