@@ -8,7 +8,7 @@ import { Stepper, type Goal } from "./stepper.ts";
 
 /** A search near the path visits at most this many states. */
 const statesMax = 30_000;
-/** Walks end when they have taken this many steps without finding a shorter path. */
+/** A series of walks ends when it has taken this many steps without finding a shorter path. */
 const walkStepsMax = 400_000;
 /** A walk branches off within this share of the path. Later it would mostly end in the same way. */
 const branchingShare = 0.7;
@@ -41,7 +41,8 @@ const deadlock: Goal = { kind: "deadlock", property: deadlockName };
 /**
  * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
  * Then it searches breadth-first near the path. If there are too many states for that, it tries walks that
- * vary the path. Each shorter path starts this again, until nothing helps or `signal` is aborted.
+ * vary the path, and then new walks. Each shorter path starts this again, until nothing helps or `signal` is
+ * aborted.
  *
  * The result need not be the shortest. It may break another property, because one defect often breaks
  * several, and some of them sooner.
@@ -121,7 +122,7 @@ class Shortening {
     for (let detours = 0; detours < this.#bestLength(); detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
-      if (found === "over budget") return this.#tryWalks();
+      if (found === "over budget") return this.#findByWalks();
       if (found !== undefined) return found;
     }
     return undefined;
@@ -145,17 +146,24 @@ class Shortening {
   }
 
   /**
-   * Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch
-   * off.
+   * Looks for another way to the defect. Variations of a path reach the defect often, but they seldom leave
+   * that path's scenario. So walks from the initial state get a budget of their own.
    */
-  async #tryWalks(): Promise<FailingPath | undefined> {
-    const random = this.#random;
-    const { actions } = this.#stepper.program.model;
+  async #findByWalks(): Promise<FailingPath | undefined> {
+    const vary = (path: readonly number[]): readonly PlannedStep[] =>
+      this.#random.chance(0.5) ? this.#mutate(path) : this.#branchOff(path);
+    const restart = (): readonly PlannedStep[] => this.#continueAtRandom([]);
+    return (await this.#tryWalks(vary)) ?? (await this.#tryWalks(restart));
+  }
+
+  /** Plans each walk from the last path that has reached the defect, even if that path was not shorter. */
+  async #tryWalks(
+    planFrom: (path: readonly number[]) => readonly PlannedStep[],
+  ): Promise<FailingPath | undefined> {
     const end = this.#stepsTried + walkStepsMax;
     let current = this.best.instances;
     while (this.#stepsTried < end && this.#mayContinue()) {
-      const plan = random.chance(0.5) ? this.#mutate(current) : this.#branchOff(current);
-      const walk = this.#replay(plan, drawWeights(actions, random));
+      const walk = this.#replay(planFrom(current), this.#drawWeightsFor(current));
       if (walk !== undefined) {
         const path = this.#withoutNeedlessSteps(walk);
         if (path.instances.length < this.#bestLength()) return path;
@@ -166,10 +174,28 @@ class Shortening {
     return undefined;
   }
 
+  /**
+   * Draws the weights for a walk, and leaves out the kinds of fault that a path does without. The defect does
+   * not need them, and they lead walks away from it (Alipour et al., Directed Swarm Testing, ISSTA 2016).
+   */
+  #drawWeightsFor(path: readonly number[]): readonly number[] {
+    const { model, transitions } = this.#stepper.program;
+    const takenActions = new Set(path.map((instance) => transitions.instances[instance]!.actionIndex));
+    const isNeedless = (action: number): boolean =>
+      model.actions[action]!.fault === true && !takenActions.has(action);
+    return drawWeights(model.actions, this.#random).map((weight, action) =>
+      isNeedless(action) ? 0 : weight,
+    );
+  }
+
   /** Keeps the beginning of a path, and continues at random. That can find another scenario. */
   #branchOff(instances: readonly number[]): readonly PlannedStep[] {
-    const kept = instances.slice(0, Math.floor(this.#random.fraction() * branchingShare * instances.length));
-    // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
+    const keptCount = Math.floor(this.#random.fraction() * branchingShare * instances.length);
+    return this.#continueAtRandom(instances.slice(0, keptCount));
+  }
+
+  /** A walk may be twice as long as the best path. Its needless steps are removed afterwards. */
+  #continueAtRandom(kept: readonly number[]): readonly PlannedStep[] {
     return [...kept, ...randomSteps(Math.max(1, 2 * this.#bestLength() - kept.length))];
   }
 
