@@ -85,7 +85,10 @@ export class SessionEndCheck {
         continue;
       }
       this.#askedToClose.add(step.session);
-      if (step.outcome === "ok") this.#endedAt.set(step.session, step.completedAt);
+      if (step.outcome !== "ok") continue;
+      // The session may have been reported as expired before. Its first end counts.
+      const earlierEnd = this.#endedAt.get(step.session) ?? Infinity;
+      this.#endedAt.set(step.session, Math.min(earlierEnd, step.completedAt));
     }
   }
 
