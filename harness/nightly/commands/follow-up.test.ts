@@ -30,3 +30,22 @@ test("only the same property counts as the same failure", async () => {
     "The stock release fails too: 3.9.6 violates it in run 2 of the same job.",
   );
 });
+
+test.each(["unknown", "known-defect"] as const)(
+  "the build alone is not blamed if the stock release gets the verdict %s",
+  async (verdict) => {
+    const failed = [{ name: "responses", verdict, summary: "" }];
+    const sentence = await compareWithBaseline(
+      runJob("api", spec),
+      spec,
+      "3.9.6",
+      "responses",
+      async (job) => ({
+        ...notRun(job, ""),
+        status: "done",
+        failed,
+      }),
+    );
+    expect(sentence).toMatch(/^The comparison is inconclusive/);
+  },
+);

@@ -127,6 +127,9 @@ export async function compareWithBaseline(
     if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
       return `The stock release fails too: ${release} violates it in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
+    const verdict = failed.find(({ name }) => name === property)?.verdict;
+    if (verdict !== undefined)
+      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${verdict} for this property.`;
   }
   return `Only your build fails: ${release} does not violate it in ${baselineRuns} runs of the same job.`;
 }
