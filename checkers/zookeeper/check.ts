@@ -154,7 +154,7 @@ function checkTree(
 function checkClientOrder({ writesWithZxid }: ZookeeperHistory, { inferredWrites }: ReplayResult): Verdict {
   // An unanswered write can prove a wrong order only if the replay knows its exact zxid, and has not guessed
   // it.
-  const placed = inferredWrites.filter(({ position }) => position.isZxidExact && position.guessed !== true);
+  const placed = inferredWrites.filter(({ position }) => position.precision === "observed");
   const check = new ClientOrderCheck(
     placed.map(({ candidate, position }) => ({ candidate, zxid: position.zxid })),
   );

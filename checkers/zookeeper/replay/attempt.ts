@@ -6,14 +6,8 @@ import { Choices } from "./choices.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
 import type { InferenceSources } from "./inference.ts";
 import { insertImplied } from "./insert-implied.ts";
-import {
-  type ZnodeChange,
-  type InferredExpiry,
-  type InferredWrite,
-  ReplayState,
-  type SavedState,
-  type ChangeFilter,
-} from "./state.ts";
+import type { InferredExpiry, InferredWrite } from "./inserted-transactions.ts";
+import { type ZnodeChange, ReplayState, type SavedState, type ChangeFilter } from "./state.ts";
 import { type Contradiction, StepReplayer } from "./step-replayer.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
 
@@ -162,14 +156,14 @@ export class Replay {
     return {
       contradictions: this.#contradictions,
       unrequested: this.#unrequested,
-      inferredWrites: this.#state.inferredWrites,
-      inferredExpiries: this.#state.inferredExpiries,
+      inferredWrites: this.#state.inserted.writes,
+      inferredExpiries: this.#state.inserted.expiries,
       changes: this.#state.changes,
       choices: this.#choices,
-      isExcerpt: this.#state.isExcerpt,
+      isExcerpt: this.#state.observed.isExcerpt,
       explainedSteps: this.#stepIndex,
       costInSteps: this.#stepIndex - from.stepIndex,
-      unexplainedPath: isStuck ? (this.#unexplainedPath ?? this.#state.outOfOrderPath) : undefined,
+      unexplainedPath: isStuck ? (this.#unexplainedPath ?? this.#state.inserted.outOfOrderPath) : undefined,
     };
   }
 
@@ -208,6 +202,7 @@ export class Replay {
     this.#contradictions.length = last.contradictions;
     this.#unrequested.length = last.unrequested;
     this.#unexplainedPath = undefined;
+    this.#state.inserted.outOfOrderPath = undefined;
     this.#choices.begin(prefix, last.choices);
     return last;
   }
@@ -244,13 +239,14 @@ export class Replay {
    * this accepts the contradictions as final, and the attempt continues.
    */
   #stopOrAccept(): "stop" | "continue" {
-    if (this.#unexplainedPath === undefined && this.#state.outOfOrderPath === undefined) return "continue";
+    if (this.#unexplainedPath === undefined && this.#state.inserted.outOfOrderPath === undefined)
+      return "continue";
     const hasOpenChoices = this.#choices.points.length > this.#attempt.finalChoiceCount;
     if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
 
     // The findings stay in their lists. Only the two markers that would stop the attempt are cleared.
     this.#unexplainedPath = undefined;
-    this.#state.outOfOrderPath = undefined;
+    this.#state.inserted.outOfOrderPath = undefined;
     return "continue";
   }
 

@@ -42,7 +42,7 @@ export function canExpiryExplain(
   // A pzxid shows that some child has changed, but not which. So any child that the session may own will do.
   const mayOwnChild = (parent: string): boolean => {
     const node = tree.node(parent);
-    if (isOldSession && (node === undefined || host.isPartial(parent))) return true;
+    if (isOldSession && (node === undefined || host.observed.isPartial(parent))) return true;
     for (const name of node?.children ?? []) if (hasUnknownOwner(childPath(parent, name))) return true;
     const isChild = (path: string): boolean => parentPath(path) === parent;
     return [...ephemerals].some(isChild) || possibleCreates.some(({ path }) => isChild(path));

@@ -1,5 +1,5 @@
 import type { SubRequest, ZnodeTree } from "../../../model/sequential/znodes/index.ts";
-import type { InferenceSources, TransactionPosition } from "./inference.ts";
+import { type InferenceSources, type TransactionPosition, takesRealZxid } from "./inference.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 /** The assumption that an unanswered write has caused an observed change. */
@@ -28,7 +28,7 @@ function fitsSequenceNumber(
 ): boolean {
   if (request.op !== "create" || !request.mode.includes("sequential")) return true;
   const { above, below } = sources.bounds.zxidBoundsOf(path, request.path);
-  if (position.isZxidExact && (position.zxid <= above || position.zxid >= below)) return false;
+  if (takesRealZxid(position) && (position.zxid <= above || position.zxid >= below)) return false;
   return candidate.lastSeenZxid < below && candidate.nextWriteZxid > above;
 }
 

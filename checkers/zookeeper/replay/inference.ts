@@ -1,7 +1,8 @@
-import type { RequestPreparation, ZnodeTree, Zxid } from "../../../model/index.ts";
+import type { RequestPreparation, TransactionBody, ZnodeTree, Zxid } from "../../../model/index.ts";
 import { halfBefore, prerequisiteZxid } from "./fractional-zxids.ts";
 import type { LaterEvidence } from "./later-evidence.ts";
 import type { ImpliedTransaction } from "./implied-transactions.ts";
+import type { ObservedNodes } from "./observed-nodes.ts";
 import type { SequenceBounds } from "./sequence-bounds.ts";
 import type { SessionLives } from "./session-lives.ts";
 import type { UndoLog } from "./undo-log.ts";
@@ -17,35 +18,32 @@ export interface InferenceSources {
   readonly reservedZxids: ReadonlyMap<UnansweredWrite, Zxid>;
 }
 
-/** The position of an unseen transaction. If `isZxidExact` is false, only its order is known. */
-export interface TransactionPosition {
-  readonly zxid: Zxid;
-  readonly isZxidExact: boolean;
-  /** True if the zxid is a guess: the only known change of the children that has no cause yet. */
-  readonly guessed?: boolean;
-  /** The index of the event that shows it. */
-  readonly seenAt: number;
-  /** Everything that is known about the transaction at an exact zxid. */
-  readonly transaction?: ImpliedTransaction;
+/**
+ * Where an unseen transaction is inserted. `seenAt` is the index of the event that shows its effect. The
+ * `precision` says how well its zxid is known:
+ *
+ * - "observed": a Stat or a watch event has the zxid. `transaction` is all that is known to happen there.
+ * - "guessed": a child has appeared or vanished, and only one pzxid of its parent still lacks a cause.
+ * - "order-only": the transaction lies between two real zxids, so it gets a fractional one.
+ */
+export type TransactionPosition = { readonly zxid: Zxid; readonly seenAt: number } & (
+  | { readonly precision: "observed"; readonly transaction: ImpliedTransaction }
+  | { readonly precision: "guessed" | "order-only" }
+);
+
+/** True if the position takes a real zxid, whether observed or guessed. */
+export function takesRealZxid({ precision }: TransactionPosition): boolean {
+  return precision !== "order-only";
 }
 
 /** The place right before a known zxid. */
 export function placeBefore(zxid: Zxid, seenAt: number): TransactionPosition {
-  return { zxid: halfBefore(zxid), isZxidExact: false, seenAt };
+  return { zxid: halfBefore(zxid), precision: "order-only", seenAt };
 }
 
 /** The place of a transaction that the inferred transaction at the given place depends on. */
 export function prerequisitePlace({ zxid, seenAt }: TransactionPosition): TransactionPosition {
-  return { zxid: prerequisiteZxid(zxid), isZxidExact: false, seenAt };
-}
-
-export interface InferenceListener {
-  /** Called before the tree is changed. */
-  beforeApply(position: TransactionPosition): void;
-  writeApplied(candidate: UnansweredWrite, position: TransactionPosition): void;
-  /** Called before a session is ended. */
-  beforeExpiry(session: string): void;
-  onExpiry(session: string, position: TransactionPosition): void;
+  return { zxid: prerequisiteZxid(zxid), precision: "order-only", seenAt };
 }
 
 /** The replay into which unseen transactions are inserted. */
@@ -54,10 +52,9 @@ export interface InferenceHost {
   readonly preparation: RequestPreparation;
   readonly unanswered: UnansweredWrites;
   readonly undoLog: UndoLog;
-  /** Assumes that a node is older than the history. Returns false if it cannot be. */
-  assumePreexisting(path: string): boolean;
-  /** True if the node may have unknown children. */
-  isPartial(path: string): boolean;
+  readonly observed: ObservedNodes;
+  /** Changes the tree by a transaction that nobody acknowledged. */
+  applyUnseen(session: string, position: TransactionPosition, body: TransactionBody): void;
 }
 
 export function headerOf(

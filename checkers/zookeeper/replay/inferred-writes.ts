@@ -4,12 +4,10 @@ import {
   noOwner,
   ownerKind,
   parentPath,
-  sequenceNumber,
   type SubRequest,
   type TransactionBody,
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/zxid.ts";
 import { initialZxid } from "../../zxids.ts";
 import { isUnknownSession, anyVersion } from "../history/steps.ts";
 import { explains, mayCreate, rankCandidate, ranks } from "./candidate-matching.ts";
@@ -19,12 +17,11 @@ import { type Hypothesis, fitsEvidence } from "./hypothesis.ts";
 import {
   type InferenceSources,
   type TransactionPosition,
-  type InferenceListener,
   type InferenceHost,
-  headerOf,
   prerequisitePlace,
+  takesRealZxid,
 } from "./inference.ts";
-import { PendingChildren } from "./pending-children.ts";
+import type { InsertedTransactions } from "./inserted-transactions.ts";
 import { prepareCandidate } from "./prepared-writes.ts";
 import { type UnansweredWrite, type CandidateKind } from "./unanswered-writes.ts";
 
@@ -36,14 +33,14 @@ const inexactPenalty = ranks.speculative + 1;
 
 /** One possible explanation of a change. The one with the least `rank` is the most likely. */
 interface Explanation {
-  /** The unanswered write, session or path that the option uses. */
+  /** Compared by identity: the unanswered write, the session that expires, or the path the leader deletes. */
   readonly cause: UnansweredWrite | string;
   readonly rank: number;
   readonly apply: () => void;
 }
 
 /**
- * Inserts transactions into a replay that nobody acknowledged: unanswered writes, session expiries, and
+ * Chooses the transactions that nobody acknowledged: unanswered writes, session expiries, and
  * the leader's deletions of containers and TTL nodes.
  *
  * When a reply shows a change that the tree lacks, the replay calls `create`, `setData` or `delete`.
@@ -56,48 +53,32 @@ interface Explanation {
  * the delete remains.
  *
  * A *candidate* is an unanswered write, and a *hypothesis* says that it has made a change at a *position*: at
- * an exact zxid, or just before one. The `explain` methods only list options; nothing changes until one is
- * applied. Lasting changes go through the undo log, so that an attempt can return to a checkpoint.
+ * a real zxid, or just before one. The `explain` methods only list options; nothing changes until one is
+ * applied. `InsertedTransactions` then changes the tree, and remembers what is used up.
  *
  * The methods are mutually recursive. An option may need other writes first, such as the create of a parent.
  * Applying it then calls `create`, `setData` or `delete` again, at most `depthMax` levels deep.
  */
 export class InferredWrites {
-  readonly pendingChildren: PendingChildren;
   readonly #host: InferenceHost;
   readonly #sources: InferenceSources;
   readonly #choices: Choices;
-  readonly #listener: InferenceListener;
-  /** The candidates that are inserted already. Each takes effect at most once. */
-  readonly #usedCandidates = new Set<UnansweredWrite>();
-  readonly #endedSessions = new Set<string>();
-  /** Zxids whose transaction was found. */
-  readonly #placedZxids = new Set<Zxid>();
+  readonly #inserted: InsertedTransactions;
   /** The number of unanswered writes that are being inserted to make another one possible. */
   #depth = 0;
   /** A multi for which other writes are being inserted. It must not be chosen as one of those itself. */
   #waitingMulti: UnansweredWrite | undefined;
 
-  constructor(host: InferenceHost, sources: InferenceSources, choices: Choices, listener: InferenceListener) {
+  constructor(
+    host: InferenceHost,
+    sources: InferenceSources,
+    choices: Choices,
+    inserted: InsertedTransactions,
+  ) {
     this.#host = host;
     this.#sources = sources;
     this.#choices = choices;
-    this.#listener = listener;
-    this.pendingChildren = new PendingChildren(host.undoLog, (zxid) => this.isPlaced(zxid));
-  }
-
-  /** True if a transaction was inserted at exactly this zxid. */
-  isPlaced(zxid: Zxid): boolean {
-    return this.#placedZxids.has(zxid);
-  }
-
-  hasEnded(session: string): boolean {
-    return this.#endedSessions.has(session);
-  }
-
-  /** Notes that the session's end is acknowledged. */
-  markEnded(session: string): void {
-    this.#host.undoLog.add(this.#endedSessions, session);
+    this.#inserted = inserted;
   }
 
   /** Inserts a create of the path. Returns false if there is none. */
@@ -128,7 +109,7 @@ export class InferredWrites {
   fillVersions(path: string, gap: number, position: TransactionPosition): boolean {
     const openWrites = this.#sources.unanswered.find("setData", path, position.zxid, position.seenAt);
     // Counting first avoids inserting some writes when there are too few to close the gap.
-    if (gap > openWrites.filter((candidate) => !this.#usedCandidates.has(candidate)).length) return false;
+    if (gap > openWrites.filter((candidate) => !this.#inserted.isUsed(candidate)).length) return false;
     for (let filled = 0; filled < gap; filled++) if (!this.setData(path, position)) return false;
     return gap > 0;
   }
@@ -174,7 +155,7 @@ export class InferredWrites {
 
     const owner = node.ephemeralOwner;
     const mayExpire =
-      ownerKind(owner) === "session" && !this.hasEnded(owner) && lives.mayEnd(owner, position.zxid);
+      ownerKind(owner) === "session" && !this.#inserted.hasEnded(owner) && lives.mayEnd(owner, position.zxid);
     return mayExpire ? [...tree.ephemeralsOf(owner)].filter(survives) : [];
   }
 
@@ -187,12 +168,11 @@ export class InferredWrites {
     position: TransactionPosition,
     explainAt: (triedPlace: TransactionPosition) => readonly Explanation[],
   ): readonly Explanation[] {
-    const zxid = position.isZxidExact
-      ? undefined
-      : this.pendingChildren.onlyChangeUpTo(parentPath(path), position.zxid);
+    if (takesRealZxid(position)) return explainAt(position);
+    const zxid = this.#inserted.pendingChildren.onlyChangeUpTo(parentPath(path), position.zxid);
     if (zxid === undefined) return explainAt(position);
 
-    const exactOptions = explainAt({ ...position, zxid, isZxidExact: true, guessed: true });
+    const exactOptions = explainAt({ zxid, precision: "guessed", seenAt: position.seenAt });
     // A cause that fits the exact zxid is not offered a second time without it.
     const exactCauses = new Set(exactOptions.map(({ cause }) => cause));
     const otherOptions = explainAt(position)
@@ -213,11 +193,15 @@ export class InferredWrites {
     const owner = node.ephemeralOwner;
     const kind = ownerKind(owner);
     if (kind === "session" && this.#mayExpire(owner, position))
-      options.push({ cause: owner, rank: ranks.ordinary, apply: () => this.#expire(owner, position) });
+      options.push({
+        cause: owner,
+        rank: ranks.ordinary,
+        apply: () => this.#inserted.addExpiry(owner, position),
+      });
 
     // The leader has removed it as an empty container or TTL node.
     if (!isEmpty) return options;
-    const apply = (): void => this.#applyTransaction(noOwner, position, { type: "deleteContainer", path });
+    const apply = (): void => this.#inserted.addDeletionByLeader(path, position);
     if (kind === "container" || kind === "ttl") options.push({ cause: path, rank: ranks.ordinary, apply });
     else if (this.#mayBeOldContainer(path, node))
       options.push({ cause: path, rank: ranks.speculative, apply });
@@ -249,7 +233,7 @@ export class InferredWrites {
   ): Explanation[] {
     const options: Explanation[] = [];
     // If only the order is known, it may have happened at any time since the last change.
-    const earliestZxid = position.isZxidExact ? position.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
+    const earliestZxid = takesRealZxid(position) ? position.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
     const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, earliestZxid, path);
     // Among equally likely candidates, the one whose range of zxids ends first is used first.
     const candidates = this.#sources.unanswered
@@ -280,7 +264,7 @@ export class InferredWrites {
       options.push({
         cause: candidate,
         rank: rankOf(candidate),
-        apply: () => this.#applyWrite(candidate, position, body),
+        apply: () => this.#inserted.addWrite(candidate, position, body),
       });
       options.push(...this.#explainAfterCompetingWrite(hypothesis));
     }
@@ -343,7 +327,7 @@ export class InferredWrites {
     if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
 
     const apply = (): void => {
-      if (this.#usedCandidates.has(candidate)) return;
+      if (this.#inserted.isUsed(candidate)) return;
       const isReady = this.#oneLevelDeeper(() => prerequisites.every((insert) => insert()));
       if (isReady) this.#applyIfAccepted(hypothesis);
     };
@@ -361,13 +345,13 @@ export class InferredWrites {
   #applyIfAccepted(hypothesis: Hypothesis): void {
     const { candidate, position } = hypothesis;
     const body = prepareCandidate(this.#host, hypothesis);
-    if (body !== undefined && !this.#usedCandidates.has(candidate))
-      this.#applyWrite(candidate, position, body);
+    if (body !== undefined && !this.#inserted.isUsed(candidate))
+      this.#inserted.addWrite(candidate, position, body);
   }
 
   /** Makes a node exist: by an unanswered create, or because it is older than the history. */
   #ensureExists(path: string, position: TransactionPosition): boolean {
-    return this.create(path, position) || this.#host.assumePreexisting(path);
+    return this.create(path, position) || this.#host.observed.assumePreexisting(path);
   }
 
   /**
@@ -378,81 +362,48 @@ export class InferredWrites {
   #explainAsPrecounted({ candidate, position, path }: Hypothesis, body: TransactionBody): Explanation[] {
     const parentName = parentPath(path);
     const parent = this.#host.tree.node(parentName);
-    if (parent === undefined || this.pendingChildren.precountedCreates(parentName) === 0) return [];
+    const { pendingChildren } = this.#inserted;
+    if (parent === undefined || pendingChildren.precountedCreates(parentName) === 0) return [];
     const raisesCount = "parentCversion" in body && body.parentCversion !== parent.creates;
     if (!raisesCount) return [];
 
     const apply = (): void => {
-      this.pendingChildren.usePrecountedCreate(parentName);
-      this.#applyWrite(candidate, position, { ...body, parentCversion: parent.creates });
+      pendingChildren.usePrecountedCreate(parentName);
+      this.#inserted.addWrite(candidate, position, { ...body, parentCversion: parent.creates });
     };
-    const rank = rankCandidate(candidate, position.isZxidExact ? position.zxid : initialZxid, path);
+    const rank = rankCandidate(candidate, takesRealZxid(position) ? position.zxid : initialZxid, path);
     return [{ cause: candidate, rank, apply }];
   }
 
   /** True if the candidate is unused, is not reserved for another zxid, and causes all that was seen here. */
   #isAvailable(candidate: UnansweredWrite, position: TransactionPosition): boolean {
-    if (this.#usedCandidates.has(candidate) || candidate === this.#waitingMulti) return false;
+    if (this.#inserted.isUsed(candidate) || candidate === this.#waitingMulti) return false;
 
     const reservedZxid = this.#sources.reservedZxids.get(candidate);
-    const isReservedForHere = position.isZxidExact && reservedZxid === position.zxid;
+    const isReservedForHere = takesRealZxid(position) && reservedZxid === position.zxid;
     if (reservedZxid !== undefined && !isReservedForHere) return false;
 
-    // `transaction` is set if responses show what happened at exactly this zxid.
-    const { transaction } = position;
-    if (transaction !== undefined) return transaction.changes.every((change) => explains(candidate, change));
-    // An exact zxid is only a guess here, so it must come before the next write of the candidate's session.
-    return !position.isZxidExact || position.zxid < candidate.nextWriteZxid;
-  }
-
-  #applyWrite(candidate: UnansweredWrite, position: TransactionPosition, body: TransactionBody): void {
-    this.#host.undoLog.add(this.#usedCandidates, candidate);
-    this.#countSkippedNumbers(candidate, body);
-    this.#applyTransaction(candidate.step.session, position, body);
-    this.#listener.writeApplied(candidate, position);
-  }
-
-  /** The number of a sequential node reveals how many unknown creates came before it. */
-  #countSkippedNumbers(candidate: UnansweredWrite, body: TransactionBody): void {
-    const [request] = candidate.requests;
-    const isSequentialCreate = request?.op === "create" && request.mode.includes("sequential");
-    if (!isSequentialCreate || !("parentCversion" in body)) return;
-
-    const parentName = parentPath(body.path);
-    const creates = this.#host.tree.node(parentName)?.creates ?? 0;
-    const number = sequenceNumber(body.path, request.path) ?? creates;
-    this.pendingChildren.addPrecountedCreates(parentName, countFrom(creates, number));
-  }
-
-  #applyTransaction(session: string, position: TransactionPosition, body: TransactionBody): void {
-    if (position.isZxidExact) this.#host.undoLog.add(this.#placedZxids, position.zxid);
-    this.#listener.beforeApply(position);
-    this.#host.tree.applyWithoutResponse(headerOf(session, position.zxid), body);
+    if (position.precision === "observed")
+      return position.transaction.changes.every((change) => explains(candidate, change));
+    // A guess must respect the order of the session's writes.
+    if (position.precision === "guessed") return position.zxid < candidate.nextWriteZxid;
+    return true;
   }
 
   /** An expiry deletes all nodes of the session, so later responses must allow the deletion of each. */
   #mayExpire(session: string, position: TransactionPosition): boolean {
-    if (this.#endedSessions.has(session) || !this.#sources.lives.mayEnd(session, position.zxid)) return false;
+    if (this.#inserted.hasEnded(session) || !this.#sources.lives.mayEnd(session, position.zxid)) return false;
     for (const path of this.#host.tree.ephemeralsOf(session)) {
       const node = this.#host.tree.node(path);
       if (node !== undefined && !this.#sources.laterEvidence.mayDelete(path, node, position.zxid))
         return false;
     }
-    if (position.transaction === undefined) return true;
+    if (position.precision !== "observed") return true;
 
     const possibleWrites = this.#sources.unanswered
       .ephemeralsOf(session)
-      .filter((candidate) => !this.#usedCandidates.has(candidate) && candidate.lastSeenZxid < position.zxid);
+      .filter((candidate) => !this.#inserted.isUsed(candidate) && candidate.lastSeenZxid < position.zxid);
     return canExpiryExplain(this.#host, session, possibleWrites, position.transaction);
-  }
-
-  /** Ends a session. All its ephemeral nodes disappear in this one step. */
-  #expire(session: string, position: TransactionPosition): void {
-    this.#host.undoLog.add(this.#endedSessions, session);
-    this.#listener.beforeExpiry(session);
-    const body = this.#host.preparation.closeSession(headerOf(session, position.zxid));
-    this.#applyTransaction(session, position, body);
-    this.#listener.onExpiry(session, position);
   }
 }
 

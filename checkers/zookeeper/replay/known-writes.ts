@@ -7,7 +7,7 @@ import {
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
-import type { InferredWrite } from "./state.ts";
+import type { InferredWrite } from "./inserted-transactions.ts";
 
 /** A change of one node that certainly happened, because it was acknowledged or seen. */
 export interface KnownWrite {
@@ -60,7 +60,7 @@ export class KnownWrites {
 
   #addInferred({ candidate, position }: InferredWrite): void {
     // The replay may have picked an exact zxid only because it fits. Such a guess must not prove a loss.
-    const isZxidExact = position.isZxidExact && position.guessed !== true;
+    const isZxidExact = position.precision === "observed";
     const common = { step: candidate.step, zxid: position.zxid, isZxidExact, knownAt: position.seenAt };
     for (const request of candidate.requests) {
       // The path of a sequential znode was only in the lost response.

@@ -9,7 +9,7 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import type { Hypothesis } from "./hypothesis.ts";
-import { headerOf, type InferenceHost } from "./inference.ts";
+import { headerOf, type InferenceHost, takesRealZxid } from "./inference.ts";
 import { hasDoubtfulPermission, withAllPermissions, withKnownSchemes } from "./permissions.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
@@ -25,7 +25,7 @@ export function prepareCandidate(
 ): TransactionBody | undefined {
   if (candidate.step.op !== "multi") return prepareSingleWrite(host, candidate, request, path, position.zxid);
   // If only the order is known, the multi may have happened earlier, when its checks succeeded.
-  const operations = position.isZxidExact
+  const operations = takesRealZxid(position)
     ? candidate.requests
     : candidate.requests.filter((part) => part.op !== "check");
   return prepareRequest(host, candidate, { op: "multi", operations }, position.zxid);

@@ -26,13 +26,13 @@ export function repairRead(
 function addNode(state: ReplayState, step: Step, path: string, floor: Zxid): boolean {
   const stat = path === step.path ? step.stat : undefined;
   if (stat === undefined)
-    return state.inference.create(path, justBefore(step)) || state.assumeUnseenChild(path);
+    return state.inference.create(path, justBefore(step)) || state.observed.assumeUnseenChild(path);
 
   // An older node does not come back after an acknowledged write has deleted it.
-  const isDeleted = !state.mayPreexist(path) && state.witnessOf(path) === noWitness;
+  const isDeleted = !state.observed.mayPreexist(path) && state.witnessOf(path) === noWitness;
   if (stat.czxid >= floor || isDeleted) return state.inference.create(path, justBefore(step));
 
-  state.observe(path, stat, step.dataRead);
+  state.observed.observe(path, stat, step.dataRead);
   state.noteWitness(path, step.completedAt);
   return true;
 }

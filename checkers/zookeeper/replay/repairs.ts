@@ -36,7 +36,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
   const neededNode = request.op === "create" ? parentPath(path) : path;
   const currentVersion = state.tree.node(path)?.version ?? 0;
   if (predicted === "NoNode")
-    return state.inference.create(neededNode, position) || state.assumePreexisting(neededNode);
+    return state.inference.create(neededNode, position) || state.observed.assumePreexisting(neededNode);
   if (actual === "NoNode" && state.inference.delete(neededNode, position)) return true;
 
   const write = { ...difference, step, position, neededNode, currentVersion };
@@ -89,12 +89,12 @@ function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   if (actual === "BadVersion") return inference.setData(path, position);
   if (actual === "NodeExists") {
     const existing = createdPath(state, write);
-    return inference.create(existing, position) || state.assumeUnseenChild(existing);
+    return inference.create(existing, position) || state.observed.assumeUnseenChild(existing);
   }
   if (actual === "NotEmpty") {
     if (state.unanswered.childrenOf(path).some((child) => inference.create(child, position))) return true;
     // A made-up name stands for a child that is older than the history.
-    return state.isPartial(path) && state.assumePreexisting(`${path}/unknown`);
+    return state.observed.isPartial(path) && state.observed.assumePreexisting(`${path}/unknown`);
   }
 
   if (version === undefined) return false;
@@ -115,7 +115,7 @@ function learnVersion(state: ReplayState, difference: WriteDifference): boolean 
   if (node.mzxid !== unknownStat.mzxid && version === undefined) return false;
   const learned = versionBeforeWrite(difference, node.version);
   if (learned === undefined || learned === node.version) return false;
-  state.amendStat(path, { version: learned });
+  state.observed.amendStat(path, { version: learned });
   return true;
 }
 
@@ -137,7 +137,7 @@ function versionBeforeWrite(
 function learnOwner(state: ReplayState, path: string): boolean {
   const node = state.tree.node(path);
   if (node === undefined || !isUnknownSession(node.ephemeralOwner)) return false;
-  state.amendStat(path, { ephemeralOwner: noOwner });
+  state.observed.amendStat(path, { ephemeralOwner: noOwner });
   return true;
 }
 
@@ -155,10 +155,10 @@ function learnSequence(state: ReplayState, { request, created }: WriteDifference
   // drops the highest bit, so the count may be off by exactly 2^31.
   const lacksHighestBit = unseenCreates === -(2 ** 31);
   // An unknown count is simply learned. A known one can only have grown, by creates that nobody saw.
-  const isCountKnown = !state.isPartial(parent) && !lacksHighestBit;
+  const isCountKnown = !state.observed.isPartial(parent) && !lacksHighestBit;
   if (isCountKnown) {
     if (unseenCreates < 0 || !state.mayChangeChildren(parent)) return false;
-    state.inference.pendingChildren.addPrecountedCreates(parent, unseenCreates);
+    state.inserted.pendingChildren.addPrecountedCreates(parent, unseenCreates);
   }
   state.tree.countCreates(parent, number);
   return true;

@@ -83,13 +83,13 @@ export class ResponseReconciler {
    */
   #reconcileNode(path: string, node: Readonly<Znode>, seenStat: Stat): Mismatch | undefined {
     if (node.aversion !== seenStat.aversion && this.#state.unanswered.maySetAcl(path))
-      this.#state.amendStat(path, { aversion: seenStat.aversion });
+      this.#state.observed.amendStat(path, { aversion: seenStat.aversion });
 
     const replayed = statOf(this.#state.tree.node(path) ?? node);
     const { ephemeralOwner } = seenStat;
     const revealsOwner = isUnknownSession(replayed.ephemeralOwner) && ephemeralOwner !== noOwner;
     if (!revealsOwner) return nodeDifference(replayed, seenStat);
-    this.#state.amendStat(path, { ephemeralOwner });
+    this.#state.observed.amendStat(path, { ephemeralOwner });
     return nodeDifference({ ...replayed, ephemeralOwner }, seenStat);
   }
 
@@ -109,19 +109,19 @@ export class ResponseReconciler {
     const node = this.#state.tree.node(path);
     if (node === undefined) return undefined;
 
-    const isPartial = this.#state.isPartial(path);
+    const isPartial = this.#state.observed.isPartial(path);
     if (children !== undefined) {
-      if (isPartial) this.#state.learnChildren(path, children);
+      if (isPartial) this.#state.observed.learnChildren(path, children);
       const wrongList = listDifference(node, path, children);
       if (wrongList !== undefined) return wrongList;
       // The tree has exactly the listed children, so no earlier change of them waits for an explanation.
-      this.#state.inference.pendingChildren.clearChanges(path);
+      this.#state.inserted.pendingChildren.clearChanges(path);
     }
 
     if (stat === undefined) return undefined;
     if (isPartial) {
       // A node is complete only when one response gives both the names of its children and their counts.
-      if (children !== undefined) this.#state.markComplete(path, stat);
+      if (children !== undefined) this.#state.observed.markComplete(path, stat);
       return undefined;
     }
     return matchesChildren(node, stat) ? undefined : this.#reconcileChildCounts(step, node, stat);
@@ -187,7 +187,7 @@ export class ResponseReconciler {
       return;
     }
 
-    if (this.#state.isPartial(path)) return;
+    if (this.#state.observed.isPartial(path)) return;
     const countMismatch = childrenDifference(replayed, stat);
     if (countMismatch === undefined) return;
     if (!this.#state.mayChangeChildren(path)) this.#reportWrongStat(step, { path, ...countMismatch });
@@ -199,10 +199,10 @@ export class ResponseReconciler {
     const node = tree.node(path);
     if (node === undefined) return;
     const { creates } = node;
-    this.#state.amendStat(path, { pzxid, cversion, numChildren });
+    this.#state.observed.amendStat(path, { pzxid, cversion, numChildren });
 
     // The new cversion includes creates that the replay may still insert. Those must not count twice.
     const unseenCreates = countFrom(creates, tree.node(path)!.creates);
-    this.#state.inference.pendingChildren.addPrecountedCreates(path, unseenCreates);
+    this.#state.inserted.pendingChildren.addPrecountedCreates(path, unseenCreates);
   }
 }

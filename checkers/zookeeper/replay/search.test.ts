@@ -110,7 +110,7 @@ for (const [seed, steps, losses, expected] of table) {
       attempts,
       options: choices.points.reduce((sum, { options }) => sum + options, 0),
       inferred: inferred.length,
-      exact: inferred.filter(({ position }) => position.isZxidExact).length,
+      exact: inferred.filter(({ position }) => position.precision !== "order-only").length,
       spent: costInSteps,
     };
     assert.deepEqual(figures, expected);

@@ -87,8 +87,8 @@ export class StepReplayer {
     if (step.op === "reconfig") return;
     const header = headerOf(step.session, step.zxid);
     if (step.op === "closeSession") {
-      this.#state.inference.markEnded(step.session);
-      this.#state.apply(step, header, this.#state.preparation.closeSession(header));
+      this.#state.inserted.noteSessionEnd(step.session);
+      this.#state.applyAcknowledged(header, this.#state.preparation.closeSession(header));
       return;
     }
     if (this.#rejectIfSessionEnded(step) || !isPredictable(step)) return;
@@ -114,7 +114,7 @@ export class StepReplayer {
       if (body === undefined) return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
-        this.#state.apply(step, header, body);
+        this.#state.applyAcknowledged(header, body);
         this.#reconciler.reconcileWrite(step);
         return;
       }
@@ -149,7 +149,7 @@ export class StepReplayer {
 
   /** Reports a write that succeeded although its session had ended, and does not apply it. */
   #rejectIfSessionEnded(step: Step): boolean {
-    if (step.outcome !== "ok" || !this.#state.inference.hasEnded(step.session)) return false;
+    if (step.outcome !== "ok" || !this.#state.inserted.hasEnded(step.session)) return false;
     const difference = {
       path: step.path,
       expected: { isSessionOver: true },
@@ -166,8 +166,8 @@ export class StepReplayer {
 
   #adoptWrite(step: Step): void {
     if (step.outcome !== "ok") return;
-    forEachStat(step, (path, stat) => this.#state.observe(path, stat, step.data));
-    if (step.op === "delete") this.#state.removeNode(step.path);
+    forEachStat(step, (path, stat) => this.#state.observed.observe(path, stat, step.data));
+    if (step.op === "delete") this.#state.observed.removeNode(step.path);
   }
 
   // ---- reads
@@ -189,9 +189,9 @@ export class StepReplayer {
 
   #adoptRead(step: Step, { kind, path }: ReadDifference): void {
     const isAboutChild = path !== step.path;
-    if (kind === "missing") this.#state.removeNode(path);
-    else if (isAboutChild) this.#state.observe(path, unknownStat);
-    else if (step.stat !== undefined) this.#state.observe(path, step.stat, step.dataRead);
+    if (kind === "missing") this.#state.observed.removeNode(path);
+    else if (isAboutChild) this.#state.observed.observe(path, unknownStat);
+    else if (step.stat !== undefined) this.#state.observed.observe(path, step.stat, step.dataRead);
   }
 
   // ---- contradictions
@@ -202,7 +202,7 @@ export class StepReplayer {
 
   #contradictionOf(step: Step, { path, expected, found }: PathMismatch): Omit<Contradiction, "isDoubtful"> {
     const node = this.#state.tree.node(path);
-    const formerOwner = node === undefined ? this.#state.formerOwner(path) : undefined;
+    const formerOwner = node === undefined ? this.#state.inserted.formerOwner(path) : undefined;
     const owner =
       node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
     // For a list, this is also true of a child that only the response has. `node` is undefined in that case.
