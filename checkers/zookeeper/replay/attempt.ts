@@ -42,7 +42,10 @@ export interface ReplayOptions {
   readonly attemptsMax?: number;
 }
 
-/** How far one attempt got, and what it found. */
+/**
+ * How far one attempt got, and what it found. The lists, `changes` and `choices` belong to the replay, so the
+ * next attempt overwrites them.
+ */
 export interface AttemptResult {
   readonly contradictions: readonly Contradiction[];
   readonly unrequested: readonly UnrequestedChange[];
@@ -66,12 +69,13 @@ export interface AttemptResult {
 export interface Attempt {
   /** The choices that it makes first. */
   readonly prefix: readonly number[];
-  /** The number of these choices that are final: no other attempt changes them. */
-  readonly finalChoiceCount: number;
+  /**
+   * The number of choices that are final: no other attempt changes them. With "all", this is the last
+   * attempt, and it continues to the end even if responses remain unexplained.
+   */
+  readonly finalChoiceCount: number | "all";
   /** True if final choices were made while others were still possible. */
   readonly isDoubtful: boolean;
-  /** Continue to the end, even if answers remain unexplained. */
-  readonly toTheEnd?: boolean;
 }
 
 /** A state from which an attempt can start if it makes the same choices up to there. */
@@ -79,10 +83,9 @@ interface Checkpoint {
   readonly stepIndex: number;
   readonly impliedIndex: number;
   readonly state: SavedState;
-  /** The lengths of these three lists at that point. */
-  readonly choices: number;
-  readonly contradictions: number;
-  readonly unrequested: number;
+  readonly choiceCount: number;
+  readonly contradictionCount: number;
+  readonly unrequestedCount: number;
 }
 
 const checkpointsMax = 32;
@@ -123,7 +126,8 @@ export class Replay {
   readonly #implied: SortedCursor<ImpliedTransaction>;
   /** The index of the next step to replay. */
   #stepIndex = 0;
-  #attempt: Attempt = { prefix: [], finalChoiceCount: 0, isDoubtful: false };
+  /** The findings of the current attempt get this mark. */
+  #isDoubtful = false;
   /** The path of the first response that the current choices cannot explain. */
   #unexplainedPath: string | undefined;
 
@@ -144,14 +148,11 @@ export class Replay {
     // it is made. It must be read now, because restoring a checkpoint discards the later choices.
     const branchIndex = this.#choices.points[prefix.length - 1]?.stepIndex;
     const from = this.#restoreCheckpoint(prefix);
-    this.#attempt = attempt;
+    this.#isDoubtful = attempt.isDoubtful;
 
-    this.#replaySteps(branchIndex);
-    // Watch events can show transactions that are newer than the last step. Those are still to be inserted.
-    this.#choices.stepIndex = this.#stepIndex;
-    while (!this.#implied.isDone && this.#stopOrAccept() === "continue")
-      this.#insertImplied(this.#implied.take());
-    const isStuck = this.#stopOrAccept() === "stop";
+    this.#replaySteps(attempt, branchIndex);
+    this.#insertRemainingImplied(attempt);
+    const isStuck = this.#stopOrAccept(attempt) === "stop";
 
     return {
       contradictions: this.#contradictions,
@@ -163,12 +164,12 @@ export class Replay {
       isExcerpt: this.#state.observed.isExcerpt,
       explainedSteps: this.#stepIndex,
       costInSteps: this.#stepIndex - from.stepIndex,
-      unexplainedPath: isStuck ? (this.#unexplainedPath ?? this.#state.inserted.outOfOrderPath) : undefined,
+      unexplainedPath: isStuck ? this.#conflictPath : undefined,
     };
   }
 
   /** Replays each step after the implied transactions up to its zxid, until the attempt is stuck. */
-  #replaySteps(branchIndex: number | undefined): void {
+  #replaySteps(attempt: Attempt, branchIndex: number | undefined): void {
     const { steps } = this.#input;
     for (; this.#stepIndex < steps.length; this.#stepIndex++) {
       const step = steps[this.#stepIndex]!;
@@ -176,12 +177,19 @@ export class Replay {
       if (this.#isCheckpointDue(branchIndex)) this.#addCheckpoint();
 
       while (this.#implied.nextKey <= step.zxid) this.#insertImplied(this.#implied.take());
-      if (this.#stopOrAccept() === "stop") return;
+      if (this.#stopOrAccept(attempt) === "stop") return;
 
       this.#replayer.replay(step);
-      if (this.#stopOrAccept() === "stop") return;
+      if (this.#stopOrAccept(attempt) === "stop") return;
       this.#options.afterStep?.(step, this.#state.tree);
     }
+  }
+
+  /** Watch events can show transactions that are newer than the last step. */
+  #insertRemainingImplied(attempt: Attempt): void {
+    this.#choices.stepIndex = this.#stepIndex;
+    while (!this.#implied.isDone && this.#stopOrAccept(attempt) === "continue")
+      this.#insertImplied(this.#implied.take());
   }
 
   /** Restores the last checkpoint whose choices all agree with the prefix. */
@@ -192,18 +200,17 @@ export class Replay {
     const firstDifference = repeatedChoices.findIndex((choice, index) => choice !== points[index]?.chosen);
     const sharedChoices = firstDifference === -1 ? repeatedChoices.length : firstDifference;
     // The first checkpoint has no choices, so it always stays.
-    while (this.#lastCheckpoint.choices > sharedChoices) this.#checkpoints.pop();
+    while (this.#lastCheckpoint.choiceCount > sharedChoices) this.#checkpoints.pop();
 
     const last = this.#lastCheckpoint;
     this.#stepIndex = last.stepIndex;
     this.#implied.position = last.impliedIndex;
     this.#state.restore(last.state);
     // Shortening these lists drops what the previous attempt found after the checkpoint.
-    this.#contradictions.length = last.contradictions;
-    this.#unrequested.length = last.unrequested;
-    this.#unexplainedPath = undefined;
-    this.#state.inserted.outOfOrderPath = undefined;
-    this.#choices.begin(prefix, last.choices);
+    this.#contradictions.length = last.contradictionCount;
+    this.#unrequested.length = last.unrequestedCount;
+    this.#clearConflictPath();
+    this.#choices.begin(prefix, last.choiceCount);
     return last;
   }
 
@@ -215,10 +222,10 @@ export class Replay {
     this.#checkpoints.push({
       stepIndex: this.#stepIndex,
       impliedIndex: this.#implied.position,
-      choices: this.#choices.points.length,
       state: this.#state.save(),
-      contradictions: this.#contradictions.length,
-      unrequested: this.#unrequested.length,
+      choiceCount: this.#choices.points.length,
+      contradictionCount: this.#contradictions.length,
+      unrequestedCount: this.#unrequested.length,
     });
   }
 
@@ -238,16 +245,24 @@ export class Replay {
    * Deals with what is unexplained so far. The attempt stops if other choices might explain it. Otherwise
    * this accepts the contradictions as final, and the attempt continues.
    */
-  #stopOrAccept(): "stop" | "continue" {
-    if (this.#unexplainedPath === undefined && this.#state.inserted.outOfOrderPath === undefined)
-      return "continue";
-    const hasOpenChoices = this.#choices.points.length > this.#attempt.finalChoiceCount;
-    if (hasOpenChoices && this.#attempt.toTheEnd !== true) return "stop";
+  #stopOrAccept({ finalChoiceCount }: Attempt): "stop" | "continue" {
+    if (this.#conflictPath === undefined) return "continue";
+    const hasOpenChoices = finalChoiceCount !== "all" && this.#choices.points.length > finalChoiceCount;
+    if (hasOpenChoices) return "stop";
 
-    // The findings stay in their lists. Only the two markers that would stop the attempt are cleared.
+    // The findings stay in their lists.
+    this.#clearConflictPath();
+    return "continue";
+  }
+
+  /** A path at which the current choices leave a response unexplained, or reorder the writes of a session. */
+  get #conflictPath(): string | undefined {
+    return this.#unexplainedPath ?? this.#state.inserted.outOfOrderPath;
+  }
+
+  #clearConflictPath(): void {
     this.#unexplainedPath = undefined;
     this.#state.inserted.outOfOrderPath = undefined;
-    return "continue";
   }
 
   /** Inserts a transaction that causes the observed changes, or reports that no request can have. */
@@ -255,11 +270,11 @@ export class Replay {
     const unexplainedChange = insertImplied(this.#state, transaction);
     if (unexplainedChange === undefined) return;
     this.#unexplainedPath ??= unexplainedChange.path;
-    this.#unrequested.push({ change: unexplainedChange, isDoubtful: this.#attempt.isDoubtful });
+    this.#unrequested.push({ change: unexplainedChange, isDoubtful: this.#isDoubtful });
   }
 
   #addContradiction(contradiction: Omit<Contradiction, "isDoubtful">): void {
     this.#unexplainedPath ??= contradiction.path;
-    this.#contradictions.push({ ...contradiction, isDoubtful: this.#attempt.isDoubtful });
+    this.#contradictions.push({ ...contradiction, isDoubtful: this.#isDoubtful });
   }
 }

@@ -67,20 +67,13 @@ class Search {
     let finalChoices: readonly number[] = [];
     let isDoubtful = false;
     for (;;) {
-      const found = this.#searchFrom(finalChoices, isDoubtful);
-      if (found.attempt !== undefined) return found.attempt;
-      isDoubtful ||= found.hasUntried;
-      if (this.#isBudgetSpent) {
-        // One last attempt repeats the best choices, and reports all that it cannot explain instead of
-        // stopping.
-        return this.#replay.run({
-          prefix: found.chosen,
-          finalChoiceCount: found.chosen.length,
-          isDoubtful,
-          toTheEnd: true,
-        });
-      }
-      finalChoices = found.chosen;
+      const round = this.#searchFrom(finalChoices, isDoubtful);
+      if (round.outcome === "reached-end") return round.attempt;
+      finalChoices = round.bestChoices;
+      isDoubtful ||= round.hasUntried;
+      // One last attempt repeats the best choices, and reports all that it cannot explain.
+      if (this.#isBudgetSpent)
+        return this.#replay.run({ prefix: finalChoices, finalChoiceCount: "all", isDoubtful });
     }
   }
 
@@ -88,18 +81,17 @@ class Search {
    * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or
    * the choices of the one that got furthest.
    */
-  #searchFrom(finalChoices: readonly number[], isDoubtful: boolean): Furthest {
+  #searchFrom(finalChoices: readonly number[], isDoubtful: boolean): Round {
     const stack: Alternative[] = [];
     let prefix = finalChoices;
-    let best: { readonly chosen: readonly number[]; readonly replayed: number } | undefined;
+    let best = { chosen: finalChoices, explainedSteps: -Infinity };
     for (;;) {
       const attempt = this.#replay.run({ prefix, finalChoiceCount: finalChoices.length, isDoubtful });
       this.attempts++;
       this.#costInSteps += attempt.costInSteps;
       const { unexplainedPath, choices, explainedSteps } = attempt;
-      if (unexplainedPath === undefined) return { attempt };
-      if (best === undefined || explainedSteps > best.replayed)
-        best = { chosen: choices.chosen, replayed: explainedSteps };
+      if (unexplainedPath === undefined) return { outcome: "reached-end", attempt };
+      if (explainedSteps > best.explainedSteps) best = { chosen: choices.chosen, explainedSteps };
 
       // The attempt is stuck. Only its choices about related paths can be the reason, so only those are
       // varied.
@@ -108,7 +100,7 @@ class Search {
       if (next === undefined) break;
       prefix = prefixOf(next);
     }
-    return { attempt: undefined, chosen: best?.chosen ?? finalChoices, hasUntried: stack.length > 0 };
+    return { outcome: "stuck", bestChoices: best.chosen, hasUntried: stack.length > 0 };
   }
 
   get #isBudgetSpent(): boolean {
@@ -123,9 +115,9 @@ class Search {
 }
 
 /** The attempt that reached the end; or the best choices, and whether the budget left others untried. */
-type Furthest =
-  | { readonly attempt: AttemptResult }
-  | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly hasUntried: boolean };
+type Round =
+  | { readonly outcome: "reached-end"; readonly attempt: AttemptResult }
+  | { readonly outcome: "stuck"; readonly bestChoices: readonly number[]; readonly hasUntried: boolean };
 
 function prepareInput(history: ZookeeperHistory): ReplayInput {
   const { answered, floor, writesWithZxid } = history;

@@ -1,6 +1,8 @@
 import { countFrom, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstThat } from "../../ascending.ts";
+import { searchFirst, searchIndex } from "../../ascending.ts";
+import { appendTo } from "../../collections.ts";
+import { afterAllZxids, initialZxid } from "../../zxids.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 interface NumberedZnode {
@@ -10,9 +12,10 @@ interface NumberedZnode {
 
 /**
  * The zxids between which a sequential node was created, according to acknowledged nodes with lower and
- * higher numbers.
+ * higher numbers. If /q/n-3 was created at zxid 10 and /q/n-6 at 20, then /q/n-4 was created between them.
  */
 export class SequenceBounds {
+  /** The acknowledged sequential children of each parent, in the order of their numbers. */
   readonly #byParent = new Map<string, NumberedZnode[]>();
 
   constructor({ creates, deletedPaths }: Pick<ZookeeperHistory, "creates" | "deletedPaths">) {
@@ -23,13 +26,12 @@ export class SequenceBounds {
       const parent = parentPath(createdPath);
       // A parent that is created again starts from 0 again.
       if (number === undefined || deletedPaths.has(parent)) continue;
-      const siblings = this.#byParent.get(parent);
-      if (siblings === undefined) this.#byParent.set(parent, [{ number, zxid }]);
-      else siblings.push({ number, zxid });
+      appendTo(this.#byParent, parent, { number, zxid });
     }
     for (const siblings of this.#byParent.values()) {
-      const [first] = siblings as [NumberedZnode];
-      siblings.sort((a, b) => countFrom(first.number, a.number) - countFrom(first.number, b.number));
+      // The numbers are Java ints and wrap around, so they are ordered by their distance from one of them.
+      const origin = siblings[0]!.number;
+      siblings.sort((a, b) => countFrom(origin, a.number) - countFrom(origin, b.number));
     }
   }
 
@@ -37,10 +39,11 @@ export class SequenceBounds {
   zxidBoundsOf(path: string, requested: string): { readonly above: Zxid; readonly below: Zxid } {
     const siblings = this.#byParent.get(parentPath(path));
     const number = sequenceNumber(path, requested);
-    if (siblings === undefined || number === undefined) return { above: 0, below: Infinity };
-    const after = (at: number): number => countFrom(number, (siblings[at] as NumberedZnode).number);
-    const from = firstThat(siblings.length, (at) => after(at) >= 0);
-    const to = firstThat(siblings.length, (at) => after(at) > 0);
-    return { above: siblings[from - 1]?.zxid ?? 0, below: siblings[to]?.zxid ?? Infinity };
+    if (siblings === undefined || number === undefined) return { above: initialZxid, below: afterAllZxids };
+
+    const lowerCount = searchIndex(siblings, (sibling) => countFrom(number, sibling.number) >= 0);
+    const previous = siblings[lowerCount - 1];
+    const next = searchFirst(siblings, (sibling) => countFrom(number, sibling.number) > 0);
+    return { above: previous?.zxid ?? initialZxid, below: next?.zxid ?? afterAllZxids };
   }
 }

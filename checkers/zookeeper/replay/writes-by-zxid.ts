@@ -1,12 +1,10 @@
 import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 
-const countersOfEpoch = 2 ** 32;
-
-/** The writes of one epoch. The index is the distance of their counter from `first`, the least counter. */
+/** The writes of one epoch. The write with the zxid `z` is at the index `z - firstZxid`. */
 interface EpochWrites {
   readonly epoch: number;
-  first: number;
+  firstZxid: Zxid;
   readonly writes: Step[];
 }
 
@@ -20,33 +18,35 @@ export class WritesByZxid {
   #last: EpochWrites | undefined;
 
   constructor(writes: readonly Step[]) {
-    writes.forEach(({ zxid }) => {
-      const epoch = epochOf(zxid);
-      const knownWrites = this.#writesOfEpoch(epoch);
-      const counter = zxid - epoch * countersOfEpoch;
-      if (knownWrites === undefined) this.#epochs.set(epoch, { epoch, first: counter, writes: [] });
-      else if (counter < knownWrites.first) knownWrites.first = counter;
-    });
-    writes.forEach((step) => {
-      const epoch = epochOf(step.zxid);
-      const knownWrites = this.#writesOfEpoch(epoch) as EpochWrites;
-      const at = step.zxid - epoch * countersOfEpoch - knownWrites.first;
-      const other = knownWrites.writes[at];
-      if (other === undefined || other.completedAt < step.completedAt) knownWrites.writes[at] = step;
-    });
+    // The index of a write depends on the least zxid of its epoch, so a first pass finds those zxids.
+    writes.forEach(({ zxid }) => this.#extendEpochTo(zxid));
+    writes.forEach((step) => this.#store(step));
   }
 
   at(zxid: Zxid): Step | undefined {
+    const ofEpoch = this.#writesOfEpoch(epochOf(zxid));
+    return ofEpoch?.writes[zxid - ofEpoch.firstZxid];
+  }
+
+  #extendEpochTo(zxid: Zxid): void {
     const epoch = epochOf(zxid);
-    const knownWrites = this.#writesOfEpoch(epoch);
-    return knownWrites?.writes[zxid - epoch * countersOfEpoch - knownWrites.first];
+    const ofEpoch = this.#writesOfEpoch(epoch);
+    if (ofEpoch === undefined) this.#epochs.set(epoch, { epoch, firstZxid: zxid, writes: [] });
+    else if (zxid < ofEpoch.firstZxid) ofEpoch.firstZxid = zxid;
+  }
+
+  #store(step: Step): void {
+    const { writes, firstZxid } = this.#writesOfEpoch(epochOf(step.zxid))!;
+    const index = step.zxid - firstZxid;
+    const other = writes[index];
+    if (other === undefined || other.completedAt < step.completedAt) writes[index] = step;
   }
 
   /** Consecutive calls usually ask for the same epoch. */
   #writesOfEpoch(epoch: number): EpochWrites | undefined {
     if (this.#last?.epoch === epoch) return this.#last;
-    const knownWrites = this.#epochs.get(epoch);
-    if (knownWrites !== undefined) this.#last = knownWrites;
-    return knownWrites;
+    const ofEpoch = this.#epochs.get(epoch);
+    if (ofEpoch !== undefined) this.#last = ofEpoch;
+    return ofEpoch;
   }
 }
