@@ -29,8 +29,9 @@ import { checkPresences } from "./presences.ts";
  */
 
 /** A change as the details of a finding name it. */
-export function referToChange({ type, after, zxid, shownBy }: KnownChange): ChangeReference {
-  return { type, after, zxid, shownBy: shownBy?.place };
+export function referToChange(change: KnownChange): ChangeReference {
+  const { type, zxid, shownBy } = change;
+  return { type, after: change.isDated ? undefined : change.after, zxid, shownBy: shownBy?.place };
 }
 
 /**

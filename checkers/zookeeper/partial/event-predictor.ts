@@ -6,7 +6,7 @@ import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { ExpectedEvent } from "./connection-watches.ts";
 import { HistoryFacts } from "./facts.ts";
-import { type KnownChange, type Lifetime, PathFacts, type SeenStat, changeAfter } from "./path-facts.ts";
+import { type KnownChange, type Lifetime, type PathFacts, type SeenStat, changeAfter } from "./path-facts.ts";
 
 /**
  * Says which events a watch must send, as far as a partial history shows the changes of its znodes. In all
@@ -53,7 +53,8 @@ export class EventPredictor {
   }
 
   #expectedOfPath(step: Step, path: string, isRecursive: boolean): readonly ExpectedEvent[] {
-    const facts = this.#facts.byPath.get(path) ?? new PathFacts();
+    const facts = this.#facts.byPath.get(path);
+    if (facts === undefined) return [];
     // A recursive watch gets no NodeChildrenChanged.
     const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undatedChanges("children")];
     const allChanges = [...facts.changes, ...facts.undatedChanges("data"), ...childChanges];
@@ -69,9 +70,8 @@ export class EventPredictor {
       return [];
     });
 
-    // A multi that repeats a change causes one event each time.
     return visible.flatMap((change) =>
-      Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
+      Array.from({ length: eventCountOf(change) }, () => ({ step, path, change })),
     );
   }
 
@@ -96,9 +96,14 @@ export class EventPredictor {
   }
 }
 
-/** An undated change (one with `after`) counts only if its whole range lies after the watch was set. */
-function isAfterWatch({ after, zxid }: KnownChange, watch: Step): boolean {
-  return after === undefined ? zxid > watch.zxid : after >= watch.zxid;
+/** A multi that repeats a change causes one event each time. */
+function eventCountOf(change: KnownChange): number {
+  return change.isDated ? Math.max(1, change.confirmedCount) : 1;
+}
+
+/** An undated change counts only if its whole range lies after the watch was set. */
+function isAfterWatch(change: KnownChange, watch: Step): boolean {
+  return change.isDated ? change.zxid > watch.zxid : change.after >= watch.zxid;
 }
 
 /** True if the watch's session has read the data under the first ACL, with no additional credentials. */

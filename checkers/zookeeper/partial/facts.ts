@@ -15,56 +15,30 @@ import { isServerManaged } from "../history/server-managed.ts";
 import { Step, noIdentities } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { changeByEvent } from "../watches/watch-kinds.ts";
-import { type KnownChange, PathFacts } from "./path-facts.ts";
+import { type DatedChange, type FactLists, PathFacts } from "./path-facts.ts";
 import { type ZnodeEffect, effectsOfTransaction, effectsOfWrite } from "./write-effects.ts";
 
 /**
- * Collects the facts of a history by path: each Stat, write and watch event says something about one znode at
- * one zxid.
+ * The facts of a history by path: each Stat, write and watch event says something about one znode at one
+ * zxid.
  *
  * A transaction is *fully known* if the history has its request, or a log has its record. Then it is also
  * known what it did not do. Of other transactions, a Stat or a watch event reveals single changes.
  *
- * A change's `times` tells the two apart: it counts how often a fully known transaction made the change. For
- * example, transaction 7 is known to be `setData /a`, and a Stat of /b has mzxid 7. Both paths get a change
- * at 7, but only that of /a has `times`. So `rulesOut` refutes the other.
+ * For example, transaction 7 is known to be `setData /a`, and a Stat of /b has mzxid 7. Both paths get a
+ * change at 7, but only that of /a has a `confirmedCount` above 0. So `rulesOut` refutes the other.
  */
 export class HistoryFacts {
-  readonly byPath: Map<string, PathFacts> = new Map();
-  /** The transactions of which all is known. */
-  readonly #fullyKnown = new Set<Zxid>();
+  readonly byPath: ReadonlyMap<string, PathFacts>;
+  readonly #collected: FactCollector;
   readonly #fullyKnownSorted: Float64Array;
-  /** By session: its acknowledged end. */
-  readonly #sessionEnds = new Map<string, KnownChange>();
-  /** The creations whose ACL is known to let everybody read, as "zxid path". */
-  readonly #openlyCreated = new Set<string>();
-  /** The paths for which `hasRestrictedAcl` is true. */
-  readonly #restrictedPaths = new Set<string>();
-  /** The zxids between which the log shows every change; undefined without a log. */
-  #loggedRange: { readonly from: Zxid; readonly to: Zxid } | undefined;
 
   /** `loggedTransactions` are committed transactions from a server's log. */
-  constructor(
-    { answered, open, watches, events }: ZookeeperHistory,
-    loggedTransactions: readonly Transaction[],
-  ) {
-    // The log must come first: `#addTransaction` trusts the first source of a zxid, and checks the others by
-    // it.
-    for (const transaction of loggedTransactions) this.#addLogged(transaction);
-    for (const step of answered) {
-      if (hasZxid(step) && !isServerManaged(step.path)) this.#addStep(step);
-    }
-    // A setACL without a response may have taken effect.
-    for (const step of open.filter(({ op }) => op === "setACL"))
-      this.#noteAcls(step.zxid, effectsOfWrite(step));
-    for (const { type, path, zxid, index } of watches.filter(hasZxid)) {
-      const change = changeByEvent[type];
-      if (change === undefined) continue;
-      this.#addChange(path, { zxid, type: change, shownBy: new EventReference(events, index) });
-    }
-
-    for (const facts of this.byPath.values()) facts.sort();
-    this.#fullyKnownSorted = Float64Array.from(this.#fullyKnown).sort();
+  constructor(history: ZookeeperHistory, loggedTransactions: readonly Transaction[]) {
+    const collected = new FactCollector(history, loggedTransactions);
+    this.#collected = collected;
+    this.byPath = new Map([...collected.byPath].map(([path, lists]) => [path, new PathFacts(lists)]));
+    this.#fullyKnownSorted = Float64Array.from(collected.fullyKnown).sort();
   }
 
   /** The number of transactions of which all is known. */
@@ -73,23 +47,23 @@ export class HistoryFacts {
   }
 
   /** For the Stat of an ephemeral znode: the end of its session, by which it is deleted. */
-  endOfOwner(stat: Stat | undefined): KnownChange | undefined {
-    return stat === undefined ? undefined : this.#sessionEnds.get(stat.ephemeralOwner);
+  endOfOwner(stat: Stat | undefined): DatedChange | undefined {
+    return stat === undefined ? undefined : this.#collected.sessionEnds.get(stat.ephemeralOwner);
   }
 
   /** True if the znode was created at this zxid with an ACL that lets everybody read. */
   isOpenlyCreated(path: string, zxid: Zxid): boolean {
-    return this.#openlyCreated.has(`${zxid} ${path}`);
+    return this.#collected.openlyCreated.has(`${zxid} ${path}`);
   }
 
   /** True if a known transaction or an unanswered request restricts who may read the znode. */
   hasRestrictedAcl(path: string): boolean {
-    return this.#restrictedPaths.has(path);
+    return this.#collected.restrictedPaths.has(path);
   }
 
   /** True if that transaction is known, and did not make this change. */
-  rulesOut({ zxid, times = 0 }: KnownChange): boolean {
-    return times === 0 && this.#fullyKnown.has(zxid);
+  rulesOut({ zxid, confirmedCount }: DatedChange): boolean {
+    return confirmedCount === 0 && this.#collected.fullyKnown.has(zxid);
   }
 
   /** True if every transaction after one zxid and up to the other is known. */
@@ -103,16 +77,49 @@ export class HistoryFacts {
   }
 
   #isLogged(zxid: Zxid): boolean {
-    if (this.#loggedRange === undefined) return false;
-    return this.#loggedRange.from <= zxid && zxid <= this.#loggedRange.to;
+    const range = this.#collected.loggedRange;
+    return range !== undefined && range.from <= zxid && zxid <= range.to;
+  }
+}
+
+/** Goes through a log and a history once, in its constructor. `HistoryFacts` takes over its fields. */
+class FactCollector {
+  readonly byPath = new Map<string, FactLists>();
+  readonly fullyKnown = new Set<Zxid>();
+  /** By session: its acknowledged end. */
+  readonly sessionEnds = new Map<string, DatedChange>();
+  /** The creations whose ACL is known to let everybody read, as "zxid path". */
+  readonly openlyCreated = new Set<string>();
+  /** The paths for which `hasRestrictedAcl` is true. */
+  readonly restrictedPaths = new Set<string>();
+  /** The zxids between which the log shows every change; undefined without a log. */
+  loggedRange: { readonly from: Zxid; readonly to: Zxid } | undefined;
+
+  constructor(
+    { answered, open, watches, events }: ZookeeperHistory,
+    loggedTransactions: readonly Transaction[],
+  ) {
+    // The log must come first, because only the first source of a transaction confirms its changes.
+    for (const transaction of loggedTransactions) this.#addLogged(transaction);
+    for (const step of answered) {
+      if (hasZxid(step) && !isServerManaged(step.path)) this.#addStep(step);
+    }
+    // A setACL without a response may have taken effect.
+    for (const step of open.filter(({ op }) => op === "setACL"))
+      this.#noteAcls(step.zxid, effectsOfWrite(step));
+    for (const { type, path, zxid, index } of watches.filter(hasZxid)) {
+      const change = changeByEvent[type];
+      if (change === undefined) continue;
+      this.#addChange(path, unconfirmed(change, zxid, new EventReference(events, index)));
+    }
   }
 
   #addLogged({ header: { zxid }, body }: Transaction): void {
-    const { from, to } = this.#loggedRange ?? { from: zxid, to: zxid };
+    const { from, to } = this.loggedRange ?? { from: zxid, to: zxid };
     // Before 3.6, the end of a session does not list the znodes that it deletes. Such a transaction is not
     // fully known, so the range in which the log shows every change begins again there.
     const isUnlisted = body.type === "closeSession" && body.paths === null;
-    this.#loggedRange = { from: isUnlisted ? zxid : Math.min(from, zxid), to: Math.max(to, zxid) };
+    this.loggedRange = { from: isUnlisted ? zxid : Math.min(from, zxid), to: Math.max(to, zxid) };
     if (!isUnlisted) this.#addTransaction(zxid, effectsOfTransaction(body));
   }
 
@@ -123,10 +130,10 @@ export class HistoryFacts {
       this.#addTransaction(zxid, effectsOfWrite(step), reply);
     } else if (step.hasOwnZxid && error !== undefined) {
       // A write that the leader has rejected is a transaction that changes nothing.
-      this.#fullyKnown.add(zxid);
+      this.fullyKnown.add(zxid);
     } else if (step.hasOwnZxid && op === "closeSession") {
       // The response does not list the deleted znodes, so this transaction is not fully known.
-      this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
+      this.sessionEnds.set(step.session, unconfirmed("deleted", zxid, reply));
     }
 
     const exists = existenceShownBy(step);
@@ -142,23 +149,23 @@ export class HistoryFacts {
       this.#factsFor(path).sightings.push({ stat, step });
 
       const { czxid, mzxid, pzxid } = stat;
-      if (czxid > initialZxid) this.#addChange(path, { zxid: czxid, type: "created", shownBy });
-      if (mzxid > czxid) this.#addChange(path, { zxid: mzxid, type: "data", shownBy });
-      if (pzxid > czxid) this.#addChange(path, { zxid: pzxid, type: "children", shownBy });
+      if (czxid > initialZxid) this.#addChange(path, unconfirmed("created", czxid, shownBy));
+      if (mzxid > czxid) this.#addChange(path, unconfirmed("data", mzxid, shownBy));
+      if (pzxid > czxid) this.#addChange(path, unconfirmed("children", pzxid, shownBy));
     });
   }
 
   /** Notes all effects of one transaction. `shownBy` is its response, unless it comes from the log. */
   #addTransaction(zxid: Zxid, effects: readonly ZnodeEffect[], shownBy?: EventReference): void {
-    // If the log has this transaction already, the response only makes a claim about it. So its changes get
-    // no `times`, and `rulesOut` refutes those that the log lacks.
-    const times = this.#fullyKnown.has(zxid) ? undefined : 1;
-    this.#fullyKnown.add(zxid);
+    // If the log has this transaction already, the response only makes a claim about it. Its changes then
+    // stay unconfirmed, and `rulesOut` refutes those that the log lacks.
+    const confirmedCount = this.fullyKnown.has(zxid) ? 0 : 1;
+    this.fullyKnown.add(zxid);
     this.#noteAcls(zxid, effects);
 
     for (const { type, path } of effects) {
       if (type === "acl") continue;
-      this.#addChange(path, { zxid, type, shownBy, times });
+      this.#addChange(path, { isDated: true, zxid, type, confirmedCount, shownBy });
 
       // If a multi changes a znode twice, only its last change says whether the znode exists afterwards.
       const { presences } = this.#factsFor(path);
@@ -172,22 +179,21 @@ export class HistoryFacts {
   #noteAcls(zxid: Zxid, effects: readonly ZnodeEffect[]): void {
     for (const { type, path, acl } of effects) {
       const isWorldReadable = acl === undefined || isPermitted(acl, permission.read, noIdentities);
-      if (type === "created" && isWorldReadable) this.#openlyCreated.add(`${zxid} ${path}`);
-      if (type === "acl" && !isWorldReadable) this.#restrictedPaths.add(path);
+      if (type === "created" && isWorldReadable) this.openlyCreated.add(`${zxid} ${path}`);
+      if (type === "acl" && !isWorldReadable) this.restrictedPaths.add(path);
     }
   }
 
   /** Adds a change, or merges it with an equal last one. A creation or deletion also changes the parent. */
-  #addChange(path: string, change: KnownChange): void {
+  #addChange(path: string, change: DatedChange): void {
     const { changes, childChanges } = this.#factsFor(path);
     const list = change.type === "children" ? childChanges : changes;
     const last = list.at(-1);
     const isRepeated = last?.zxid === change.zxid && last.type === change.type;
     if (isRepeated) {
-      // Without `times`, this is only another sighting of the same change. With it, a transaction has made
-      // it.
-      if (change.times === undefined) return;
-      last.times = (last.times ?? 0) + change.times;
+      // An unconfirmed change adds nothing to the equal one that is already listed.
+      if (change.confirmedCount === 0) return;
+      last.confirmedCount += change.confirmedCount;
     } else {
       list.push(change);
     }
@@ -196,9 +202,18 @@ export class HistoryFacts {
       this.#addChange(parentPath(path), { ...change, type: "children" });
   }
 
-  #factsFor(path: string): PathFacts {
-    return getOrCreate(this.byPath, path, () => new PathFacts());
+  #factsFor(path: string): FactLists {
+    return getOrCreate(this.byPath, path, noFacts);
   }
+}
+
+function noFacts(): FactLists {
+  return { changes: [], childChanges: [], presences: [], sightings: [], lists: [] };
+}
+
+/** A change that an event shows, although it does not list what the transaction did. */
+function unconfirmed(type: DatedChange["type"], zxid: Zxid, shownBy: EventReference): DatedChange {
+  return { isDated: true, zxid, type, confirmedCount: 0, shownBy };
 }
 
 /** Whether a read or a rejected write shows that its path exists; undefined if it shows neither. */

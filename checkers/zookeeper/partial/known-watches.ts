@@ -6,9 +6,14 @@ import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
-import { eventByChange, confirmsWatches, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
+import { confirmsWatches, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
-import { ConnectionWatches, type ExpectedEvent, kindsEndedBy } from "./connection-watches.ts";
+import {
+  ConnectionWatches,
+  type ExpectedEvent,
+  type OneShotKind,
+  oneShotsEndedBy,
+} from "./connection-watches.ts";
 import { EventPredictor } from "./event-predictor.ts";
 import type { HistoryFacts } from "./facts.ts";
 import { placeOfEvent } from "../../event-names.ts";
@@ -29,9 +34,6 @@ export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts
  * For example, a getData sets a watch on /a at zxid 5, and any client's Stat shows that /a was written at 8.
  * The connection must then get an event before its first response with a zxid of 8 or more. Writes that the
  * history lacks can only make that event come sooner.
- *
- * A one-shot watch has a key such as "data /a". It is *requested* until its response, and then *armed*. It is
- * also *expected* if a change is known that must fire it.
  */
 class KnownWatches {
   readonly #guarantee = new GuaranteeCheck(
@@ -73,7 +75,7 @@ class KnownWatches {
         // The response to an operation that is not checked still has a zxid.
         const connection = this.#connectionFor(moment.other.session, moment.other.server);
         this.#reportMissedEvents(connection, moment.other);
-        connection.received.clear();
+        connection.received.clearRecent();
       }
     }
     return this.#guarantee;
@@ -85,10 +87,8 @@ class KnownWatches {
     const before = this.#connectionFor(session, server);
     const connection = new ConnectionWatches({ hasHandshake: isConnect });
     this.#connections.set(`${session} ${server}`, connection);
-    if (!isConnect || before.hasHandshake) return;
     // A client may send requests before its handshake is answered. Those belong to the new connection.
-    for (const [key, count] of before.requested) connection.requested.set(key, count);
-    for (const path of before.persistentPaths) connection.persistentPaths.add(path);
+    if (isConnect && !before.hasHandshake) connection.possible.copyRequestsFrom(before.possible);
   }
 
   #connectionFor(session: string, server: string): ConnectionWatches {
@@ -98,44 +98,31 @@ class KnownWatches {
 
   /** Counts the open requests for each watch. They explain events, which may overtake their responses. */
   #countRequest(step: Step, stage: "sent" | "answered"): void {
-    const { requested, persistentPaths } = this.#connectionFor(step.session, step.server);
+    const { possible } = this.#connectionFor(step.session, step.server);
     for (const { kinds, path } of watchesOf(step)) {
       const [kind] = kinds;
-      if (kind !== "data" && kind !== "children") {
-        // A persistent watch is not counted. Once requested, it excuses events for the rest of the
-        // connection.
-        persistentPaths.add(path);
-        continue;
-      }
-      const key = `${kind} ${path}`;
-      const count = (requested.get(key) ?? 0) + (stage === "sent" ? 1 : -1);
-      if (count === 0) requested.delete(key);
-      else requested.set(key, count);
+      if (kind === "data" || kind === "children") possible.countRequest(kind, path, stage);
+      else possible.addPersistent(path);
     }
   }
 
   #onEvent(connection: ConnectionWatches, event: WatchStep): void {
     const { type, path, index } = event;
-    const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
-    const hasOneShotWatch = keys.some((key) => connection.armed.has(key) || connection.requested.has(key));
-    const isExplained =
-      hasOneShotWatch || pathsUpwards(path).some((ancestor) => connection.persistentPaths.has(ancestor));
+    const { hasHandshake, possible, expected } = connection;
     // Without the handshake, the watch may have been set before the history began.
-    const needsKnownWatch = connection.hasHandshake && keys.length > 0;
-    if (needsKnownWatch && !isExplained) {
+    const needsKnownWatch = hasHandshake && oneShotsEndedBy(event).length > 0;
+    if (needsKnownWatch && !possible.explains(event)) {
       // A deletion ends a data watch and a child watch with one event. A second event gets a kind of its own.
-      const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
       this.#guarantee.broken({
-        kind: repeatsDeletion ? "wrong-child-watch" : "unexpected-watch-event",
+        kind: possible.isSecondDeletion(event) ? "wrong-child-watch" : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
     }
 
-    if (connection.hasHandshake || keys.some((key) => connection.expected.has(key)))
-      this.#guarantee.checked();
-    connection.receive(event, keys);
+    if (hasHandshake || expected.awaits(event)) this.#guarantee.checked();
+    connection.receive(event);
   }
 
   #onReply(step: Step): void {
@@ -145,38 +132,41 @@ class KnownWatches {
     if (hasZxid(step) && op !== "closeSession")
       this.#reportMissedEvents(connection, { index: step.completedAt, f: op, zxid });
 
-    if (op === "removeWatches") connection.forget(path);
-    if (confirmsWatches(step)) this.#setWatches(connection, step);
+    if (op === "removeWatches") connection.expected.forgetAll(path);
+    if (confirmsWatches(step)) this.#addConfirmedWatches(connection, step);
     this.#countRequest(step, "answered");
-    // This comes last, because `#setWatches` looks there for events that have overtaken this response.
-    if (hasZxid(step)) connection.received.clear();
+    // This comes last, because `#expectOneShotEvent` looks for events that have overtaken this response.
+    if (hasZxid(step)) connection.received.clearRecent();
   }
 
-  #setWatches(connection: ConnectionWatches, step: Step): void {
-    for (const { kinds, path: watched, list } of watchesOf(step)) {
+  #addConfirmedWatches(connection: ConnectionWatches, step: Step): void {
+    for (const { kinds, path } of watchesOf(step)) {
       const [kind] = kinds;
-      const isOneShot = kind === "data" || kind === "children";
-      if (isOneShot) connection.armed.add(`${kind} ${watched}`);
-      if (!this.#modesCoexist) {
-        // The new watch replaces one of the other mode. Within setWatches, the persistent ones come last.
-        if (isOneShot) connection.persistentWatches.delete(watched);
-        else connection.forget(watched);
-      }
-      // Without a zxid, it is unknown which changes came after the watch. It excuses events, but demands
-      // none.
-      if (!hasZxid(step)) continue;
-
-      // An old server reports the changes that setWatches finds with the mode that the path had last. So
-      // nothing is expected of a persistent watch that was restored there.
-      const isRestoredOnOldServer = !this.#modesCoexist && list !== undefined;
-      if (isOneShot) this.#expectOneShotEvent(connection, step, kind, watched);
-      else if (!isRestoredOnOldServer) {
-        const expected = this.#predictor.eventsOfPersistentWatch(step, watched, {
-          isRecursive: kind === "recursive",
-        });
-        connection.persistentWatches.set(watched, { expected, next: 0 });
-      }
+      if (kind === "data" || kind === "children") this.#addOneShot(connection, step, kind, path);
+      else this.#addPersistent(connection, step, path, { isRecursive: kind === "recursive" });
     }
+  }
+
+  #addOneShot(connection: ConnectionWatches, step: Step, kind: OneShotKind, path: string): void {
+    connection.possible.arm(kind, path);
+    if (!this.#modesCoexist) connection.expected.forgetPersistent(path);
+    // Without a zxid, it is unknown which changes came after the watch. It excuses events, but demands none.
+    if (hasZxid(step)) this.#expectOneShotEvent(connection, step, kind, path);
+  }
+
+  #addPersistent(
+    { expected }: ConnectionWatches,
+    step: Step,
+    path: string,
+    mode: { readonly isRecursive: boolean },
+  ): void {
+    // Within a setWatches, the persistent watches come last, so they replace its one-shot ones, too.
+    if (!this.#modesCoexist) expected.forgetAll(path);
+    // An old server reports the changes that setWatches finds with the mode that the path had last. So
+    // nothing is expected of a persistent watch that was restored there.
+    const isRestoredOnOldServer = !this.#modesCoexist && step.op === "setWatches";
+    if (!hasZxid(step) || isRestoredOnOldServer) return;
+    expected.setPersistent(path, this.#predictor.eventsOfPersistentWatch(step, path, mode));
   }
 
   /** A reply must follow the events of all changes up to its zxid. */
@@ -200,33 +190,31 @@ class KnownWatches {
         path,
         zxid: change.zxid,
       });
-    connection.settleUpTo(zxid, report);
+    connection.expected.settleUpTo(zxid, report);
   }
 
   /** A one-shot watch must report the first known change after the reply that set it. */
   #expectOneShotEvent(
-    connection: ConnectionWatches,
+    { expected, received }: ConnectionWatches,
     step: Step,
-    kind: "data" | "children",
+    kind: OneShotKind,
     path: string,
   ): void {
     const facts = this.#facts.byPath.get(path);
-    const key = `${kind} ${path}`;
     // Setting a watch again does not add a second one, so an earlier expectation stays as it is.
-    if (facts === undefined || connection.expected.has(key)) return;
+    if (facts === undefined || expected.hasOneShot(kind, path)) return;
     // setWatches reports a missed change at once, instead of setting the watch.
-    const hasFiredAtOnce =
-      step.op === "setWatches" && [...connection.received.keys()].some((event) => event.endsWith(` ${path}`));
+    const hasFiredAtOnce = step.op === "setWatches" && received.hasRecentAt(path);
     if (hasFiredAtOnce) return;
 
     const change = this.#predictor.firstChangeAfter(step, kind, facts);
     if (change === undefined || change.zxid <= step.zxid) return;
-    const receivedZxids = connection.received.get(`${eventByChange[change.type]} ${path}`) ?? [];
-    const hasOvertakenResponse = receivedZxids.includes(change.zxid);
+    const event = { step, path, change };
+    const hasOvertakenResponse = received.recentFor(event).some(({ zxid }) => zxid === change.zxid);
     if (hasOvertakenResponse) return;
 
     if (this.#predictor.mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#guarantee.notChecked("an ACL may hide them");
-    connection.expectOneShot(key, { step, path, change });
+    expected.setOneShot(kind, event);
   }
 }

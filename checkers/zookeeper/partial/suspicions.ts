@@ -108,7 +108,7 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
 /** True if one epoch shows the znode, a later one lacks it, and no known deletion lies between. */
 function vanishesBetweenEpochs(path: string, facts: HistoryFacts): boolean {
   const inferredDeletions = facts.byPath.get(path)?.undatedChanges("data") ?? [];
-  return inferredDeletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid));
+  return inferredDeletions.some(({ after, zxid }) => epochOf(after) < epochOf(zxid));
 }
 
 /** True if, between two creates of one path, that znode or its parent changed in more than its data. */
