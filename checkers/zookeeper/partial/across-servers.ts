@@ -1,5 +1,6 @@
 import type { Zxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
+import { SortedCursor } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
@@ -18,27 +19,34 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
     "resumed-sessions",
     "A server accepts a client only if it has all that the client has seen.",
   );
-  const seen = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
-  let next = 0;
+  // By connection: its handshake, until the first response with a zxid is compared with it.
+  const uncheckedHandshakes = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
+  const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const step of steps) {
-    while (next < sessions.length && sessions[next]!.index < step.invokedAt) {
-      const { event, index } = sessions[next++]!;
+    while (sessionEvents.nextKey < step.invokedAt) {
+      const { event, index } = sessionEvents.take();
       if (event.f === "connect" && event.lastZxidSeen > 0)
-        seen.set(`${event.session} ${event.server}`, { zxid: event.lastZxidSeen, index });
+        uncheckedHandshakes.set(connectionKey(event), { zxid: event.lastZxidSeen, index });
     }
-    const before = hasZxid(step) ? seen.get(`${step.session} ${step.server}`) : undefined;
-    if (before === undefined) continue;
-    seen.delete(`${step.session} ${step.server}`);
+    if (!hasZxid(step)) continue;
+    const handshake = uncheckedHandshakes.get(connectionKey(step));
+    if (handshake === undefined) continue;
+
+    uncheckedHandshakes.delete(connectionKey(step));
     guarantee.checked();
-    if (step.zxid < before.zxid)
+    if (step.zxid < handshake.zxid)
       guarantee.broken({
         kind: "stale-after-move",
-        details: { case: "behind-handshake", operation: referTo(step), seen: before.zxid },
+        details: { case: "behind-handshake", operation: referTo(step), seen: handshake.zxid },
         at: step.reply,
-        with: [new EventReference(events, before.index)],
+        with: [new EventReference(events, handshake.index)],
       });
   }
   return guarantee;
+}
+
+function connectionKey({ session, server }: { readonly session: string; readonly server: string }): string {
+  return `${session} ${server}`;
 }
 
 /**
@@ -52,12 +60,13 @@ export function checkWritesAcrossClocks(
     "writes-across-servers",
     "A write follows everything that any server had answered before it began.",
   );
+  // Of the responses that surely came before the current write: the one with the greatest zxid.
   let newestStep: Step | undefined;
-  let next = 0;
+  const responses = new SortedCursor(answered, ({ completedAt }) => events.timeAt(completedAt));
   for (const step of writesWithZxid) {
     const surelyBefore = events.timeAt(step.invokedAt) - nsPerMs * errorMs;
-    while (next < answered.length && events.timeAt(answered[next]!.completedAt) < surelyBefore) {
-      const earlierStep = answered[next++]!;
+    while (responses.nextKey < surelyBefore) {
+      const earlierStep = responses.take();
       if (earlierStep.zxid > (newestStep?.zxid ?? 0)) newestStep = earlierStep;
     }
     if (newestStep === undefined) continue;

@@ -1,4 +1,5 @@
 import { counterOf, epochOf } from "../../../model/zxid.ts";
+import { sumBy, withPrevious } from "../../collections.ts";
 import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
@@ -12,35 +13,56 @@ import { nsPerMs } from "../../time-units.ts";
  * zoo_sample.cfg.
  */
 const failoverMs = 12_000;
+/**
+ * A pause between two responses counts as this much service at most. One long silence must not be enough,
+ * because a frozen server answers what has queued up before it notices anything.
+ */
+const countedPauseMsMax = failoverMs / 2;
 
 /** All responses with a zxid, including those to pings, in the order of the history. */
 function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly OtherResponse[] {
-  return answered
-    .map(({ completedAt: index, op: f, session, server, zxid }): OtherResponse => ({
-      index,
-      f,
-      session,
-      server,
-      zxid,
-    }))
-    .concat(otherResponses)
-    .filter(hasZxid)
-    .sort((a, b) => a.index - b.index);
+  const ofSteps = answered.map(({ completedAt, op, session, server, zxid }): OtherResponse => ({
+    index: completedAt,
+    f: op,
+    session,
+    server,
+    zxid,
+  }));
+  return ofSteps.concat(otherResponses).filter(hasZxid).sort(byIndex);
+}
+
+function byIndex(a: OtherResponse, b: OtherResponse): number {
+  return a.index - b.index;
+}
+
+/** The responses that one server gave with the zxids of one epoch, in order. There is at least one. */
+type ServedEpoch = readonly OtherResponse[];
+
+function servedEpochsIn(history: ZookeeperHistory): readonly ServedEpoch[] {
+  return [...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
+}
+
+/**
+ * For each server and epoch: the first response that shows a transaction of that epoch. In order. An epoch
+ * counts only from then on, because until then its followers answer with a zxid of the epoch before.
+ */
+function epochStarts(servedEpochs: readonly ServedEpoch[]): readonly OtherResponse[] {
+  const firsts = servedEpochs.map((responses) => responses.find(({ zxid }) => counterOf(zxid) > 0));
+  return firsts.filter((response) => response !== undefined).sort(byIndex);
 }
 
 /** True if answers at these ascending times continue after `sinceNs` for longer than a failover explains. */
 export function outlastsFailover(timesNs: readonly number[], sinceNs: number, clockErrorMs = 0): boolean {
   const later = timesNs.filter((time) => time > sinceNs + nsPerMs * clockErrorMs);
-  // One long silence is not enough: a frozen server answers what has queued up before it notices anything.
-  const pausesMs = later
-    .slice(1)
-    .map((time, index) => Math.min((time - later[index]!) / nsPerMs, failoverMs / 2));
-  return pausesMs.reduce((sum, ms) => sum + ms, 0) > failoverMs;
+  const servedMs = sumBy(withPrevious(later), ({ previous, current }) =>
+    Math.min((current - previous) / nsPerMs, countedPauseMsMax),
+  );
+  return servedMs > failoverMs;
 }
 
 /**
  * Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their
- * settings.
+ * settings. For example, s1 answers with zxid 2:1, and s3 still answers with 1:9 for the next 20 seconds.
  */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -49,18 +71,14 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
   );
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
-  const terms = [
-    ...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values(),
-  ];
-  // Until the first transaction of an epoch, its followers answer with a zxid of the epoch before.
-  const starts = terms.flatMap((term) => term.find(({ zxid }) => counterOf(zxid) > 0) ?? []);
-  starts.sort((a, b) => a.index - b.index);
-  for (const term of terms) {
-    const last = term.at(-1)!;
+  const servedEpochs = servedEpochsIn(history);
+  const starts = epochStarts(servedEpochs);
+  for (const responses of servedEpochs) {
+    const last = responses.at(-1)!;
     const newerResponse = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
     if (newerResponse === undefined) continue;
     guarantee.checked();
-    if (outlastsFailover(term.map(timeOf), timeOf(newerResponse), clockErrorMs))
+    if (outlastsFailover(responses.map(timeOf), timeOf(newerResponse), clockErrorMs))
       guarantee.broken({
         kind: "two-epochs",
         details: {

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../collections.ts";
 import { groupBy } from "../../group-by.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
@@ -17,18 +18,25 @@ export class ServerGroups {
   add({ answered }: ZookeeperHistory): void {
     for (const { server } of answered) if (!this.#groupOf.has(server)) this.#groupOf.set(server, server);
     if (this.groups.length === 1) return;
+
+    // A key is a session, or the czxid and ctime of a znode. All servers that show one key form one group.
     const firstServerByKey = new Map<string, string>();
-    const mergeByKey = (server: string, key: string): void => {
-      if (!firstServerByKey.has(key)) firstServerByKey.set(key, server);
-      const oldGroup = this.#groupOf.get(server)!;
-      const newGroup = this.#groupOf.get(firstServerByKey.get(key)!)!;
-      if (oldGroup === newGroup) return;
-      for (const [member, group] of this.#groupOf)
-        if (group === oldGroup) this.#groupOf.set(member, newGroup);
-    };
     for (const { server, session, stat } of answered) {
-      mergeByKey(server, session);
-      if (stat !== undefined && stat.czxid > 0) mergeByKey(server, `${stat.czxid} ${stat.ctime}`);
+      const keys = [session];
+      // The znodes that every ensemble starts with have the czxid 0, so they prove nothing.
+      if (stat !== undefined && stat.czxid > 0) keys.push(`${stat.czxid} ${stat.ctime}`);
+      for (const key of keys) {
+        const firstServer = getOrCreate(firstServerByKey, key, () => server);
+        this.#mergeGroups(server, firstServer);
+      }
     }
+  }
+
+  /** Moves all members of one server's group into the group of the other server. */
+  #mergeGroups(server: string, other: string): void {
+    const oldGroup = this.#groupOf.get(server)!;
+    const newGroup = this.#groupOf.get(other)!;
+    if (oldGroup === newGroup) return;
+    for (const [member, group] of this.#groupOf) if (group === oldGroup) this.#groupOf.set(member, newGroup);
   }
 }

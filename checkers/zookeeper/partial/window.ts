@@ -62,18 +62,23 @@ export class HistoryWindow {
    * Selects from newest to oldest, so that a retained operation keeps the later ones that may explain it.
    */
   #selectRetained(operations: Iterable<OldOperation>): Event[] {
+    // The `retentionKeys` of the later operations.
     const seenKeys = new Set<string>();
     const chosenEvents: Event[] = [];
     let capacity = retainedShares.chosen * this.#size;
 
     for (const operation of operations) {
-      const isRetained = capacity > 0 && isWorthRetaining(operation, seenKeys);
+      const { invocation, completion, watch } = operation;
+      const keys = capacity > 0 && completion !== undefined ? retentionKeys(completion) : [];
+      const isLastOfItsKind = keys.some((key) => !seenKeys.has(key));
+      for (const key of keys) seenKeys.add(key);
+
+      const isRetained = capacity > 0 && isWorthRetaining(operation, isLastOfItsKind);
       if (!isRetained) {
         this.#evict(operation);
         continue;
       }
 
-      const { invocation, completion, watch } = operation;
       const events = completion === undefined ? [invocation] : [invocation, completion];
       for (const event of events) {
         chosenEvents.push(watch === "waiting" ? event : withoutWatch(event));
@@ -136,12 +141,10 @@ function* operationsNewestFirst(
   }
 }
 
-/** `seenKeys` has the `retentionKeys` of all later operations, and receives those of this one. */
-function isWorthRetaining({ invocation, completion, watch }: OldOperation, seenKeys: Set<string>): boolean {
-  const keys = completion === undefined ? [] : retentionKeys(completion);
-  const isLastOfItsKind = keys.some((key) => !seenKeys.has(key));
-  for (const key of keys) seenKeys.add(key);
-
+function isWorthRetaining(
+  { invocation, completion, watch }: OldOperation,
+  isLastOfItsKind: boolean,
+): boolean {
   // A retained sync could end up directly before an unrelated read, which would then count as a synced one.
   if (invocation.f === "sync" || longLivedWatchOps.has(invocation.f)) return false;
   const isOpen = completion === undefined;
