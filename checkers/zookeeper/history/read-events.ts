@@ -16,7 +16,7 @@ import { assignIdentities, markSyncedReads } from "./connection-state.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
-import { StepListsBuilder } from "./step-lists.ts";
+import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
 import { Step, unknownServer } from "./steps.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
@@ -37,7 +37,7 @@ export class StepReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<Step | undefined>;
   readonly #paths = new SeenPaths();
-  readonly #lists = new StepListsBuilder();
+  readonly #completions = new CompletionListsBuilder();
   readonly #steps: Step[] = [];
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
@@ -65,7 +65,7 @@ export class StepReader {
     const step = this.#rules.check(event);
     if (step !== undefined) {
       step.complete(event, this.#paths);
-      this.#lists.addCompleted(step);
+      this.#completions.add(step);
       return;
     }
     this.#takeOtherEvent(event);
@@ -87,14 +87,13 @@ export class StepReader {
 
   end(): ZookeeperHistory {
     const steps = this.#steps;
-    const lists = this.#lists;
     const sessions = this.#sessions;
-    // `addInvoked` reads `syncedSince`, so the reads must be marked first.
+    // `listByInvocation` reads `syncedSince`, so the reads must be marked first.
     if (this.#ops.has("sync")) markSyncedReads(steps);
     if (this.#ops.has("addAuth")) assignIdentities(steps, sessions);
-    steps.forEach((step) => lists.addInvoked(step));
-    // The builder itself becomes the history. A spread would lose its getter `floor`.
-    return Object.assign(lists, {
+    return {
+      ...this.#completions.build(),
+      ...listByInvocation(steps),
       events: this.#events,
       steps,
       watches: this.#watches,
@@ -102,7 +101,7 @@ export class StepReader {
       otherOperationCounts: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,
       unknown: this.#firstUnknownRequest,
-    });
+    };
   }
 
   #createStep(event: Event): Step | undefined {

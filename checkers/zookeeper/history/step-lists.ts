@@ -4,11 +4,11 @@ import { NewestReplies } from "./newest-replies.ts";
 import { isUnknownSession, type Step } from "./steps.ts";
 import { UnreadablePaths } from "./unreadable-paths.ts";
 
-/**
- * The operations of a history, grouped by what checks need, so that each check visits only those. By default
- * a list is in the order of the invocations.
- */
-export interface StepLists {
+/** The operations of a history, grouped by what checks need, so that each check visits only those. */
+export type StepLists = CompletionLists & InvocationLists;
+
+/** What follows from the steps in the order of their completions. */
+interface CompletionLists {
   /** Operations with a completion, in the order of the completions. */
   readonly completed: readonly Step[];
   /** Those among `completed` that a server has accepted or rejected, unlike those that timed out. */
@@ -23,6 +23,10 @@ export interface StepLists {
   readonly newestReplies: NewestReplies;
   /** By session: the greatest zxid at which a response shows it alive. */
   readonly lastAlive: ReadonlyMap<string, { readonly zxid: Zxid }>;
+}
+
+/** What follows from the steps in the order of their invocations. The lists have that order. */
+interface InvocationLists {
   /** Writes whose reply carries the zxid of their own transaction. */
   readonly writesWithZxid: readonly Step[];
   /** Writes that may have happened at an unknown zxid, and all other unanswered operations. */
@@ -40,106 +44,112 @@ export interface StepLists {
   readonly unreadable: UnreadablePaths;
 }
 
-/**
- * Sorts operations into the lists. The lists have two orders, so a step is added twice: by `addCompleted`
- * when its completion is read, and later by `addInvoked`, which needs the outcome, too.
- */
-export class StepListsBuilder implements StepLists {
-  readonly completed: Step[] = [];
-  readonly answered: Step[] = [];
-  readonly replayable: Step[] = [];
+/** Takes each step as soon as its completion is read. */
+export class CompletionListsBuilder {
+  readonly #completed: Step[] = [];
+  readonly #answered: Step[] = [];
+  readonly #replayable: Step[] = [];
   /** The least zxid among the `writesWithZxid` writes, and among all other responses. */
   #firstWrite: Zxid = Infinity;
   #firstRead: Zxid = Infinity;
-  readonly newestReplies: NewestReplies = new NewestReplies();
-  readonly lastAlive: Map<string, { zxid: Zxid }> = new Map();
-  readonly writesWithZxid: Step[] = [];
-  readonly open: Step[] = [];
-  readonly creates: Step[] = [];
-  readonly closings: Step[] = [];
-  readonly watching: Step[] = [];
-  readonly syncedReads: Step[] = [];
-  readonly deletedPaths: Set<string> = new Set();
-  readonly deletablePaths: Set<string> = new Set();
-  readonly unreadable: UnreadablePaths = new UnreadablePaths();
-
-  get floor(): Zxid {
-    if (this.#firstWrite !== Infinity) return this.#firstWrite;
-    // A read has the zxid of the last transaction before it, which may itself be older than the history.
-    return this.#firstRead + 1;
-  }
+  readonly #newestReplies = new NewestReplies();
+  readonly #lastAlive = new Map<string, { zxid: Zxid }>();
 
   /** Adds a step whose outcome is known. Call it in the order of the completions. */
-  addCompleted(step: Step): void {
-    this.completed.push(step);
+  add(step: Step): void {
+    this.#completed.push(step);
     if (!step.isAnswered) return;
-    this.answered.push(step);
+    this.#answered.push(step);
     const { zxid, op, session } = step;
     if (zxid <= 0) return;
     if (step.hasOwnZxid) this.#firstWrite = Math.min(this.#firstWrite, zxid);
     else this.#firstRead = Math.min(this.#firstRead, zxid);
-    this.newestReplies.add(step);
-    if (step.isDetermined) this.replayable.push(step);
+    this.#newestReplies.add(step);
+    if (step.isDetermined) this.#replayable.push(step);
     // The zxid of a closeSession is the one at which the session ends, so it is no sign of life.
     if (step.outcome === "ok" && op !== "closeSession" && !isUnknownSession(session))
       this.#noteAlive(session, zxid);
   }
 
   #noteAlive(session: string, zxid: Zxid): void {
-    const last = this.lastAlive.get(session);
-    if (last === undefined) this.lastAlive.set(session, { zxid });
+    const last = this.#lastAlive.get(session);
+    if (last === undefined) this.#lastAlive.set(session, { zxid });
     else if (zxid > last.zxid) last.zxid = zxid;
   }
 
-  /** Adds a step. Call it in the order of the invocations. */
-  addInvoked(step: Step): void {
-    const { op } = step;
-    if (step.hasOwnZxid) this.writesWithZxid.push(step);
-    // A successful write whose reply has no zxid is open, too: it has happened, but at an unknown place.
-    else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) this.open.push(step);
-    if (step.setsWatches || op === "removeWatches") this.watching.push(step);
-    if (step.syncedSince !== undefined) this.syncedReads.push(step);
-
-    switch (op) {
-      case "create":
-        return this.#addCreate(step);
-      case "delete":
-        return this.#addDeletion(step.path);
-      case "multi":
-        return this.#addMulti(step.operations);
-      case "setACL":
-        return this.#addAcl(step);
-      case "closeSession":
-        this.closings.push(step);
-        break;
-      default:
-        break;
-    }
+  build(): CompletionLists {
+    return {
+      completed: this.#completed,
+      answered: this.#answered,
+      replayable: this.#replayable,
+      // A read has the zxid of the last transaction before it, which may itself be older than the history.
+      floor: this.#firstWrite === Infinity ? this.#firstRead + 1 : this.#firstWrite,
+      newestReplies: this.#newestReplies,
+      lastAlive: this.#lastAlive,
+    };
   }
+}
 
-  #addCreate(step: Step): void {
-    this.creates.push(step);
-    // Ephemeral, container and TTL nodes disappear without a delete request.
-    if (step.mode !== "persistent") this.deletablePaths.add(step.path);
-    if (step.hasAcl) this.#addAcl(step);
-  }
+/** Sorts the steps into the lists. The steps must have their outcomes and their `syncedSince` by now. */
+export function listByInvocation(steps: readonly Step[]): InvocationLists {
+  const lists = emptyLists();
+  steps.forEach((step) => addInvoked(lists, step));
+  return lists;
+}
 
-  #addAcl({ path, request, createsSequential }: Step): void {
-    this.unreadable.note(path, request["acl"] as unknown as readonly Acl[], createsSequential);
-  }
+type GrowingLists = ReturnType<typeof emptyLists>;
 
-  #addMulti(parts: readonly SubRequest[]): void {
-    for (const part of parts) {
-      if (part.op === "delete") this.#addDeletion(part.path);
-      if (part.op !== "create") continue;
-      // This ignores the mode, which is safe: a deletable path is only exempted from checks.
-      this.deletablePaths.add(part.path);
-      this.unreadable.note(part.path, part.acl, isSequential(part.mode));
-    }
-  }
+function emptyLists() {
+  return {
+    writesWithZxid: [] as Step[],
+    open: [] as Step[],
+    creates: [] as Step[],
+    closings: [] as Step[],
+    watching: [] as Step[],
+    syncedReads: [] as Step[],
+    deletedPaths: new Set<string>(),
+    deletablePaths: new Set<string>(),
+    unreadable: new UnreadablePaths(),
+  };
+}
 
-  #addDeletion(path: string): void {
-    this.deletedPaths.add(path);
-    this.deletablePaths.add(path);
+function addInvoked(lists: GrowingLists, step: Step): void {
+  const { op } = step;
+  if (step.hasOwnZxid) lists.writesWithZxid.push(step);
+  // A successful write whose reply has no zxid is open, too: it has happened, but at an unknown place.
+  else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) lists.open.push(step);
+  if (step.setsWatches || op === "removeWatches") lists.watching.push(step);
+  if (step.syncedSince !== undefined) lists.syncedReads.push(step);
+
+  if (op === "create") addCreate(lists, step);
+  else if (op === "delete") addDeletion(lists, step.path);
+  else if (op === "multi") addMulti(lists, step.operations);
+  else if (op === "setACL") addAcl(lists, step);
+  else if (op === "closeSession") lists.closings.push(step);
+}
+
+function addCreate(lists: GrowingLists, step: Step): void {
+  lists.creates.push(step);
+  // Ephemeral, container and TTL nodes disappear without a delete request.
+  if (step.mode !== "persistent") lists.deletablePaths.add(step.path);
+  if (step.hasAcl) addAcl(lists, step);
+}
+
+function addAcl(lists: GrowingLists, { path, request, createsSequential }: Step): void {
+  lists.unreadable.note(path, request["acl"] as unknown as readonly Acl[], createsSequential);
+}
+
+function addMulti(lists: GrowingLists, parts: readonly SubRequest[]): void {
+  for (const part of parts) {
+    if (part.op === "delete") addDeletion(lists, part.path);
+    if (part.op !== "create") continue;
+    // This ignores the mode, which is safe: a deletable path is only exempted from checks.
+    lists.deletablePaths.add(part.path);
+    lists.unreadable.note(part.path, part.acl, isSequential(part.mode));
   }
+}
+
+function addDeletion(lists: GrowingLists, path: string): void {
+  lists.deletedPaths.add(path);
+  lists.deletablePaths.add(path);
 }

@@ -14,7 +14,7 @@ import { HistoryFacts } from "./facts.ts";
 import { checkKnownWatches } from "./known-watches.ts";
 import { checkResumedSessions, checkWritesAcrossClocks } from "./across-servers.ts";
 import { checkBusyExpiries, checkRollback } from "./suspicions.ts";
-import { StepListsBuilder } from "../history/step-lists.ts";
+import { CompletionListsBuilder, listByInvocation } from "../history/step-lists.ts";
 
 export interface PartialOptions extends Partiality {
   /** Committed transactions from a server's log, in order and without gaps. They are trusted. */
@@ -72,39 +72,27 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
 /** Checks each history by itself, and returns one verdict for each guarantee. */
 function checkOrderOfReplies(histories: readonly ZookeeperHistory[]): readonly Verdict[] {
   const byGuarantee = groupBy(histories.flatMap(analyzeOrderOfReplies), ({ name }) => name);
-  // `mergeVerdicts` picks the verdict of one server. The second spread replaces its findings with those of
-  // all.
-  return [...byGuarantee.values()].map((parts) => ({ ...mergeVerdicts(parts), ...combinedFindings(parts) }));
+  return [...byGuarantee.values()].map(mergeVerdicts);
 }
 
 /** What each server saw. Without a common clock, the order of two events is known only within one server. */
 function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const { events, watches, otherOperationCounts, otherResponses, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
   return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
-    const lists = new StepListsBuilder();
-    for (const step of completed.get(server) ?? []) lists.addCompleted(step);
-    for (const step of steps) lists.addInvoked(step);
+    const completions = new CompletionListsBuilder();
+    for (const step of completed.get(server) ?? []) completions.add(step);
     const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
-    // The builder itself becomes the history. A spread would lose its getter `floor`.
-    return Object.assign(lists, {
-      events,
-      steps,
-      watches,
-      sessions,
-      otherOperationCounts,
-      otherResponses,
-      unknown,
-    });
+    return { ...history, ...completions.build(), ...listByInvocation(steps), steps, sessions };
   });
 }
 
-/** One verdict for a guarantee that was checked for each server. */
+/** Merges the servers' verdicts on one guarantee: the text of the worst one, with the findings of all. */
 function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
   // `tested` is empty only if the verdicts with that outcome are all vacuous.
   const first = tested[0] ?? verdicts[0]!;
-  if (outcome !== "holds" || tested.length <= 1) return first;
-  return { ...first, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
+  const merged = { ...first, ...combinedFindings(verdicts) };
+  if (outcome !== "holds" || tested.length <= 1) return merged;
+  return { ...merged, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
 }
