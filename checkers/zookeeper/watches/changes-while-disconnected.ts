@@ -1,6 +1,6 @@
 import type { WatchEventType, ZnodeTree, Zxid } from "../../../model/index.ts";
 import type { Step } from "../history/steps.ts";
-import { pathsOf, type WatchList } from "./watch-kinds.ts";
+import { pathsOf, relativeZxidOf, type WatchList } from "./watch-kinds.ts";
 
 /**
  * A watch in a setWatches whose change was missed. The server reports the change at once and does not set the
@@ -18,7 +18,7 @@ export interface MissedChange {
  * without a zxid, before the response.
  */
 export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChange[] {
-  const relative = step.request["relativeZxid"] as number;
+  const relative = relativeZxidOf(step);
   const missed: MissedChange[] = [];
   const checkList = (list: WatchList, typeOf: (path: string) => WatchEventType | undefined): void => {
     for (const path of pathsOf(step, list)) {

@@ -86,7 +86,15 @@ export class Connection {
     this.#cachedSendsZxids = undefined;
   }
 
-  /** Matches a watch event with a watch that can have sent it, or reports a violation. */
+  /**
+   * Matches a watch event with a watch that can have sent it, or reports a violation.
+   *
+   *     event has a zxid   server sends zxids   all changes known   the event is identified by
+   *     yes                                                         its zxid
+   *     no                 yes                                      a missed change of a setWatches
+   *     no                 no                   yes                 its place in the order of events
+   *     no                 no                   no                  nothing; it only needs a watch
+   */
   onWatchEvent(event: WatchStep): void {
     if (hasZxid(event)) return this.#matchByZxid(event);
     if (this.#sendsZxids) return this.#matchMissedChange(event);
@@ -133,14 +141,18 @@ export class Connection {
 
     // No event is expected if an ACL may hide it, or if the transaction is unknown. So in these two cases,
     // any watch on the path explains it.
-    const isUnknown = timesMade === undefined;
-    const sources = mayHide(path) || isUnknown ? this.#watches.sourcesOf(event) : [];
+    const sources = mayHide(path) || timesMade === "unknown" ? this.#watches.sourcesOf(event) : [];
     if (sources.length === 0) return violations.noWatch(event);
 
-    // The end of a session can delete several children, and a multi can repeat any change.
-    const mayRepeat = isUnknown && (type === "NodeChildrenChanged" || changes.unanswered.mayRepeat);
-    if (timesSent > (timesMade ?? 1) && !mayRepeat) return violations.reportRepeated(event);
+    const timesMax = timesMade === "unknown" ? this.#timesMaxOfUnknownTransaction(event) : timesMade;
+    if (timesSent > timesMax) return violations.reportRepeated(event);
     for (const source of sources) if (source.isOneShot) this.#watches.end(source);
+  }
+
+  /** The end of a session can delete several children, and an unanswered multi can repeat any change. */
+  #timesMaxOfUnknownTransaction({ type }: WatchStep): number {
+    const mayRepeat = type === "NodeChildrenChanged" || this.#context.changes.unanswered.mayRepeat;
+    return mayRepeat ? Infinity : 1;
   }
 
   // ---- events without a zxid

@@ -1,6 +1,6 @@
 import type { WatchEventType, Zxid } from "../../../model/index.ts";
 import type { ZnodeChange } from "../replay/state.ts";
-import { ServerWatches } from "./missed-events.ts";
+import { CertainWatches } from "./missed-events.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import { firstAfter, type WatchedChanges } from "./watched-changes.ts";
@@ -43,7 +43,7 @@ export type Certainty = "certain" | "possible";
  * one-shot, persistent or recursive.
  */
 export class HeldWatches {
-  readonly certain: ServerWatches;
+  readonly certain: CertainWatches;
   /** Undefined until there is one. */
   #possible: WatchTable | undefined;
   readonly #options: HeldWatchesOptions;
@@ -52,7 +52,7 @@ export class HeldWatches {
 
   constructor(options: HeldWatchesOptions) {
     this.#options = options;
-    this.certain = new ServerWatches(options.violations);
+    this.certain = new CertainWatches(options.violations);
   }
 
   get hasPossible(): boolean {

@@ -7,7 +7,7 @@ import { eventByChange } from "./watch-kinds.ts";
 import { type Registration, WatchTable } from "./watch-table.ts";
 
 /**
- * The watches that a server holds for a connection, and the events that they send while it applies
+ * The watches that a server certainly holds for a connection, and the events that they send while it applies
  * transactions. Watches with known changes are on a heap by their next change, so that each transaction
  * visits only those that it triggers. Ended watches stay on the heap, and are skipped when they come up.
  *
@@ -21,24 +21,13 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  *
  * `seenAt` is always the index in the history of what has arrived, which is the proof of a miss.
  */
-export class ServerWatches extends WatchTable {
-  readonly #violations: WatchViolations;
+export class CertainWatches extends WatchTable {
   readonly #watchesByDue = new MinHeap<Registration>(({ dueZxid }) => dueZxid);
-  /**
-   * Events that must be delivered before anything with a later zxid, each with a watch that sends it. In
-   * order.
-   */
-  readonly #undelivered = new Map<ZnodeChange, Registration>();
-  /**
-   * All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or
-   * not.
-   */
-  readonly #firedInTransaction = new Set<ZnodeChange>();
-  #firedAt: Zxid = -1;
+  readonly #fired: FiredEvents;
 
   constructor(violations: WatchViolations) {
     super();
-    this.#violations = violations;
+    this.#fired = new FiredEvents(violations);
   }
 
   override set(watch: Registration): void {
@@ -48,7 +37,7 @@ export class ServerWatches extends WatchTable {
 
   /** True if an event is due that was not delivered yet. */
   get hasFired(): boolean {
-    return this.#undelivered.size > 0;
+    return this.#fired.hasUndelivered;
   }
 
   /** The zxid of the next transaction that triggers a watch; Infinity if none is known. */
@@ -61,50 +50,46 @@ export class ServerWatches extends WatchTable {
 
   /** True if the transaction has already triggered the event. */
   isFired(change: ZnodeChange): boolean {
-    return this.#firedInTransaction.has(change);
+    return this.#fired.has(change);
   }
 
   /** Forgets all events, whether due or delivered. Another server may lag behind, and send the same ones. */
   forget(): void {
-    this.#undelivered.clear();
-    this.#firedInTransaction.clear();
-    this.#firedAt = -1;
+    this.#fired.clear();
   }
 
   /** Applies all transactions up to a zxid. The events of earlier ones must have been delivered. */
   advanceTo(zxid: Zxid, seenAt: number): void {
     // Something newer has arrived, so the undelivered events of the last transaction are overdue.
-    if (this.#firedAt < zxid) this.#reportMissed(seenAt);
+    if (this.#fired.zxid < zxid) this.#fired.reportMissed(seenAt);
     for (;;) {
       const watch = this.#watchesByDue.popUntil(zxid);
       if (watch === undefined) return;
       if (watch.isOver) continue;
       const { dueZxid } = watch;
-      this.#reportMissed(seenAt);
+      this.#fired.reportMissed(seenAt);
       this.#fire(watch, dueZxid);
       this.#fireRemaining(dueZxid);
       // The events of `zxid` itself may still arrive.
-      if (dueZxid < zxid) this.#reportMissed(seenAt);
+      if (dueZxid < zxid) this.#fired.reportMissed(seenAt);
     }
   }
 
   /** Completes a transaction: fires the other watches that are due at its zxid. */
   #fireRemaining(zxid: Zxid): void {
-    for (
-      let watch = this.#watchesByDue.popUntil(zxid);
-      watch !== undefined;
-      watch = this.#watchesByDue.popUntil(zxid)
-    ) {
+    for (;;) {
+      const watch = this.#watchesByDue.popUntil(zxid);
+      if (watch === undefined) break;
       if (!watch.isOver) this.#fire(watch, zxid);
     }
-    this.#sortUndelivered();
+    this.#fired.sortUndelivered();
   }
 
   /** A reply with that zxid is delivered. All events up to it must have been delivered. */
   advanceToReply(zxid: Zxid, seenAt: number): void {
     this.advanceTo(zxid, seenAt);
     // Unlike an event, a reply must also follow the events of its own zxid, which `advanceTo` has left open.
-    if (this.#firedAt <= zxid) this.#reportMissed(seenAt);
+    if (this.#fired.zxid <= zxid) this.#fired.reportMissed(seenAt);
   }
 
   /** Sets a watch that the last applied transaction, at `zxid`, still triggers. */
@@ -112,13 +97,74 @@ export class ServerWatches extends WatchTable {
     // This bypasses the heap. `#fire` puts the watch there if it has further changes to report.
     super.set(watch);
     this.#fire(watch, zxid);
-    this.#sortUndelivered();
+    this.#fired.sortUndelivered();
   }
 
   /**
    * Takes an event as one of those that are due. Undefined if it is not, or if another event of its path must
    * come first.
    */
+  consume(event: WatchStep): ZnodeChange | undefined {
+    return this.#fired.consume(event);
+  }
+
+  /** Sends the changes of the transaction: a one-shot watch the first one, other watches all of them. */
+  #fire(watch: Registration, zxid: Zxid): void {
+    const { changes } = watch;
+    this.#fired.enterTransaction(zxid);
+    while (watch.dueZxid === zxid) {
+      // Advancing `next` also moves `watch.dueZxid` to the following change.
+      const change = changes[watch.next++] as ZnodeChange;
+      this.#fired.add(change, watch);
+      if (watch.isOneShot) return this.end(watch);
+    }
+    if (watch.dueZxid < Infinity) this.#watchesByDue.push(watch);
+  }
+}
+
+/** Below the zxid of every transaction. */
+const nothingFired: Zxid = -1;
+
+/** The events of the last transaction that has triggered a watch. */
+class FiredEvents {
+  /** The zxid of that transaction. */
+  zxid: Zxid = nothingFired;
+  readonly #violations: WatchViolations;
+  /** Its events, whether delivered or not. */
+  readonly #all = new Set<ZnodeChange>();
+  /** The events that must be delivered before anything with a later zxid, each with a watch that sends it. */
+  readonly #undelivered = new Map<ZnodeChange, Registration>();
+
+  constructor(violations: WatchViolations) {
+    this.#violations = violations;
+  }
+
+  get hasUndelivered(): boolean {
+    return this.#undelivered.size > 0;
+  }
+
+  has(change: ZnodeChange): boolean {
+    return this.#all.has(change);
+  }
+
+  clear(): void {
+    this.#undelivered.clear();
+    this.#all.clear();
+    this.zxid = nothingFired;
+  }
+
+  /** The events that are added next belong to this transaction. It may be the current one. */
+  enterTransaction(zxid: Zxid): void {
+    if (this.zxid !== zxid) this.#all.clear();
+    this.zxid = zxid;
+  }
+
+  /** Several watches on one change send one event. */
+  add(change: ZnodeChange, watch: Registration): void {
+    if (!this.#all.has(change)) this.#undelivered.set(change, watch);
+    this.#all.add(change);
+  }
+
   consume({ type, path }: WatchStep): ZnodeChange | undefined {
     for (const change of this.#undelivered.keys()) {
       if (change.path !== path) continue;
@@ -129,32 +175,16 @@ export class ServerWatches extends WatchTable {
     return undefined;
   }
 
-  /** Sends the changes of the transaction: a one-shot watch the first one, other watches all of them. */
-  #fire(watch: Registration, zxid: Zxid): void {
-    const { changes } = watch;
-    if (this.#firedAt !== zxid) this.#firedInTransaction.clear();
-    this.#firedAt = zxid;
-    while (watch.dueZxid === zxid) {
-      // Advancing `next` also moves `watch.dueZxid` to the following change.
-      const change = changes[watch.next++] as ZnodeChange;
-      // Several watches on a change send one event.
-      if (!this.#firedInTransaction.has(change)) this.#undelivered.set(change, watch);
-      this.#firedInTransaction.add(change);
-      if (watch.isOneShot) return this.end(watch);
-    }
-    if (watch.dueZxid < Infinity) this.#watchesByDue.push(watch);
-  }
-
   /** Watches fire in the order of the heap, but `consume` needs the events in the order of their changes. */
-  #sortUndelivered(): void {
+  sortUndelivered(): void {
     if (this.#undelivered.size < 2) return;
     const sorted = [...this.#undelivered].sort(([a], [b]) => a.order - b.order);
     this.#undelivered.clear();
     for (const [change, watch] of sorted) this.#undelivered.set(change, watch);
   }
 
-  /** An event of the history proves that all events that were due should have been delivered. */
-  #reportMissed(seenAt: number): void {
+  /** Reports the undelivered events as missed, and drops them. */
+  reportMissed(seenAt: number): void {
     if (this.#undelivered.size === 0) return;
     for (const [change, watch] of this.#undelivered) this.#violations.missedEvent(change, watch, seenAt);
     this.#undelivered.clear();

@@ -137,8 +137,7 @@ export class ServerSide {
     if (step.op === "removeWatches") {
       if (step.outcome === "ok") this.watches.remove(step, "certain");
     } else if (step.op === "setWatches" && step.outcome === "ok") {
-      const { missedChanges, changes, mayHide } = this.#context;
-      this.#setWatches = new AnsweredSetWatches(step, missedChanges.get(step), changes, mayHide);
+      this.#setWatches = new AnsweredSetWatches(step, this.#context);
       for (const path of pendingRequest.doubtfulPaths) this.#setWatches.markDoubtful(path);
     } else if (confirmsWatches(step)) {
       for (const { kind, path } of singleWatchesOf(step)) {

@@ -1,19 +1,28 @@
-import type { WatchEventType, Zxid } from "../../../model/index.ts";
-import { appendTo } from "../../collections.ts";
+import type { WatchEventType } from "../../../model/index.ts";
+import { groupBy } from "../../group-by.ts";
 import type { MissedChange } from "./changes-while-disconnected.ts";
 import type { Step } from "../history/steps.ts";
 import { firstAfter, type WatchedChanges } from "./watched-changes.ts";
-import { pathsOf, type WatchList } from "./watch-kinds.ts";
+import { pathsOf, relativeZxidOf, type WatchList } from "./watch-kinds.ts";
 
-/** A watch in a setWatches whose change was missed, or may have been. */
+/** The event by which a server must or may report that a watch in a setWatches has missed a change. */
 interface ExpectedReport {
   readonly list: WatchList;
   readonly path: string;
-  /** Undefined if unknown. */
-  readonly type: WatchEventType | undefined;
+  /** "unknown" if the replay cannot say how the znode has changed. */
+  readonly type: WatchEventType | "unknown";
   /** True if it must be reported. */
   readonly isRequired: boolean;
   isDelivered: boolean;
+}
+
+/** What the replay and the history say about the changes that a client has missed. */
+interface ReportSources {
+  /** By setWatches. One is absent if the tree at its zxid is unknown. */
+  readonly missedChanges: ReadonlyMap<Step, readonly MissedChange[]>;
+  readonly changes: WatchedChanges;
+  /** True if an ACL may hide the events of this path. */
+  readonly mayHide: (path: string) => boolean;
 }
 
 /**
@@ -26,44 +35,14 @@ interface ExpectedReport {
  */
 export class AnsweredSetWatches {
   readonly step: Step;
-  /** By path. */
-  readonly #reportsByPath = new Map<string, ExpectedReport[]>();
+  readonly #reportsByPath: ReadonlyMap<string, readonly ExpectedReport[]>;
   readonly #deliveredPaths = new Set<string>();
   /** Paths of events that may be one of these reports, or may come from a watch that exists by now. */
   readonly doubtfulPaths: string[] = [];
 
-  /**
-   * `missedChanges` is undefined if the tree at that time is unknown. If ACLs may hide events, none is
-   * demanded.
-   */
-  constructor(
-    step: Step,
-    missedChanges: readonly MissedChange[] | undefined,
-    changes: WatchedChanges,
-    mayHide: (path: string) => boolean,
-  ) {
+  constructor(step: Step, sources: ReportSources) {
     this.step = step;
-    const isPredictable = (path: string): boolean =>
-      missedChanges !== undefined && !changes.isUncertain(path) && !mayHide(path);
-    // Where the replay knows all changes of a path, it says exactly what the server reports.
-    for (const change of missedChanges ?? []) {
-      const { list, path } = change;
-      if (!isPredictable(path)) continue;
-      this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
-    }
-    // For the other paths, any watch may report a change. It must do so only if a change is certain, and no
-    // ACL can hide it. An exists watch never must, because its znode may be gone again.
-    for (const list of ["data", "exists", "children"] as const) {
-      for (const path of pathsOf(step, list)) {
-        if (isPredictable(path)) continue;
-        const isRequired = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
-        this.#add({ list, path, type: undefined, isRequired, isDelivered: false });
-      }
-    }
-  }
-
-  #add(missedReport: ExpectedReport): void {
-    appendTo(this.#reportsByPath, missedReport.path, missedReport);
+    this.#reportsByPath = groupBy(expectedReports(step, sources), ({ path }) => path);
   }
 
   #reportsFor(path: string): readonly ExpectedReport[] {
@@ -73,7 +52,7 @@ export class AnsweredSetWatches {
   /** Takes an event as the report of a missed change. Returns false if none is left. */
   consume(type: WatchEventType, path: string): boolean {
     const candidates = this.#reportsFor(path).filter(
-      (change) => !change.isDelivered && mayReportAs(change, type),
+      (report) => !report.isDelivered && mayReportAs(report, type),
     );
     // A required report is matched first. If an optional one took the event, the required one would seem
     // missed.
@@ -99,7 +78,7 @@ export class AnsweredSetWatches {
   /** Whether the server has set a watch again, or has used it up to report a missed change. */
   fateOf(list: WatchList, path: string): "set" | "fired" | "unknown" {
     if (this.doubtfulPaths.includes(path)) return "unknown";
-    const missedReport = this.#reportsFor(path).find((change) => change.list === list);
+    const missedReport = this.#reportsFor(path).find((report) => report.list === list);
     if (missedReport === undefined) return "set";
 
     // A required report that never came is a finding already. Its watch counts as used up all the same.
@@ -111,13 +90,36 @@ export class AnsweredSetWatches {
 
   /** True if another watch of the path may have sent this report. */
   #isOneOfSeveral({ path, type }: ExpectedReport): boolean {
-    if (type !== undefined) return false;
-    return this.#reportsFor(path).some((change) => !change.isDelivered && !change.isRequired);
+    if (type !== "unknown") return false;
+    return this.#reportsFor(path).some((report) => !report.isDelivered && !report.isRequired);
   }
 }
 
+function expectedReports(step: Step, { missedChanges, changes, mayHide }: ReportSources): ExpectedReport[] {
+  const missed = missedChanges.get(step);
+  const isPredictable = (path: string): boolean =>
+    missed !== undefined && !changes.isUncertain(path) && !mayHide(path);
+  const reports: ExpectedReport[] = [];
+
+  // Where the replay knows all changes of a path, it says exactly what the server reports.
+  for (const { list, path, type } of missed ?? []) {
+    if (isPredictable(path)) reports.push({ list, path, type, isRequired: true, isDelivered: false });
+  }
+
+  // For the other paths, any watch may report a change. It must do so only if a change is certain, and no
+  // ACL can hide it. An exists watch never must, because its znode may be gone again.
+  for (const list of ["data", "exists", "children"] as const) {
+    for (const path of pathsOf(step, list)) {
+      if (isPredictable(path)) continue;
+      const isRequired = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
+      reports.push({ list, path, type: "unknown", isRequired, isDelivered: false });
+    }
+  }
+  return reports;
+}
+
 function mayReportAs({ list, type }: ExpectedReport, delivered: WatchEventType): boolean {
-  if (type !== undefined) return type === delivered;
+  if (type !== "unknown") return type === delivered;
   if (list === "exists") return delivered === "NodeCreated";
   if (delivered === "NodeDeleted") return true;
   return delivered === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged");
@@ -126,6 +128,6 @@ function mayReportAs({ list, type }: ExpectedReport, delivered: WatchEventType):
 /** True if something certainly changed between what the client had seen and the response. */
 function hasChanged(step: Step, list: "data" | "children", path: string, changes: WatchedChanges): boolean {
   const reportable = changes.reportable(list, path);
-  const first = reportable[firstAfter(reportable, step.request["relativeZxid"] as Zxid)];
+  const first = reportable[firstAfter(reportable, relativeZxidOf(step))];
   return first !== undefined && first.zxid <= step.zxid;
 }

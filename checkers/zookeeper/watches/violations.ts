@@ -9,7 +9,7 @@ import type { WatchStep } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { SuspectServers } from "../replay/suspects.ts";
-import { eventByChange, type WatchList } from "./watch-kinds.ts";
+import { eventByChange, relativeZxidOf, type WatchList } from "./watch-kinds.ts";
 import type { Registration } from "./watch-table.ts";
 
 /** An event that was delivered. */
@@ -121,7 +121,7 @@ export class WatchViolations {
     const others = [step.invocation, step.completion];
     this.#guarantee.broken({
       kind: "missed-change-on-reconnect",
-      details: { setBy: referTo(step), list, path, since: step.request["relativeZxid"] as number },
+      details: { setBy: referTo(step), list, path, since: relativeZxidOf(step) },
       at: this.#event(seenAt),
       with: others,
       blame: this.#blame(seenAt, path),

@@ -1,4 +1,5 @@
 import { parentPath, type WatcherKind, type WatchEventType } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { Step } from "../history/steps.ts";
 
@@ -126,6 +127,11 @@ export function watchesOf(step: Step): readonly RequestedWatch[] {
 /** The paths in one of the lists of a setWatches. */
 export function pathsOf(step: Step, list: WatchList): readonly string[] {
   return step.request[list] as readonly string[];
+}
+
+/** The last zxid that the client of a setWatches had seen. The server reports the changes after it. */
+export function relativeZxidOf(step: Step): Zxid {
+  return step.request["relativeZxid"] as Zxid;
 }
 
 /**

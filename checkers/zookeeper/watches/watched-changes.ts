@@ -135,17 +135,17 @@ export class WatchedChanges {
   }
 
   /**
-   * How often a transaction made the change. A multi may do so more than once. Undefined if the transaction
-   * or its changes are not certain.
+   * How often a transaction made the change. A multi may do so more than once. It is "unknown" if the
+   * transaction or its changes are not certain.
    */
-  timesMade(type: WatchEventType, path: string, zxid: Zxid): number | undefined {
+  timesMade(type: WatchEventType, path: string, zxid: Zxid): number | "unknown" {
     const step = this.#acknowledged.at(zxid);
     const change = changeByEvent[type];
-    if (change === undefined) return undefined;
+    if (change === undefined) return "unknown";
 
     // Without a request that lists the changes, as at the end of a session, only the replay can count them.
     if (step === undefined || step.op === "closeSession" || step.op === "reconfig")
-      return this.isUncertain(path) ? undefined : this.#timesReplayed(change, path, zxid);
+      return this.isUncertain(path) ? "unknown" : this.#timesReplayed(change, path, zxid);
     if (step.outcome !== "ok") return 0;
 
     let times = 0;
@@ -154,7 +154,7 @@ export class WatchedChanges {
     });
     // After a contradiction, the replay may lack an acknowledged change. No watch then expects its event, so
     // the count is given as unknown.
-    return times > 0 && this.#timesReplayed(change, path, zxid) === 0 ? undefined : times;
+    return times > 0 && this.#timesReplayed(change, path, zxid) === 0 ? "unknown" : times;
   }
 
   #timesReplayed(type: ChangeType, path: string, zxid: Zxid): number {

@@ -11,7 +11,7 @@ import { visitInOrder } from "./visit-in-order.ts";
 import { WatchedChanges, type WatchedReplay } from "./watched-changes.ts";
 import { Connection } from "./connection.ts";
 import { WatchViolations } from "./violations.ts";
-import { pathsOf } from "./watch-kinds.ts";
+import { pathsOf, relativeZxidOf } from "./watch-kinds.ts";
 
 /*
  * How watches are checked: the replay shows how the tree changed. A `Connection` is one session's connection
@@ -144,7 +144,7 @@ class WatchCheck {
     const { missedChanges, changes, mayHide } = this.#context;
     this.#guarantee.checked(missedChanges.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
 
-    const lastSeenZxid = step.request["relativeZxid"] as number;
+    const lastSeenZxid = relativeZxidOf(step);
     const persistentPaths = [...pathsOf(step, "persistent"), ...pathsOf(step, "persistentRecursive")];
     const unreported = sumBy(persistentPaths, (path) => changes.countBetween(path, lastSeenZxid, step.zxid));
     if (unreported > 0) this.#guarantee.count("changes missed by persistent watches", unreported);
