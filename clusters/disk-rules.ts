@@ -1,5 +1,5 @@
 import type { ServerRole } from "./cluster.ts";
-import { type Fault, type FaultKind, type FaultOf, serversOf } from "../model/fault.ts";
+import { type Fault, type FaultOf, serversOf } from "../model/fault.ts";
 import type { ServerName } from "../model/server-names.ts";
 
 /**
@@ -26,7 +26,10 @@ export function refuseDamageBySize(voters: number): string | undefined {
     : `an ensemble of ${voters} has no minority that may lose its log: use 3 servers or more`;
 }
 
-const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "corrupt-log"];
+/** True if the fault may cost a server records that it has logged. */
+function mayLoseRecords({ kind }: Fault): boolean {
+  return kind === "disk-full" || kind === "disk-error" || kind === "corrupt-log";
+}
 
 /**
  * The reason why a server's disk may not fail now; undefined if it may. `unfinishedFaults` contains all
@@ -39,10 +42,12 @@ export function refuseDiskFault(
   voters: readonly ServerName[],
   unfinishedFaults: readonly Fault[],
 ): string | undefined {
-  const faults = [fault, ...unfinishedFaults].filter(({ kind }) => destroying.includes(kind));
+  const faults = [fault, ...unfinishedFaults].filter(mayLoseRecords);
   const hit = new Set(faults.flatMap(serversOf).filter((server) => voters.includes(server)));
-  // With one server, there are no others that could be hit as well.
-  if (2 * hit.size < voters.length || faults.length === 1) return undefined;
+  const hitsMinority = 2 * hit.size < voters.length;
+  // A single fault is always allowed. Otherwise the disk of an ensemble with one server could never fail.
+  const isOnlyFault = faults.length === 1;
+  if (hitsMinority || isOnlyFault) return undefined;
   return "disks of half of the voters would have failed before any had recovered";
 }
 
@@ -52,9 +57,9 @@ export function refuseDiskFault(
  * two never share a disk.
  */
 export function refuseSharedDisk(fault: Fault, unfinishedFaults: readonly Fault[]): string | undefined {
-  const rivals = unfinishedFaults.filter(
-    ({ kind }) => destroying.includes(kind) && [kind, fault.kind].includes("corrupt-log"),
-  );
-  const shared = rivals.flatMap(serversOf).find((server) => serversOf(fault).includes(server));
+  const conflicting = unfinishedFaults
+    .filter(mayLoseRecords)
+    .filter((other) => fault.kind === "corrupt-log" || other.kind === "corrupt-log");
+  const shared = conflicting.flatMap(serversOf).find((server) => serversOf(fault).includes(server));
   return shared === undefined ? undefined : `another fault still has the disk of ${shared}`;
 }
