@@ -72,8 +72,8 @@ export class ObservedNodes {
     tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
     undoLog.set(this.#isPartialByPath, path, true);
 
-    if (stat.czxid < this.#floor && !path.startsWith("/zookeeper"))
-      undoLog.add(this.#parentsOfOlder, parentPath(path));
+    const isBuiltIn = path === "/zookeeper" || path.startsWith("/zookeeper/");
+    if (stat.czxid < this.#floor && !isBuiltIn) undoLog.add(this.#parentsOfOlder, parentPath(path));
     // Even a new ensemble has nodes below /zookeeper, so only other nodes show an earlier history.
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
