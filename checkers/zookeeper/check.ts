@@ -153,7 +153,7 @@ function checkTree(
 /** An unanswered write can prove a wrong order only if its zxid is exact, and not a guess of the replay. */
 function certainWrites({ inferredWrites }: ReplayResult): readonly AppliedWrite[] {
   return inferredWrites
-    .filter(({ position }) => position.isZxidExact && position.guessed !== true)
+    .filter(({ position }) => position.precision === "observed")
     .map(({ candidate, position }) => ({ candidate, zxid: position.zxid }));
 }
 
