@@ -12,7 +12,10 @@ const retryMs = 100;
 /** A copy that fails this often to give up its role is replaced. */
 const refusalsMax = 3;
 
-/** Resolves to undefined unless the program has reported a success. */
+/**
+ * One call of a `ProgramClient`. It resolves to the program's report of success, whose content does not
+ * matter here. It resolves to undefined without such a report, and the player then pauses for `retryMs`.
+ */
 type PlayerOperation = () => Promise<unknown>;
 
 /**
@@ -29,7 +32,9 @@ export class Player {
   /** True from a request that sets a watch until the next watch event. */
   #isWatching = false;
   #lastActivityNs = 0;
+  /** How many attempts in a row to give up the role have failed. */
   #refusals = 0;
+  /** The error of an operation, which the next `advance` throws. */
   #failure: { readonly error: unknown } | undefined;
 
   constructor(client: ProgramClient, turns: Turns, context: RunContext) {
@@ -71,18 +76,23 @@ export class Player {
     return this.#nextOperation() === undefined;
   }
 
-  /**
-   * Guesses whether the copy has finished reacting. A wrong guess changes the order of events in a trial, but
-   * not how they are checked. It also updates what it knows from the state of the network.
-   */
-  pollIdle(): boolean {
+  /** Updates the signs of activity from the state of the network, as `observePacket` does from a packet. */
+  observeNetwork(): void {
     const { network } = this.client;
-    // We are blocking this copy ourselves, so it is no use to wait for it.
-    if (network.hasActiveFault) return true;
+    if (network.hasActiveFault) return;
     // A watch is a sign of being done only while the copy is connected.
     if (!network.isConnected) this.#isWatching = false;
     // A copy that waits for a reply or a connection is silent, but not done, so its silence starts again.
     if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
+  }
+
+  /**
+   * Guesses whether the copy has finished reacting, from the packets and the network states that were
+   * observed. A wrong guess changes the order of events in a trial, but not how they are checked.
+   */
+  get isIdle(): boolean {
+    // We are blocking this copy ourselves, so it is no use to wait for it.
+    if (this.client.network.hasActiveFault) return true;
 
     const hasReachedGoal = this.isOut || this.hasTurn;
     const waitsForRole = this.#wantsRole && this.#isWatching;

@@ -24,11 +24,32 @@ const timeouts = {
   outage: 2,
 };
 
-/** A fault that waits for the nth matching packet. */
 interface ArmedFault {
   readonly fault: PacketFault;
   readonly onApplied: () => void;
+  /** The number of matching packets since the fault was armed. */
   seen: number;
+}
+
+/** The faults that wait for a packet. "lose create reply 2 of c0" waits for the second such reply to c0. */
+class ArmedFaults {
+  #faults: ArmedFault[] = [];
+
+  arm(fault: PacketFault, onApplied: () => void): void {
+    this.#faults.push({ fault, onApplied, seen: 0 });
+  }
+
+  disarmAll(): void {
+    this.#faults = [];
+  }
+
+  /** Counts a packet of a copy. Returns the fault that strikes this packet, if any. */
+  countPacket(client: number, packet: string): ArmedFault | undefined {
+    const matching = this.#faults.filter(({ fault }) => fault.client === client && fault.packet === packet);
+    for (const armed of matching) armed.seen++;
+    // A fault stays armed after it has struck. Its count is then past `nth`, so it does not strike again.
+    return matching.find(({ fault, seen }) => seen === fault.nth);
+  }
 }
 
 /**
@@ -43,10 +64,12 @@ export class Stage {
   onPacket: ((client: number, packet: string) => void) | undefined;
   readonly #context: RunContext;
   readonly #players: readonly Player[];
+  readonly #armedFaults = new ArmedFaults();
+  /** The ends of sessions that `#intercept` has begun, and that `#awaitQuiescence` has not awaited yet. */
   readonly #expiries: Promise<void>[] = [];
-  #armedFaults: ArmedFault[] = [];
+  /** True once two copies have both claimed the role for all of `timeouts.overlap`. */
   #hasPersistentOverlap = false;
-  /** The last `drain` gave up. Further steps could only hide why. */
+  /** True if the last `drain` could not get all copies out. Further steps could only hide why. */
   #isStuck = false;
 
   constructor(clients: readonly ProgramClient[], turns: Turns, context: RunContext) {
@@ -66,7 +89,7 @@ export class Stage {
     if (this.#context.stopping || this.#isStuck) return;
     if ("packet" in step) {
       // This fault strikes later, when `#intercept` sees its packet.
-      this.#armedFaults.push({ fault: step, onApplied, seen: 0 });
+      this.#armedFaults.arm(step, onApplied);
       return;
     }
     if (isProgramFault(step)) onApplied();
@@ -104,11 +127,11 @@ export class Stage {
   }
 
   /**
-   * Ends all faults, and lets each copy leave when it has had its turn. Gives up if nobody gets one in this
-   * time.
+   * Ends all faults, and lets each copy leave when it has got the role, until the stage is empty. If nobody
+   * gets the role for `timeoutMs`, the stage is stuck, and `performStep` ignores further steps.
    */
   async drain(timeoutMs: number): Promise<void> {
-    this.#armedFaults = [];
+    this.#armedFaults.disarmAll();
     for (const player of this.#players) player.resume();
     const next = (): Player | undefined => this.#players.find(({ hasTurn }) => hasTurn);
     while (!this.isEmpty) {
@@ -141,12 +164,7 @@ export class Stage {
     player.observePacket(packet);
     const name = `${packet.op} ${packet.kind}`;
     this.onPacket?.(number, name);
-    const matchingFaults = this.#armedFaults.filter(
-      ({ fault }) => fault.client === number && fault.packet === name,
-    );
-    for (const fault of matchingFaults) fault.seen++;
-    // A fault stays armed after it has struck. Its count is then past `nth`, so it does not strike again.
-    const triggered = matchingFaults.find(({ fault, seen }) => seen === fault.nth);
+    const triggered = this.#armedFaults.countPacket(number, name);
     if (triggered === undefined) return "pass";
     triggered.onApplied();
     if (triggered.fault.act !== "expire at") return triggered.fault.act;
@@ -177,8 +195,10 @@ export class Stage {
       this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
     const areConnected = (): boolean => allWithoutFault(({ network }) => network.isConnected);
     const areReady = (): boolean => allWithoutFault(({ isReady }) => isReady);
-    // `pollIdle` also updates the player, so all are polled, even after a busy one.
-    const areIdle = (): boolean => this.#players.map((player) => player.pollIdle()).every(Boolean);
+    const areIdle = (): boolean => {
+      for (const player of this.#players) player.observeNetwork();
+      return this.#players.every(({ isIdle }) => isIdle);
+    };
 
     // The reaction to the step can trigger faults that end sessions.
     await this.#context.sleep(pollMs);
@@ -190,9 +210,15 @@ export class Stage {
     await this.#runUntil(areReady, startMs);
     await this.#runUntil(areIdle, this.#timeoutMs("rest"));
 
-    // If two copies claim the role, the program gets time to notice. Otherwise our next step could end an
-    // overlap that the program itself would never end. One such overlap is enough, so we wait only once.
-    if (this.#hasPersistentOverlap) return;
+    // One persistent overlap is enough, so we wait for such an overlap only once.
+    if (!this.#hasPersistentOverlap) await this.#awaitEndOfOverlap();
+  }
+
+  /**
+   * If two copies claim the role, the program gets time to notice. Otherwise our next step could end an
+   * overlap that the program itself would never end.
+   */
+  async #awaitEndOfOverlap(): Promise<void> {
     const hasOverlapEnded = await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap"));
     this.#hasPersistentOverlap = !hasOverlapEnded;
   }

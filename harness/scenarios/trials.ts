@@ -6,6 +6,13 @@ import type { Turns } from "../programs/task.ts";
  * disturbances come first. As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from
  * an execution that succeeded, so a second fault can strike the recovery from the first. Differs: there is no
  * lineage, so every packet is a place.
+ *
+ * A *scenario* is a list of steps for copies of a program. A *trial* adds faults to it, as further steps:
+ *
+ *     scenario   c0 joins, c1 joins, c0 leaves, all take turns
+ *     trial      c0 joins, [disconnect c0], c1 joins, [resume c0], c0 leaves, all take turns
+ *
+ * This fault was inserted `at` 1, and has a *span* of 1: it is undone after one step of the scenario.
  */
 
 /** A scenario with some faults among its steps. */
@@ -14,9 +21,12 @@ export interface FaultTrial {
   readonly steps: readonly ProgramStep[];
   /** The steps that were added to the scenario as faults. */
   readonly faults: readonly ProgramStep[];
-  /** The first step at which another fault may strike. */
+  /** The index of the first step during which another fault may strike, or `noMoreFaults`. */
   readonly from: number;
-  /** Trials with the same key probably run the same code of the program. */
+  /**
+   * The `similarityKey` of each fault, joined. Trials with the same key probably run the same code of the
+   * program, so `TrialQueue` prefers keys that it has seen less often.
+   */
   readonly key: string;
 }
 
@@ -37,11 +47,13 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
   const three = "c0 joins, c1 joins, c2 joins";
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
-  // A scenario without `from` takes seconds, and gets no further faults.
-  const table: readonly { readonly scenario: string; readonly script: string; readonly from?: number }[] = [
+  const quick = [
     { scenario: "hand-over and rejoin", script: `${two}, c0 leaves, c0 joins, c1 leaves`, from: 0 },
     { scenario: "a waiter in the middle goes", script: `${three}, ${middleGoes}, c0 leaves`, from: 2 },
     { scenario: "the holder's session expires", script: `${two}, expire c0, c1 leaves`, from: 1 },
+  ];
+  // Each of these takes seconds, so they get no further faults.
+  const slow = [
     { scenario: "all servers are down", script: `${two}, outage, time passes` },
     { scenario: "a long hold", script: `${two}, time passes, time passes, time passes` },
     { scenario: "the holder is cut off", script: `${two}, disconnect c0, expire c0, time passes, resume c0` },
@@ -53,12 +65,16 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
     },
     { scenario: "all servers are down, with two waiters", script: `${three}, outage, time passes` },
   ];
-  return table
-    .map(({ scenario, script, from = noMoreFaults }) => {
-      const steps = [...script.split(", ").map((text) => parseProgramStep(text)!), takeTurns];
-      return { scenario, steps, faults: [], from, key: "" };
-    })
-    .filter(({ steps }) => copiesIn(steps) <= copies);
+  const trials = [
+    ...quick.map(({ scenario, script, from }) => trialWithoutFaults(scenario, script, from)),
+    ...slow.map(({ scenario, script }) => trialWithoutFaults(scenario, script, noMoreFaults)),
+  ];
+  return trials.filter(({ steps }) => copiesIn(steps) <= copies);
+}
+
+function trialWithoutFaults(scenario: string, script: string, from: number): FaultTrial {
+  const steps = script.split(", ").map((text) => parseProgramStep(text)!);
+  return { scenario, steps: [...steps, takeTurns], faults: [], from, key: "" };
 }
 
 /** A program that polls repeats its requests without end, so only this many of a kind get faults. */
