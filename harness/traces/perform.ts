@@ -78,14 +78,17 @@ class ScriptRunner implements PlayerContext {
       this.#players.set(client, new TracePlayer(this, index + 1, players.decisions(client)));
   }
 
+  /** An election or a lock uses the paths of its workload. Any other recipe's znodes go below `root`. */
   readonly realPath = (path: string): string => {
-    const [inModel, real] = this.role?.paths ?? ["", root];
-    return real + path.slice(inModel.length);
+    if (this.role === undefined) return root + path;
+    const [parentInModel, parentInWorkload] = this.role.paths;
+    return parentInWorkload + path.slice(parentInModel.length);
   };
 
   newSession(worker: number): SteppedSession {
     const { servers } = this.stage;
-    // As in `RunContext.successor`, the remainder of a process number is its worker.
+    // A worker takes a new process number for each session, and after each request without a reply. As in
+    // `RunContext.successor`, the number modulo `stride` is the worker: with a stride of 4, c1 uses 1, 5, 9.
     const stride = workersOf(this.#script) + 1;
     const nextProcess = (): number => worker + stride * this.#processes[worker]!++;
     // c1 uses s1, and so on. c0 gets the last server.
@@ -113,19 +116,22 @@ class ScriptRunner implements PlayerContext {
         return player.session.connect();
       case "end-session":
         return player.endSession(move.session);
-      case "write-resource": {
-        // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not
-        // be a czxid.
-        const version = this.#tokens.length;
-        this.#tokens.push(this.czxids.get(move.token) ?? move.token);
-        return this.#setupSession.perform({
-          op: "setData",
-          path: guardPath,
-          data: formatTokens(this.#tokens),
-          version,
-        });
-      }
+      case "write-resource":
+        return this.#writeResource(move.token);
     }
+  }
+
+  /**
+   * Appends a fencing token to the guarded znode, which stands for the resource that the role protects. The
+   * resource is outside of ZooKeeper, so the model says which writes it accepts.
+   */
+  #writeResource(modelToken: number): Promise<unknown> {
+    // Each earlier write has added one token, and has raised the znode's version by one.
+    const version = this.#tokens.length;
+    // A token that is one of the model's czxids becomes the real czxid. Any other token stays as it is.
+    this.#tokens.push(this.czxids.get(modelToken) ?? modelToken);
+    const data = formatTokens(this.#tokens);
+    return this.#setupSession.perform({ op: "setData", path: guardPath, data, version });
   }
 
   /** Collects the watch events that are still on their way. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Value, ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
+import type { Value } from "../../model/index.ts";
 import {
   claimDraft,
   clientProcess,
@@ -7,12 +7,13 @@ import {
   type Decisions,
   type Recipe,
   type RecipeResponse,
+  type RecipeResult,
   type RecipeEvent,
   type RecipeRequest,
 } from "../../model/recipes/index.ts";
 import { resultOf, znodeRequest } from "../clients/recipe-requests.ts";
 import type { TraceStage } from "./stage.ts";
-import { OffScript, type SteppedSession } from "./stepped-session.ts";
+import { OffScript, type SteppedRequest, type SteppedSession } from "./stepped-session.ts";
 
 /** What the players of a script share. */
 export interface PlayerContext {
@@ -38,7 +39,7 @@ export class TracePlayer {
   readonly #decisions: Decisions<Value>;
   readonly #sessions: SteppedSession[] = [];
   #state: Value;
-  /** The request of the recipe's last decision. */
+  /** The request of the recipe's last decision; null if that decision sends nothing. */
   #request: RecipeRequest | null = null;
 
   constructor(context: PlayerContext, number: number, decisions: Decisions<Value>) {
@@ -69,7 +70,7 @@ export class TracePlayer {
 
   async serve(): Promise<void> {
     if (this.#request === null) throw new OffScript(`c${this.#number} has no request to send`);
-    await this.session.serve(...this.#toWireRequest(this.#request));
+    await this.session.serve(this.#toWireRequest(this.#request));
   }
 
   /**
@@ -81,16 +82,13 @@ export class TracePlayer {
       case "command":
         return this.#decide(event);
       case "response":
-        return this.#decide({
-          ...event,
-          response: this.#validateReply(this.session.takeReply(), event.response),
-        });
+        return this.#decide({ ...event, response: this.#takeResponse(event.response) });
       case "event":
         await this.session.takeEvent(event.event.type, this.#context.realPath(event.event.path));
         return this.#decide(event);
       case "disconnected":
         // If the request was not served yet, it is lost on its way. The history must still show it as sent.
-        if (this.#request !== null) this.session.send(...this.#toWireRequest(this.#request));
+        if (this.#request !== null) this.session.send(this.#toWireRequest(this.#request));
         this.session.disconnect("the connection was lost");
         return this.#decide(event);
       case "expired":
@@ -100,39 +98,54 @@ export class TracePlayer {
     }
   }
 
-  #toWireRequest(request: RecipeRequest): [request: ZnodeRequest, synced: boolean] {
+  #toWireRequest(request: RecipeRequest): SteppedRequest {
     const moved = <R extends { readonly path: string }>(each: R): R => ({
       ...each,
       path: this.#context.realPath(each.path),
     });
     const real =
       request.op === "multi" ? { ...request, operations: request.operations.map(moved) } : moved(request);
-    return [znodeRequest(real), "sync" in request && request.sync];
+    return { request: znodeRequest(real), synced: "sync" in request && request.sync };
   }
 
-  /** Converts a real reply to the recipe's form. Throws OffScript if it differs from the model's. */
-  #validateReply(reply: ZnodeResponse, expected: RecipeResponse): RecipeResponse {
-    if (reply.error !== null && reply.error === expected.error) return expected;
-    if (reply.error === null && expected.error === null) {
-      const real = resultOf(reply.result);
-      if (this.#request?.op === "multi") return real;
-      // An empty path and the version -1 mean that the model's response has no such field.
-      const agrees =
-        (expected.path === "" || real.path === this.#context.realPath(expected.path)) &&
-        (expected.version === -1 || real.version === expected.version) &&
-        real.data === expected.data &&
-        isDeepStrictEqual(real.children.toSorted(), expected.children.toSorted());
-      // Real czxids differ from the model's, so they are not compared, only remembered for later moves.
-      this.#context.czxids.set(expected.czxid, real.czxid);
-      // The recipe works with the model's paths, which `#toWireRequest` translates again.
-      if (agrees) return { ...real, path: expected.path };
-    }
-    throw new OffScript(`c${this.#number} got another reply than ${JSON.stringify(expected)}`);
+  /**
+   * Takes the server's reply, converts it to the recipe's form, and adds its czxid to the shared `czxids`.
+   * Throws OffScript if the reply differs from the model's.
+   */
+  #takeResponse(expected: RecipeResponse): RecipeResponse {
+    const reply = this.session.takeReply();
+    const isSameError = reply.error !== null && reply.error === expected.error;
+    if (isSameError) return expected;
+    if (reply.error !== null || expected.error !== null) throw this.#unexpectedReply(expected);
+
+    const real = resultOf(reply.result);
+    if (this.#request?.op === "multi") return real;
+    if (!this.#agreesWithModel(real, expected)) throw this.#unexpectedReply(expected);
+    this.#context.czxids.set(expected.czxid, real.czxid);
+    // The recipe works with the model's paths, which `#toWireRequest` translates again.
+    return { ...real, path: expected.path };
+  }
+
+  /** Compares two successful responses. Real czxids differ from the model's, so they are not compared. */
+  #agreesWithModel(real: RecipeResult, expected: RecipeResult): boolean {
+    // An empty path and the version -1 mean that the model's response has no such field.
+    return (
+      (expected.path === "" || real.path === this.#context.realPath(expected.path)) &&
+      (expected.version === -1 || real.version === expected.version) &&
+      real.data === expected.data &&
+      isDeepStrictEqual(real.children.toSorted(), expected.children.toSorted())
+    );
+  }
+
+  #unexpectedReply(expected: RecipeResponse): OffScript {
+    return new OffScript(`c${this.#number} got another reply than ${JSON.stringify(expected)}`);
   }
 
   #decide(event: RecipeEvent): void {
     const before = this.#state;
-    ({ state: this.#state, request: this.#request } = this.#decisions.decide(before, event));
+    const { state, request } = this.#decisions.decide(before, event);
+    this.#state = state;
+    this.#request = request;
     this.#recordRoleChange(before);
   }
 

@@ -44,39 +44,66 @@ const ignoredFields: ReadonlySet<string> = new Set([
   "watchZxid",
   "dataLength",
 ]);
-const ids: ReadonlySet<string> = new Set(["session", "ephemeralOwner", "czxid", "mzxid", "pzxid", "token"]);
 
-/**
- * One line for each event. Ids are numbered in the order in which they first appear: the sessions 0xa, 0xb,
- * 0xa become #1, #2, #1. So two histories give the same lines if they differ only by a renaming of ids.
- */
-function normalForm(events: readonly Event[]): readonly string[] {
+/** The fields whose values are ids of sessions or transactions. */
+const idFields: ReadonlySet<string> = new Set([
+  "session",
+  "ephemeralOwner",
+  "czxid",
+  "mzxid",
+  "pzxid",
+  "token",
+]);
+
+/** Numbers ids in the order in which they first appear: the sessions 0xa, 0xb, 0xa become #1, #2, #1. */
+class IdNumbering {
   // `noOwner` marks a persistent znode. It is not an id, and must stay as it is.
-  const numbers = new Map<string, string>([[noOwner, noOwner]]);
-  const numbered = (id: string): string => {
-    if (!numbers.has(id)) numbers.set(id, `#${numbers.size}`);
-    return numbers.get(id)!;
-  };
-  const lines = events.map(({ process, type, f, value, session, error }) => {
-    // A replacer for JSON.stringify, which passes the whole value with the key "".
-    const normal = (key: string, field: Json): unknown => {
-      if (ignoredFields.has(key)) return undefined;
-      // Neither the order of children nor that of an object's fields has a meaning.
-      if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
-      if (isRecord(field))
-        return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
-      const isId = ids.has(key) || (key === "" && (f === "session" || f === "session-ended"));
-      if (isId) return numbered(String(field));
-      // The guarded znode's data lists fencing tokens, which are ids too.
-      const hasTokens = key === "data" && fieldsOf(value)["path"] === guardPath;
-      return hasTokens ? String(field).replaceAll(/\d+/g, numbered) : field;
-    };
-    return [process, type, f, error, JSON.stringify(value, normal), session && numbered(session)]
-      .filter((word) => word !== undefined)
-      .join(" ");
+  readonly #numbers = new Map<string, string>([[noOwner, noOwner]]);
+
+  /** Returns the number of an id. A new id gets the next number. */
+  assign(id: string): string {
+    const number = this.#numbers.get(id) ?? `#${this.#numbers.size}`;
+    this.#numbers.set(id, number);
+    return number;
+  }
+}
+
+/** One line for each event. Two histories give the same lines if they differ only by a renaming of ids. */
+function normalForm(events: readonly Event[]): readonly string[] {
+  const numbering = new IdNumbering();
+  const lines = events.map((event) => {
+    const { process, type, f, session, error } = event;
+    const words = [
+      process,
+      type,
+      f,
+      error,
+      normalValue(event, numbering),
+      session && numbering.assign(session),
+    ];
+    return words.filter((word) => word !== undefined).join(" ");
   });
   sortAdjacentWatchEvents(lines, events);
   return lines;
+}
+
+/** An event's value as JSON, with numbered ids and without `ignoredFields`. */
+function normalValue({ f, value }: Event, numbering: IdNumbering): string {
+  const isValueAnId = f === "session" || f === "session-ended";
+  return JSON.stringify(value, (key: string, field: Json): unknown => {
+    if (ignoredFields.has(key)) return undefined;
+    // Neither the order of children nor that of an object's fields has a meaning.
+    if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
+    if (isRecord(field))
+      return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+
+    // JSON.stringify passes the whole value with the key "".
+    const isId = key === "" ? isValueAnId : idFields.has(key);
+    if (isId) return numbering.assign(String(field));
+    // The guarded znode's data lists fencing tokens, which are ids too.
+    const hasTokens = key === "data" && fieldsOf(value)["path"] === guardPath;
+    return hasTokens ? String(field).replaceAll(/\d+/g, (token) => numbering.assign(token)) : field;
+  });
 }
 
 /**

@@ -1,6 +1,7 @@
 import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/cluster.ts";
 import {
+  assert,
   sessionEventDraft,
   watchEventDraft,
   znodeCompletion,
@@ -19,13 +20,31 @@ export class OffScript extends Error {}
 /** Only the script may end a session or lose a request, however busy the machine is. */
 const longTimeouts = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
 
+/** A request, and whether the history marks it as following a sync. */
+export interface SteppedRequest {
+  readonly request: ZnodeRequest;
+  readonly synced: boolean;
+}
+
+/** How far a session's request has got. A session has at most one request at a time. */
+type RequestProgress =
+  | { readonly phase: "idle" }
+  | ({ readonly phase: "sent" } & SteppedRequest)
+  | ({ readonly phase: "served"; readonly reply: RequestOutcome } & SteppedRequest);
+
 /**
  * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch
  * event is delivered or lost, and when it connects again. It records the same events.
  *
- * A request has three stages: `send` records its invocation, `serve` gets the server's reply, and `takeReply`
- * records its completion. A watch event is in transit until the next `serve` or `catchUp` records it, and has
- * then arrived until `takeEvent`. `disconnect` can come between any two stages.
+ * A request passes three phases. `send` records its invocation, and `takeReply` its completion:
+ *
+ *     idle --send--> sent --serve--> served --takeReply--> idle
+ *
+ * A watch event passes three, too. It is recorded when it arrives:
+ *
+ *     in transit --serve or catchUp--> arrived --takeEvent--> delivered
+ *
+ * `disconnect` can come in any phase.
  */
 export class SteppedSession {
   readonly #stage: TraceStage;
@@ -34,8 +53,7 @@ export class SteppedSession {
   #process: number;
   #connection: ClusterClient | undefined;
   #credentials: SessionCredentials | undefined;
-  /** The open request. It has a reply once it was served. */
-  #pending: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
+  #progress: RequestProgress = { phase: "idle" };
   #isEnded = false;
   readonly #watches = new SteppedWatches();
   /** Events that the server has sent, and that count as still in the network. */
@@ -81,7 +99,10 @@ export class SteppedSession {
       lastZxidSeen: resume?.lastZxidSeen ?? 0,
     };
     this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
+    await this.#setWatchesAgain();
+  }
 
+  async #setWatchesAgain(): Promise<void> {
     // Each watch has its own zxid, so it needs its own request. We take all watches out, and put each back
     // just before its request. Otherwise an event that an earlier request triggers could use it up.
     const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
@@ -94,33 +115,38 @@ export class SteppedSession {
   /**
    * Puts a request into the network, unless one is there or there is no connection. No server gets it yet.
    */
-  send(request: ZnodeRequest, synced: boolean): void {
-    if (this.#pending !== undefined || this.#connection === undefined) return;
-    this.#pending = { request, synced };
+  send({ request, synced }: SteppedRequest): void {
+    if (this.#progress.phase !== "idle" || this.#connection === undefined) return;
+    this.#progress = { phase: "sent", request, synced };
     this.#stage.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#origin });
   }
 
   /** Lets an up-to-date server answer a request. The reply stays in the network. */
-  async serve(request: ZnodeRequest, synced: boolean = false): Promise<void> {
+  async serve(outgoing: SteppedRequest): Promise<void> {
     await this.connect();
-    this.send(request, synced);
+    this.send(outgoing);
     await this.catchUp();
-    this.#pending!.reply = await this.#connection!.request(request);
+    const sent = this.#progress;
+    assert(sent.phase !== "idle", "a connected session to have sent its request");
+    const reply = await this.#connection!.request(outgoing.request);
+    this.#progress = { phase: "served", request: sent.request, synced: sent.synced, reply };
     this.#recordEvents();
   }
 
   /** Delivers the reply to the request that was served. */
   takeReply(): ZnodeResponse {
-    const { request, synced, reply } = this.#pending!;
-    this.#pending = undefined;
-    this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#origin, { synced }));
-    const response = responseIn(reply!);
+    const served = this.#progress;
+    assert(served.phase === "served", "a request that was served");
+    const { request, synced, reply } = served;
+    this.#progress = { phase: "idle" };
+    this.#stage.record(znodeCompletion(this.#process, request, reply, this.#origin, { synced }));
+    const response = responseIn(reply);
     this.#watches.addFrom(request, response);
     return response;
   }
 
   async perform(request: ZnodeRequest): Promise<ZnodeResponse> {
-    await this.serve(request);
+    await this.serve({ request, synced: false });
     return this.takeReply();
   }
 
@@ -174,20 +200,25 @@ export class SteppedSession {
 
   #closeConnection(reason: string): void {
     if (this.#connection === undefined) return;
-    if (this.#pending !== undefined) {
-      // The client never gets the reply, even if the server has sent one. So the outcome is unknown, and as
-      // in Jepsen, the client continues as a new process.
-      const { request, synced, reply } = this.#pending;
-      const xid = reply?.outcome === "answered" ? { xid: reply.xid } : {};
-      const invocation = znodeInvocation(this.#process, request, { synced });
-      this.#stage.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
-      this.#process = this.#nextProcess();
-    }
+    this.#loseRequest(reason);
     this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#credentials = this.#connection.credentials;
     this.#connection.disconnect();
     this.#connection = undefined;
-    this.#pending = undefined;
+  }
+
+  /**
+   * The client never gets the reply to its open request, even if the server has sent one. So the outcome is
+   * unknown, and as in Jepsen, the client continues as a new process.
+   */
+  #loseRequest(reason: string): void {
+    const lost = this.#progress;
+    if (lost.phase === "idle") return;
+    const xid = lost.phase === "served" && lost.reply.outcome === "answered" ? { xid: lost.reply.xid } : {};
+    const invocation = znodeInvocation(this.#process, lost.request, { synced: lost.synced });
+    this.#stage.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
+    this.#process = this.#nextProcess();
+    this.#progress = { phase: "idle" };
   }
 
   #recordEvents(): void {
