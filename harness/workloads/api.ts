@@ -1,5 +1,5 @@
 import { sendLoneCheck } from "../../clusters/index.ts";
-import { createsEphemeral } from "../../model/index.ts";
+import { type ClientRequest, createsEphemeral } from "../../model/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
@@ -150,16 +150,15 @@ async function sendBurst(
     moves: 9,
     large: 1,
   });
-  const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
+  let burst: readonly ClientRequest[] = Array.from({ length }, () =>
+    manner === "large" ? requests.drawLarge() : requests.draw(),
+  );
   if (manner === "closes") {
     // Sometimes the old session is closed first, so that this burst is the whole life of a new one.
     if (random.chance(0.3)) await session.close();
     // With local sessions, a create after the close would hit the known defect `upgrade-after-close`.
     const mayCreateAfterClose = upgradesLate || !context.traits.localSessions;
-    // `splice` cuts off a random tail of the burst, which then follows the closeSession.
-    const afterClose = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
-    burst.push(...requests.drawEphemerals(), { op: "closeSession" });
-    burst.push(...afterClose.filter((request) => mayCreateAfterClose || !createsEphemeral(request)));
+    burst = withCloseSession(burst, worker, requests, { mayCreateAfterClose });
   }
 
   if (!(await session.connect())) return;
@@ -171,6 +170,25 @@ async function sendBurst(
     if (performed.type === "ok") requests.learn(burst[index]!, performed.response.result);
   }
   if (manner === "closes") await session.close();
+}
+
+/**
+ * Puts a closeSession at a random position of a burst. On each side of it, there may be one more create of an
+ * ephemeral znode: `head, [create], closeSession, [create], tail`.
+ */
+function withCloseSession(
+  burst: readonly ClientRequest[],
+  { random }: Worker,
+  requests: ApiRequests,
+  { mayCreateAfterClose }: { readonly mayCreateAfterClose: boolean },
+): readonly ClientRequest[] {
+  const lateCreates = requests.drawEphemerals();
+  const position = random.between(0, burst.length);
+  const earlyCreates = requests.drawEphemerals();
+  const afterClose = [...lateCreates, ...burst.slice(position)].filter(
+    (request) => mayCreateAfterClose || !createsEphemeral(request),
+  );
+  return [...burst.slice(0, position), ...earlyCreates, { op: "closeSession" }, ...afterClose];
 }
 
 /**

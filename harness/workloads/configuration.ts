@@ -11,6 +11,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
+import type { ProgramClient } from "../programs/client.ts";
 import type { ResponseShape } from "../programs/lines.ts";
 import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
@@ -68,30 +69,48 @@ const programTask: ProgramTask = {
     if (number === writerNumber) await client.perform("write", client.count());
     else await client.perform("read", null, readResponse);
   },
-  async settle(client, { number, context }) {
-    // The writer makes one last write, and the readers must catch up with it.
-    const lastWrite = context.shared<{ number?: number }>("configuration", () => ({}));
-    const isLastWritePending = (): boolean => lastWrite.number === undefined && !context.stopping;
+  async settle(client, worker) {
+    const lastWrite = worker.context.shared<LastWrite>("last write", () => ({
+      acknowledgedNumber: undefined,
+    }));
     await client.finish();
-
-    if (number === writerNumber) {
-      while (isLastWritePending()) {
-        // An unacknowledged write may or may not have happened, so each attempt uses a new number.
-        const next = client.count();
-        const isAcknowledged = (await client.perform("write", next)) !== undefined;
-        if (isAcknowledged) lastWrite.number = next;
-      }
-      return;
-    }
-
-    while (isLastWritePending()) await context.sleep(pollMs);
-    await client.catchUp(
-      "read",
-      readResponse,
-      (value) => (value as { number: number }).number === lastWrite.number,
-    );
+    if (worker.number === writerNumber) await makeLastWrite(client, worker, lastWrite);
+    else await catchUpWithLastWrite(client, worker, lastWrite);
   },
 };
+
+/** Tells the programs that read which number they must catch up with. */
+interface LastWrite {
+  /** Undefined until the writer has got an acknowledgement in its final phase. */
+  acknowledgedNumber: number | undefined;
+}
+
+async function makeLastWrite(
+  client: ProgramClient,
+  { context }: Worker,
+  lastWrite: LastWrite,
+): Promise<void> {
+  while (lastWrite.acknowledgedNumber === undefined && !context.stopping) {
+    // An unacknowledged write may or may not have happened, so each attempt uses a new number.
+    const next = client.count();
+    const isAcknowledged = (await client.perform("write", next)) !== undefined;
+    if (isAcknowledged) lastWrite.acknowledgedNumber = next;
+  }
+}
+
+async function catchUpWithLastWrite(
+  client: ProgramClient,
+  { context }: Worker,
+  lastWrite: LastWrite,
+): Promise<void> {
+  while (lastWrite.acknowledgedNumber === undefined && !context.stopping) await context.sleep(pollMs);
+  // `readResponse.read` has given the value this form.
+  await client.catchUp(
+    "read",
+    readResponse,
+    (value) => (value as { number: number }).number === lastWrite.acknowledgedNumber,
+  );
+}
 
 /**
  * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end,

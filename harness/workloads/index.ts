@@ -2,7 +2,10 @@ import { InputError } from "../../model/errors.ts";
 import { hintOfNames, isModule } from "../terminal/names.ts";
 import type { Workload } from "./workload.ts";
 
-/** The built-in workloads. To add one, create a file in this folder and add its row here. */
+/**
+ * The built-in workloads. Each is imported only when it is needed, which keeps the command's start fast. To
+ * add one, create a file in this folder and add its row here.
+ */
 const builtIn: { readonly [name: string]: () => Promise<Workload> } = {
   register: async () => (await import("./register.ts")).register,
   "compare-and-set": async () => (await import("./compare-and-set.ts")).compareAndSet,

@@ -163,6 +163,7 @@ function workOf(
   };
 }
 
+/** The state of a holder. In `LockState`, these three phases share one type. */
 type Holding = Extract<LockState, { phase: "holding" | "waiting" | "releasing" }>;
 
 /** How many times a holder reads or writes the guarded znode. */
@@ -224,7 +225,7 @@ class Locker {
       const { state } = this.#client;
       if (state.phase !== "holding") return;
 
-      await this.#use(state as Holding);
+      await this.#use(state);
       // If its state has changed meanwhile, the client no longer believes that it holds the lock.
       if (this.#client.state !== state) continue;
 

@@ -21,8 +21,8 @@ import { type Workload, root, type Check } from "./workload.ts";
 /*
  * Clients add unique elements to one queue, and take them out. There are two modes:
  *
- * - Normally, each of zabcheck's own clients is a `Consumer`. A state machine from model/recipes chooses its
- *   requests. That machine calls the commands "put" and "take"; the history has "enqueue" and "dequeue".
+ * - Normally, each of zabcheck's own clients is a `QueueClient`. A state machine from model/recipes chooses
+ *   its requests. That machine calls the commands "put" and "take"; the history has "enqueue" and "dequeue".
  * - If a third-party program is tested, its copies are the clients (`programTask`).
  *
  * In both, `settle` empties the queue after all faults are undone, so that a lost element shows.
@@ -102,13 +102,13 @@ export const queue: Workload<QueueOptions> = {
   },
 
   async work(worker, { put, take, ...options }) {
-    const consumer = new Consumer(worker, options.delivery);
+    const client = new QueueClient(worker, options.delivery);
     while (await worker.pace()) {
-      if (worker.random.weighted({ put, take }) === "put" && consumer.lastLength < options.length)
-        await consumer.put();
-      else await consumer.take();
+      const wantsToPut = worker.random.weighted({ put, take }) === "put";
+      if (wantsToPut && client.lastSeenLength < options.length) await client.put();
+      else await client.take();
     }
-    return () => consumer.settle();
+    return () => client.settle();
   },
 
   async read(session) {
@@ -124,14 +124,17 @@ export const queue: Workload<QueueOptions> = {
   },
 };
 
-/** One client of the queue. */
-class Consumer {
+/**
+ * One client that both adds and takes elements. Its state machine rests in the phase "idle". It is "putting"
+ * during a put. A take begins with "listing" the queue, and removes an element's znode in "deleting" or
+ * "moving". In "processing", the machine waits for the command "processed".
+ */
+class QueueClient {
   readonly #worker: Worker;
   readonly #operations: ClientOperations;
   readonly #client: RecipeClient<ConsumerState, ConsumerCommand>;
   #puts = 0;
-  /** The number of elements in the last list. */
-  lastLength = 0;
+  #lastSeenLength = 0;
 
   constructor(worker: Worker, delivery: Delivery) {
     this.#worker = worker;
@@ -139,8 +142,16 @@ class Consumer {
     const recipe = consumerDecisions(queuePaths, delivery);
     this.#client = new RecipeClient(worker, {
       decisions: worker.variant === undefined ? recipe : queueMistakes.takesAny(recipe, queuePaths.queue),
-      onDecision: (state, before, event) => this.#recordTransition(state, before, event),
+      onDecision: (state, before, event) => {
+        this.#observeLength(before, event);
+        this.#recordTransition(state, before, event);
+      },
     });
+  }
+
+  /** The number of elements when this client last listed the queue; 0 before it first does. */
+  get lastSeenLength(): number {
+    return this.#lastSeenLength;
   }
 
   async put(): Promise<void> {
@@ -163,7 +174,7 @@ class Consumer {
     // If the time is up, an operation may still be open, and no other one can begin.
     while (!this.#worker.context.stopping) {
       await this.take();
-      if (this.lastLength === 0) break;
+      if (this.#lastSeenLength === 0) break;
     }
     await this.#client.close();
   }
@@ -176,14 +187,17 @@ class Consumer {
     }
   }
 
+  #observeLength(before: ConsumerState, event: RecipeEvent): void {
+    if (before.phase === "listing" && event.type === "response" && event.response.error === null)
+      this.#lastSeenLength = event.response.children.length;
+  }
+
   /** Ends the open operation if this event decides it. `before.phase` tells which request was under way. */
   #recordTransition(state: ConsumerState, before: ConsumerState, event: RecipeEvent): void {
     const operations = this.#operations;
     const session = this.#client.session.id;
     const isAnswered = event.type === "response";
     const hasSucceeded = event.type === "response" && event.response.error === null;
-    if (before.phase === "listing" && event.type === "response" && event.response.error === null)
-      this.lastLength = event.response.children.length;
     switch (before.phase) {
       case "putting":
         if (hasSucceeded) operations.ok(session);

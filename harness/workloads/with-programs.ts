@@ -3,15 +3,18 @@ import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { RunContext } from "../clients/run-context.ts";
 import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
+import type { TakeProgramStep } from "../faults/program-steps.ts";
 import type { TimedFault } from "../faults/schedule.ts";
 import { Stage } from "../scenarios/stage.ts";
 import { ProgramClient } from "../programs/client.ts";
 import { strike } from "../programs/strike.ts";
+import type { ProgramTask, Turns } from "../programs/task.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
-import { root, type Workload } from "./workload.ts";
+import { root, type Settle, type Workload } from "./workload.ts";
 
 /*
  * Replaces a workload's own clients with *copies* of a program, one process for each worker. The program is
@@ -67,11 +70,8 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
     );
   const { task } = programs;
   const clients: ProgramClient[] = [];
-  // Directed copies do not perform the task. A stage drives them, which exists once all have begun.
-  const turns = givenClients.isDirected === true ? task.turns : undefined;
-  let stage: Stage | undefined;
-  /** The stage's final phase. The first client begins it, and all wait for it. */
-  let draining: Promise<void> | undefined;
+  const driver =
+    givenClients.isDirected === true && task.turns !== undefined ? stageDriver(task.turns) : taskDriver(task);
 
   const workload: Workload<ProgramOptions> = {
     name,
@@ -80,18 +80,9 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
     async work(worker, options) {
       const client = await openClient(worker, givenClients, options);
       clients.push(client);
-      if (turns === undefined) {
-        while (!worker.context.stopping) await task.turn(client, worker);
-        return async () => {
-          await task.settle(client, worker);
-          client.noteUnanswered();
-        };
-      }
-
-      await client.start();
+      const settle = await driver.work(client, worker);
       return async () => {
-        draining ??= stage?.takeTurns(Infinity);
-        await draining;
+        await settle();
         client.noteUnanswered();
       };
     },
@@ -101,22 +92,66 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
   return {
     ...prepareWorkload(workload, givenClients.options),
     hasPrograms: true,
-    ...(turns && { direct: async (step, struck) => stage?.performStep(step, struck) }),
+    ...(driver.takeStep && { direct: driver.takeStep }),
     async strike(fault, begun) {
       await Promise.all(targetsOf(fault, clients).map((client) => strike(client, fault, begun)));
     },
     async begun(context) {
       const isReady = (): boolean =>
-        clients.length === context.options.workers &&
-        clients.every((client) => (turns ? client.isReady : client.hasStarted));
+        clients.length === context.options.workers && clients.every((client) => driver.hasBegun(client));
       while (!isReady() && !context.stopping) await context.sleep(pollMs);
       // The clients were added as they opened. The stage finds them by position, so c0 must come first.
       clients.sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
-      stage = turns && new Stage(clients, turns, context);
+      driver.onAllBegun?.(clients, context);
     },
     async end() {
       await Promise.all(clients.map((client) => client.close()));
     },
+  };
+}
+
+/** What makes the copies act, in one of the two modes. */
+interface CopyDriver {
+  /** The part of one worker, after its copy was opened. Returns the final phase of that copy. */
+  work(client: ProgramClient, worker: Worker): Promise<Settle>;
+  /** The first fault or step waits until this is true for all copies. */
+  hasBegun(client: ProgramClient): boolean;
+  /** Called once, when that wait has ended. */
+  onAllBegun?(clients: readonly ProgramClient[], context: RunContext): void;
+  /** Takes a step of the schedule. Only directed copies have steps. */
+  readonly takeStep?: TakeProgramStep;
+}
+
+/** Each copy repeats the task until the run stops. */
+function taskDriver(task: ProgramTask): CopyDriver {
+  return {
+    async work(client, worker) {
+      while (!worker.context.stopping) await task.turn(client, worker);
+      return () => task.settle(client, worker);
+    },
+    hasBegun: (client) => client.hasStarted,
+  };
+}
+
+/** A worker only starts its copy. One `Stage` then drives all copies. */
+function stageDriver(turns: Turns): CopyDriver {
+  /** The stage needs all copies, so it exists only after `onAllBegun`. */
+  let stage: Stage | undefined;
+  /** The stage's final phase. The first worker begins it, and all wait for it. */
+  let draining: Promise<void> | undefined;
+  return {
+    async work(client) {
+      await client.start();
+      return async () => {
+        draining ??= stage?.takeTurns(Infinity);
+        await draining;
+      };
+    },
+    hasBegun: (client) => client.isReady,
+    onAllBegun(clients, context) {
+      stage = new Stage(clients, turns, context);
+    },
+    takeStep: async (step, struck) => stage?.performStep(step, struck),
   };
 }
 
