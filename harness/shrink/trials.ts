@@ -34,6 +34,12 @@ export interface SmallestFailure {
   readonly directory: RunDirectory;
 }
 
+/** What the runs of one candidate have shown. `directory` is that of the failing run. */
+type CandidateResult =
+  | { readonly outcome: "failed"; readonly directory: string }
+  | { readonly outcome: "passed" }
+  | { readonly outcome: "interrupted" };
+
 /**
  * Runs candidates. Each has a folder that is deleted afterwards, except for the last one that failed, which
  * moves to the store.
@@ -60,23 +66,21 @@ export class Trials {
     return this.#runs;
   }
 
-  /** True if the property fails in one of a candidate's runs. Remembers results. */
+  /**
+   * True if the property fails in one of a candidate's runs. That run then becomes `smallestFailure`.
+   * Remembers results, so that no candidate is tried twice.
+   */
   readonly fails = async (wantedCandidate: Candidate): Promise<boolean> => {
     const candidate = effective(wantedCandidate);
     const key = JSON.stringify(candidate);
     const known = this.#outcomeCache.get(key);
     if (known !== undefined) return known;
-    for (let attempt = 0; attempt < this.#options.repeats; attempt++) {
-      if (this.#options.over.aborted) return false;
-      const directory = await this.#run(candidate);
-      if (directory === undefined) continue;
-      this.#keep(candidate, directory);
-      this.#outcomeCache.set(key, true);
-      return true;
-    }
-    // An interrupted trial has no result.
-    if (!this.#options.over.aborted) this.#outcomeCache.set(key, false);
-    return false;
+
+    const result = await this.#runUntilFailure(candidate);
+    if (result.outcome === "interrupted") return false;
+    if (result.outcome === "failed") this.#keep(candidate, result.directory);
+    this.#outcomeCache.set(key, result.outcome === "failed");
+    return result.outcome === "failed";
   };
 
   /** Removes temporary files. */
@@ -84,7 +88,19 @@ export class Trials {
     rmSync(this.#scratch, { recursive: true, force: true });
   }
 
-  /** The run's directory if it failed as expected. Otherwise the run is deleted. */
+  async #runUntilFailure(candidate: Candidate): Promise<CandidateResult> {
+    const { repeats, over } = this.#options;
+    for (let attempt = 0; attempt < repeats && !over.aborted; attempt++) {
+      const directory = await this.#run(candidate);
+      if (directory !== undefined) return { outcome: "failed", directory };
+    }
+    return over.aborted ? { outcome: "interrupted" } : { outcome: "passed" };
+  }
+
+  /**
+   * Returns the run's directory if it failed as expected. Returns undefined if the run could not be
+   * performed, or did not fail in that way.
+   */
   async #run(candidate: Candidate): Promise<string | undefined> {
     const { originalSpec, over, original, property, log } = this.#options;
     this.#runs++;
