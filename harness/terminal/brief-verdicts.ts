@@ -29,26 +29,38 @@ export function briefVerdictLines(
   // Partial passes come first, because `byReason` spells out only the first few reasons.
   const holding = [...partial, ...having("holds").filter((verdict) => !isPartial(verdict))];
 
-  // After a failure, the milder outcomes show fewer reasons, to leave room for it. After a pass, every check
-  // that covered only a part of the input shows its reason.
-  const isFailure = violatedVerdicts.length + defects.length > 0;
-  const lines = [
-    ...byReason(holding, { shownMax: isFailure ? 0 : Math.max(reasonsMax, partial.length) }),
-    ...namesLine("skipped", "not exercised: ", untested),
-    ...byReason(undecidedVerdicts, { shownMax: isFailure ? 1 : reasonsMax }),
-    ...byReason(defects, { shownMax: violatedVerdicts.length > 0 ? 1 : reasonsMax }),
-  ];
-
+  const shownMax = reasonLimits(violatedVerdicts.length, defects.length, partial.length);
   const worst = gravest(violatedVerdicts);
   const otherViolated = violatedVerdicts.filter((verdict) => verdict !== worst);
-  const failedVerdicts = [...otherViolated, ...defects, ...undecidedVerdicts];
+  const lines = [
+    ...byReason(holding, { shownMax: shownMax.holding }),
+    ...namesLine("skipped", "not exercised: ", untested),
+    ...byReason(undecidedVerdicts, { shownMax: shownMax.undecided }),
+    ...byReason(defects, { shownMax: shownMax.defects }),
+  ];
   if (worst !== undefined) {
     lines.push(...violationLines(worst), ...evidence(worst));
     lines.push(...namesLine(verdictMarks.violated, "also: ", otherViolated));
-    // `issueLines` describes only the first issue, which should be that of the gravest violation.
-    failedVerdicts.unshift(worst);
   }
+
+  // `issueLines` describes only the first issue, which should be that of the gravest violation.
+  const gravestFirst = worst === undefined ? otherViolated : [worst, ...otherViolated];
+  const failedVerdicts = [...gravestFirst, ...defects, ...undecidedVerdicts];
   return [...lines, ...issueLines(failedVerdicts), ...similarDefectLines(failedVerdicts)];
+}
+
+/**
+ * How many reasons each outcome spells out. After a failure, the milder outcomes show fewer, to leave room
+ * for the failure. After a pass, every check that covered only a part of the input shows its reason.
+ */
+function reasonLimits(
+  violatedCount: number,
+  defectCount: number,
+  partialCount: number,
+): { readonly holding: number; readonly undecided: number; readonly defects: number } {
+  if (violatedCount > 0) return { holding: 0, undecided: 1, defects: 1 };
+  if (defectCount > 0) return { holding: 0, undecided: 1, defects: reasonsMax };
+  return { holding: Math.max(reasonsMax, partialCount), undecided: reasonsMax, defects: reasonsMax };
 }
 
 function similarDefectLines(failedVerdicts: readonly Verdict[]): readonly string[] {
@@ -79,7 +91,13 @@ export function suggestedElection(observations: readonly Observation[] = []): re
   return election === undefined ? undefined : ["--election", String(election)];
 }
 
-/** Verdicts with the same outcome. Those with the same reason share a line. */
+/**
+ * The lines for verdicts with the same outcome. A *reason* is a verdict's `detail`, and verdicts with the
+ * same reason share a line. After `shownMax` reasons, the remaining verdicts are only named:
+ *
+ *     unknown   first, second  the reason of both
+ *     unknown   also: third, fourth
+ */
 function byReason(
   verdicts: readonly Verdict[],
   { shownMax }: { readonly shownMax: number },
@@ -112,7 +130,7 @@ function issueLines(failedVerdicts: readonly Verdict[]): readonly string[] {
   return [
     ...marked("known as", describeIssue(first)),
     ...namesLine(
-      "",
+      noMark,
       "other known defects seen: ",
       [...names].map((name) => ({ name })),
     ),

@@ -39,20 +39,28 @@ export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Ver
 
 /** One verdict for each finding with a known cause, and what remains of the verdict itself. */
 function splitByDefect(verdict: Verdict): readonly Verdict[] {
-  const { name, causedBy, findings = [] } = verdict;
   if (verdict.verdict === "holds") return [verdict];
-  const defects = findings.flatMap((finding): readonly Verdict[] => {
+  const defects = defectVerdicts(verdict);
+  // `causedBy` says that known defects explain every finding that broke the property.
+  const isExplained = verdict.causedBy !== undefined && defects.length > 0;
+  return isExplained ? [...defects, ...undecidedRemainder(verdict)] : [verdict, ...defects];
+}
+
+/** A `known-defect` verdict for each finding with a known cause. It has the name of the first such cause. */
+function defectVerdicts({ findings = [] }: Verdict): readonly Verdict[] {
+  return findings.flatMap((finding): readonly Verdict[] => {
     const id = finding.causes?.[0];
     return id === undefined ? [] : [{ name: id, verdict: "known-defect", detail: describeFinding(finding) }];
   });
-  const isExplained = causedBy !== undefined && defects.length > 0;
-  if (!isExplained) return [verdict, ...defects];
-  const undecidedFinding = findings.find(
-    ({ severity, causes }) => severity === "undecided" && causes === undefined,
-  );
-  return undecidedFinding === undefined
-    ? defects
-    : [...defects, { name, verdict: "unknown", detail: describeFinding(undecidedFinding) }];
+}
+
+/**
+ * What remains of a verdict whose violations are all explained. If one of its findings is undecided and has
+ * no known cause, the property remains as `unknown`. Otherwise nothing remains.
+ */
+function undecidedRemainder({ name, findings = [] }: Verdict): readonly Verdict[] {
+  const finding = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
+  return finding === undefined ? [] : [{ name, verdict: "unknown", detail: describeFinding(finding) }];
 }
 
 /**
@@ -64,5 +72,8 @@ export function exitOutcome(
 ): Outcome {
   if (outcome === null) return "unknown";
   const outcomes = collapseKnownDefects(verdicts).map(({ verdict }) => verdict);
-  return worst(decidingOutcomes(outcome === "violated" ? outcomes : [outcome, ...outcomes], how));
+  // The run's own outcome counts too, except for `violated`: known defects may explain all violations, and
+  // any other violation is among the collapsed verdicts.
+  const counted = outcome === "violated" ? outcomes : [outcome, ...outcomes];
+  return worst(decidingOutcomes(counted, how));
 }

@@ -33,24 +33,11 @@ export function chosenHeapBytes(): number | undefined {
  * heap was not sufficient either.
  */
 export async function withLargerHeap(files: readonly string[]): Promise<number | undefined> {
-  const neededBytes = heapPerByte * Math.max(0, ...files.map(textBytesOf));
-  if (neededBytes <= smallestHeapBytes) return undefined;
-  const { getHeapStatistics } = await import("node:v8");
-  const { heap_size_limit: limitBytes } = getHeapStatistics();
-  const heapMiB = Math.floor(Math.min(neededBytes, heapShareMax * machineMemory()) / 2 ** 20);
-  if (neededBytes <= limitBytes || heapMiB * 2 ** 20 <= limitBytes) return undefined;
-  const heap = [`--max-old-space-size=${heapMiB}`, `--max-semi-space-size=${semiSpaceMiB}`];
-  const words = [...process.execArgv, ...heap, ...process.argv.slice(1)];
-  const child = spawn(process.execPath, words, { stdio: "inherit" });
-  const pass = (signal: NodeJS.Signals): void => void child.kill(signal);
-  for (const signal of endingSignals) process.on(signal, pass);
-  const { code, signal } = await new Promise<{ code: number | null; signal: NodeJS.Signals | null }>(
-    (resolve, reject) => {
-      child.once("error", reject);
-      child.once("exit", (code, signal) => resolve({ code, signal }));
-    },
-  );
-  for (const each of endingSignals) process.off(each, pass);
+  const heapMiB = await largerHeapMiB(files);
+  if (heapMiB === undefined) return undefined;
+
+  const heapOptions = [`--max-old-space-size=${heapMiB}`, `--max-semi-space-size=${semiSpaceMiB}`];
+  const { code, signal } = await runAgainWith(heapOptions);
   if (memoryIsFull.has(signal)) {
     throw new OperationError(
       "memory",
@@ -59,4 +46,37 @@ export async function withLargerHeap(files: readonly string[]): Promise<number |
     );
   }
   return signal === null ? (code ?? exitCodes.internal) : codeOfSignal(signal);
+}
+
+/** The heap for the largest of these files; undefined if a new process would not help. */
+async function largerHeapMiB(files: readonly string[]): Promise<number | undefined> {
+  const neededBytes = heapPerByte * Math.max(0, ...files.map(textBytesOf));
+  if (neededBytes <= smallestHeapBytes) return undefined;
+
+  // This import is dynamic so that a small check does not wait for it.
+  const { getHeapStatistics } = await import("node:v8");
+  const { heap_size_limit: currentBytes } = getHeapStatistics();
+  // The result is at most what is needed, and at most what the machine can give.
+  const heapMiB = Math.floor(Math.min(neededBytes, heapShareMax * machineMemory()) / 2 ** 20);
+  return heapMiB * 2 ** 20 <= currentBytes ? undefined : heapMiB;
+}
+
+/** How a child process has ended: with an exit code, or by a signal. */
+interface ChildExit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/** Runs this same command in a child with more options for Node, and forwards the ending signals to it. */
+async function runAgainWith(nodeOptions: readonly string[]): Promise<ChildExit> {
+  const words = [...process.execArgv, ...nodeOptions, ...process.argv.slice(1)];
+  const child = spawn(process.execPath, words, { stdio: "inherit" });
+  const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
+  for (const signal of endingSignals) process.on(signal, forward);
+  const exit = await new Promise<ChildExit>((resolve, reject) => {
+    child.once("error", reject);
+    child.once("exit", (code, signal) => resolve({ code, signal }));
+  });
+  for (const signal of endingSignals) process.off(signal, forward);
+  return exit;
 }
