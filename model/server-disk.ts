@@ -10,9 +10,15 @@ import type { Zxid } from "./zxid.ts";
 export interface ServerDisk {
   /** "s1", or whatever its directory is called. */
   readonly name: string;
-  /** Equal for the paths of one server's files (`placeOfServer`). */
+  /**
+   * Its folder's path without generic words (`placeOfServer`). "zk1/data/version-2" and "zk1/datalog" have
+   * the same place, which shows that they belong to one server.
+   */
   readonly place?: string;
-  /** The logs before `logs`, if there are too many transactions to keep them all. */
+  /**
+   * The older logs of a disk that has too many transactions to keep in memory. `logs` then has only the newer
+   * ones. Absent if all logs were decoded.
+   */
   readonly skimmed?: readonly SkimmedLog[];
   /** From currentEpoch.tmp, which a server left when it ended while it wrote its epoch. */
   readonly unfinishedEpoch?: EpochFile;
@@ -22,7 +28,7 @@ export interface ServerDisk {
    * Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part.
    */
   readonly configurations?: readonly string[];
-  /** The one of them that zoo.cfg names as its dynamicConfigFile. */
+  /** The text among `configurations` that zoo.cfg names as its dynamicConfigFile. */
   readonly dynamicConfiguration?: string;
   /** Sorted by the zxids in their names, which is how the server reads them. */
   readonly logs: readonly LogFile[];
@@ -50,14 +56,14 @@ export interface LogFile {
   readonly firstZxid: Zxid;
   readonly records: readonly LoggedTransaction[];
   readonly end: LogEnd;
-  /** The records above ZooKeeper's default limit. */
+  /** The records that are longer than `recordBytesUsualMax`. */
   readonly oversized?: readonly OversizedRecord[];
 }
 
 export interface OversizedRecord {
   readonly offset: number;
   readonly bytes: number;
-  /** No request limits the size of that transaction. */
+  /** True for a closeSession. Unlike other transactions, it is not limited by the size of a request. */
   readonly isSessionEnd: boolean;
 }
 
@@ -73,7 +79,10 @@ export interface SkimmedLog extends Omit<LogFile, "records"> {
   readonly runs: readonly ZxidRun[];
 }
 
-/** Records with consecutive zxids. A run ends at the latest before a multiple of `runLengthMax`. */
+/**
+ * Records with consecutive zxids. Every multiple of `runLengthMax` begins a new run, so that the sums of
+ * different servers can be compared block by block.
+ */
 export interface ZxidRun {
   readonly from: Zxid;
   readonly to: Zxid;
@@ -174,7 +183,7 @@ export interface SnapshotFile {
   readonly digest?: TreeDigest & { readonly zxid: Zxid };
   /** Reads the tree from the file on every call; absent if the file is not valid. */
   readonly readTree?: () => ZnodeTree;
-  /** The same for its ACLs. */
+  /** Like `readTree`, for the snapshot's ACLs. */
   readonly readAcls?: () => SnapshotAcls;
 }
 
@@ -191,18 +200,17 @@ export interface PlannedRestore {
   readonly server: string;
   readonly snapshot: SnapshotFile;
   readonly transactions: readonly Transaction[];
-  /** The zxid of the tree after them. */
+  /** The zxid of the tree after these transactions. */
   readonly to: Zxid;
-  /** Where their records are, in bytes. */
+  /** Where the records of these transactions are, in bytes. */
   readonly logs: readonly { readonly path: string; readonly start: number; readonly end: number }[];
 }
 
-/**
- * The znodes that can be reached from the root, and the sessions; or what was thrown, and the last zxid
- * before that.
- */
+/** What a server's own classes have made of a `PlannedRestore`. */
 export type RestoreResult =
+  /** The tree has the znodes that can be reached from the root, and the sessions. */
   | { readonly tree: ZnodeTree }
+  /** The classes threw this exception. `applied` is the last zxid before that. */
   | { readonly exception: string; readonly applied: Zxid };
 
 export interface EpochFile {

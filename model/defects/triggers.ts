@@ -3,6 +3,11 @@ import type { FindingKind } from "../findings/index.ts";
 /**
  * What must happen to a server before a defect can strike. The more specific one comes first: if two triggers
  * fit a finding, the earlier one in this list names the defect.
+ *
+ * A *fuzzy* snapshot was written while transactions went on, so it has some of those after its zxid. A
+ * server's *replay* applies the logged transactions after that zxid to the snapshot. A *term* is the time for
+ * which a server leads or follows between two elections. In a *synchronization*, a leader brings a server up
+ * to date: by sending transactions (DIFF), by having it truncate its log (TRUNC), or by a snapshot (SNAP).
  */
 export const triggerKinds = [
   /** The server's replay over a fuzzy snapshot deleted and created the parent of a znode in that snapshot. */
@@ -12,19 +17,25 @@ export const triggerKinds = [
    * lacked.
    */
   "acl-replaced-in-replay",
-  /** The same, for findings about nothing but an ACL: that change can release the ACL of another znode. */
+  /**
+   * Like "acl-replaced-in-replay", but only for findings about nothing but an ACL. The replayed change can
+   * release the ACL of another znode.
+   */
   "acl-released-in-replay",
   /** A znode in its snapshot had an ACL that the snapshot's table lacked. */
   "snapshot-lacks-acl",
   /** The last change of a znode's children in its replay was the deletion of one that the snapshot lacked. */
   "delete-in-replay",
-  /** That last change was the end of a session, in a transaction that does not name the session's znodes. */
+  /**
+   * The last change of a znode's children in the server's replay was the end of a session, in a transaction
+   * that does not name the session's znodes.
+   */
   "session-end-in-replay",
   /** A record in its log is right except for one zero, at the end of a preallocated block. */
   "padding-in-record",
   /** The server could not append to a log that it had just created. */
   "disk-error-in-new-log",
-  /** The server then deleted that log as empty, without a restart in between. */
+  /** After a disk error in a new log, the server deleted that log as empty, while it still held it open. */
   "open-log-deleted",
   /** After a disk error, it appended records after a torn one. */
   "append-after-torn-record",
