@@ -1,5 +1,5 @@
 import type { Worker } from "../clients/worker.ts";
-import { type MembersState, membersDecisions, membershipMistakes } from "../../model/recipes/index.ts";
+import { type MemberListState, memberListDecisions, membershipMistakes } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import { type Settle, root } from "./workload.ts";
@@ -20,11 +20,11 @@ export async function consume(
   crashed: ReadonlySet<string>,
 ): Promise<Settle> {
   const operations = new ClientOperations(worker);
-  const recipe = membersDecisions(groupPath);
+  const recipe = memberListDecisions(groupPath);
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
     decisions: worker.variant === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
-    onDecision: (state: MembersState) => {
+    onDecision: (state: MemberListState) => {
       // The final phase is recorded as one operation, "catch-up", however often the recipe reads during it.
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("members");
@@ -58,7 +58,7 @@ export async function consume(
  */
 async function awaitFinalMembers(
   { context }: Worker,
-  client: RecipeClient<MembersState, "read">,
+  client: RecipeClient<MemberListState, "read">,
   crashed: ReadonlySet<string>,
 ): Promise<readonly string[] | undefined> {
   let confirmed: readonly string[] | undefined;
@@ -72,7 +72,7 @@ async function awaitFinalMembers(
 
 /** The consumer's list, if a synced read shows the same one. */
 async function confirmedMembers(
-  client: RecipeClient<MembersState, "read">,
+  client: RecipeClient<MemberListState, "read">,
 ): Promise<readonly string[] | undefined> {
   if (client.state.phase !== "settled") return undefined;
   const read = await client.session.perform({ op: "getChildren", path: groupPath }, { synced: true });

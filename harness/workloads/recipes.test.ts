@@ -10,7 +10,7 @@ import {
   consumerDecisions,
   lockDecisions,
   memberDecisions,
-  membersDecisions,
+  memberListDecisions,
   participantDecisions,
   readerDecisions,
   sequentialIds,
@@ -385,7 +385,7 @@ describe("a recipe's client on an ensemble", () => {
       const members = [0, 1, 2].map((number) =>
         place.client(number, memberDecisions("/members", `m${number}`)),
       );
-      const consumer = place.client(3, membersDecisions("/members"));
+      const consumer = place.client(3, memberListDecisions("/members"));
       consumer.command("read");
       for (const member of members) {
         member.command("join");

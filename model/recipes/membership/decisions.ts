@@ -5,8 +5,8 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
  * Group membership: a member is an ephemeral znode, and consumers cache the list of members, with a watch.
  * Source: ZooKeeper Recipes and Solutions, Group Membership; Hunt et al., USENIX ATC 2010, §2.4.
  *
- * The file has both roles. `memberDecisions` is one member, which joins and leaves. `membersDecisions` is a
- * consumer, which reads the list. A decision either `send`s a request, or `rest`s in a state without one.
+ * The file has both roles. `memberDecisions` is one member, which joins and leaves. `memberListDecisions` is
+ * a consumer, which reads the list. A decision either `send`s a request, or `rest`s in a state without one.
  */
 
 export type MemberState = { readonly phase: "outside" | "joining" | "member" | "leaving" };
@@ -54,16 +54,16 @@ export function memberDecisions(path: string, name: string, ephemeral = true): M
 }
 
 /** What a consumer knows: the list that it last read. */
-export type MembersState =
+export type MemberListState =
   | { readonly phase: "unread" | "reading" }
   | { readonly phase: "settled"; readonly members: readonly string[] };
 
 /** `read`: it reads the list, and keeps it up to date. */
-export type MembersDecisions = Decisions<MembersState, "read">;
+export type MemberListDecisions = Decisions<MemberListState, "read">;
 
 /** A consumer of the list of members. */
-export function membersDecisions(path: string): MembersDecisions {
-  const read: Decision<MembersState> = send(
+export function memberListDecisions(path: string): MemberListDecisions {
+  const read: Decision<MemberListState> = send(
     { phase: "reading" },
     { op: "getChildren", path, watch: true, sync: false },
   );

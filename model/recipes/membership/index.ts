@@ -1,8 +1,8 @@
 export {
   memberDecisions,
-  membersDecisions,
+  memberListDecisions,
   type MemberCommand,
-  type MembersState,
+  type MemberListState,
   type MemberState,
 } from "./decisions.ts";
 export { membershipModel } from "./model.ts";

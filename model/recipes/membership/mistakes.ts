@@ -1,8 +1,8 @@
 import { rest, send } from "../decisions.ts";
-import type { MembersDecisions } from "./decisions.ts";
+import type { MemberListDecisions } from "./decisions.ts";
 
 /** The consumer reads the list without a watch, then sets one with a second read and ignores its result. */
-export function watchesLate(recipe: MembersDecisions): MembersDecisions {
+export function watchesLate(recipe: MemberListDecisions): MemberListDecisions {
   return {
     ...recipe,
     decide(state, event) {

@@ -37,28 +37,28 @@ import {
 } from "../service/index.ts";
 import {
   memberDecisions,
-  membersDecisions,
-  type MembersDecisions,
-  type MembersState,
+  memberListDecisions,
+  type MemberListDecisions,
+  type MemberListState,
   type MemberState,
 } from "./decisions.ts";
 import { watchesLate } from "./mistakes.ts";
 
 /*
  * The model of group membership. The first client is the *consumer*, which keeps the list of members with a
- * watch (`MembersState`). All others are *members*, which join by creating an ephemeral znode
+ * watch (`MemberListState`). All others are *members*, which join by creating an ephemeral znode
  * (`MemberState`). The list may lag while a notification is under way, so the invariants apply only when none
  * is (`isQuiet`).
  */
 
-type Membership = ServiceState<MemberState | MembersState>;
+type Membership = ServiceState<MemberState | MemberListState>;
 const { invariant, witness } = vocabulary<Membership>();
 
 const path = "/members";
 
 interface MembershipChange {
   /** Derives the variant's consumer from the correct one. */
-  readonly consumer: (recipe: MembersDecisions) => MembersDecisions;
+  readonly consumer: (recipe: MemberListDecisions) => MemberListDecisions;
   /** The mistake: members are persistent znodes, which outlive their sessions. */
   readonly persistent?: boolean;
 }
@@ -100,7 +100,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const bounds = serviceBounds(parameters);
   const { first: consumer, others: members, all } = firstAndOthers(bounds);
   const change = changeOf(variants, variant);
-  const consumerDecisions = change.consumer(membersDecisions(path));
+  const consumerDecisions = change.consumer(memberListDecisions(path));
   const decisionsOfMembers = new Map(
     members.members.map((member) => [
       member,
@@ -108,10 +108,10 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       memberDecisions(path, mention(member), change.persistent !== true),
     ]),
   );
-  const players: Players<MemberState | MembersState> = {
+  const players: Players<MemberState | MemberListState> = {
     all,
     decisions: (client) =>
-      (decisionsOfMembers.get(client) ?? consumerDecisions) as Decisions<MemberState | MembersState>,
+      (decisionsOfMembers.get(client) ?? consumerDecisions) as Decisions<MemberState | MemberListState>,
     begins: { commands: ["join"], times: Number(parameters["joins"]) },
     // In these phases a client sends no requests, so its session can expire without its knowledge.
     believes: ({ phase }) => phase === "settled" || phase === "member",
