@@ -12,6 +12,7 @@ import {
   type Now,
   type Parameters,
   type PerClient,
+  type Taken,
   type Breach,
   type BreachDescription,
 } from "../../specification/index.ts";
@@ -88,24 +89,34 @@ function finding(
   }
   if (property === "NothingLost") {
     // The last step has either deleted the element, or made its consumer drop it.
-    const dropped = all.members.flatMap((client) => {
-      const consumer = before.client[client];
-      return consumer.phase === "processing" && now.client[client].phase !== "processing"
-        ? [consumer.element]
-        : [];
-    });
-    const lost = deletedPaths(before, now)[0] ?? dropped[0];
+    const lost = deletedPaths(before, now)[0] ?? droppedElement(before, now, all);
     return describeElement(lost, "has left the queue, and nobody will process it");
   }
   // FirstInFirstOut is broken by the element that the last step has processed.
+  const late = processedElement(before, now, all);
+  return describeElement(late, "is processed after an element that was added later");
+}
+
+/** The element that a client was processing before a step, and no longer is. */
+function droppedElement(before: Now<Queue>, after: Now<Queue>, all: IdentitySet<Client>): string | undefined {
+  for (const client of all.members) {
+    const consumer = before.client[client];
+    if (consumer.phase === "processing" && after.client[client].phase !== "processing")
+      return consumer.element;
+  }
+  return undefined;
+}
+
+/** The element that a step has added to a client's `processed`. */
+function processedElement(
+  before: Now<Queue>,
+  after: Now<Queue>,
+  all: IdentitySet<Client>,
+): string | undefined {
   const consumer = all.members.find(
-    (client) => now.processed[client].length > before.processed[client].length,
+    (client) => after.processed[client].length > before.processed[client].length,
   );
-  if (consumer === undefined) return undefined;
-  return describeElement(
-    now.processed[consumer].at(-1),
-    "is processed after an element that was added later",
-  );
+  return consumer === undefined ? undefined : after.processed[consumer].at(-1);
 }
 
 function describeElement(element: string | undefined, problem: string): BreachDescription | undefined {
@@ -206,6 +217,14 @@ const variants: Variants<QueueChange> = {
   },
 };
 
+/** The service does not know of `processed`. An element joins it when its client reports it as done. */
+function recordProcessed(next: Queue, client: Client, before: ConsumerState, taken: Taken): void {
+  // Only the action Command has a command's name as its second parameter.
+  const [, command] = taken.parameters;
+  if (command !== "processed" || before.phase !== "processing") return;
+  next.processed[client] = [...next.processed[client], nodeName(before.element)];
+}
+
 function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
@@ -226,16 +245,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
-    actions: withSideEffects<ConsumerState, Queue>(
-      // The service does not know of `processed`. An element joins it when its client reports it as done.
-      actions(players, bounds),
-      (next, client, before, taken) => {
-        // Only the action Command has a command's name as its second parameter.
-        const [, command] = taken.parameters;
-        if (command !== "processed" || before.phase !== "processing") return;
-        next.processed[client] = [...next.processed[client], nodeName(before.element)];
-      },
-    ),
+    actions: withSideEffects<ConsumerState, Queue>(actions(players, bounds), recordProcessed),
     invariants: guarantees(all, change),
     witnesses: [
       witness(
