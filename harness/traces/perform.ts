@@ -79,7 +79,7 @@ class ScriptRunner implements PlayerContext {
   }
 
   readonly realPath = (path: string): string => {
-    const [inModel, real] = this.role?.paths ?? ["", root];
+    const { model: inModel, workload: real } = this.role?.paths ?? { model: "", workload: root };
     return real + path.slice(inModel.length);
   };
 

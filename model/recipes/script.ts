@@ -2,15 +2,7 @@ import { canonical, type Client, type Now, type Taken, type Value } from "../spe
 import type { Claim } from "./claims.ts";
 import type { RecipeEvent } from "./decisions.ts";
 import { isQuiet } from "./recipe.ts";
-import {
-  responseTo,
-  deliveredEvent,
-  isRead,
-  tagOf,
-  type Players,
-  type RecipeRequest,
-  type ServiceState,
-} from "./service/index.ts";
+import { isRead, serviceStepOf, tagOf, type Players, type ServiceState } from "./service/index.ts";
 
 /*
  * Turns a path of a recipe's model into a script that a real ensemble can perform. Each step becomes moves:
@@ -27,7 +19,7 @@ export interface Recipe<S extends Value = Value, State extends ServiceState = Se
    */
   readonly role?: {
     /** The parent of the clients' znodes in the model, and in the workload. */
-    readonly paths: readonly [model: string, workload: string];
+    readonly paths: { readonly model: string; readonly workload: string };
     /** The operation that is open while a client in this state waits for its turn. */
     waiting(state: S): { readonly f: string; readonly value: string | null } | undefined;
     claim(state: S): Claim | undefined;
@@ -98,27 +90,27 @@ export function scriptOf(
 function movesOf(
   before: State,
   after: State,
-  step: Taken,
+  taken: Taken,
   earlier: readonly TraceMove[],
 ): readonly TraceMove[] {
-  const [client, argument] = step.parameters as readonly [Client, Value?];
+  const step = serviceStepOf(before, after, taken);
+  // `scriptOf` finds a recipe's own writes by comparing states.
+  if (step === undefined) return [];
+  const { client } = step;
   const learn = (event: RecipeEvent): TraceMove => ({ client, do: "learn", event });
   const commits = canonical(before.tree) !== canonical(after.tree);
   switch (step.action) {
     case "Command":
-      return [
-        learn({ type: "command", command: argument as string, tag: tagOf(client, after.begun[client]) }),
-      ];
+      return [learn({ type: "command", command: step.command, tag: tagOf(client, after.begun[client]) })];
     case "Answer": {
-      const request = before.request[client] as RecipeRequest;
-      const { response, behind } = responseTo(before, client, request, Number(argument ?? 0));
+      const { request, response, behind } = step;
       const serve = { client, do: "serve", commits } as const;
       // The server is `behind` by the last few commits, so a read sees only those before them.
       const sees = earlier.filter(isCommit).length - behind;
       return [isRead(request) ? { ...serve, sees } : serve, learn({ type: "response", request, response })];
     }
     case "Notify":
-      return [learn({ type: "event", event: deliveredEvent(before, after, client)! })];
+      return [learn({ type: "event", event: step.event })];
     case "LoseRequest":
       return [learn({ type: "disconnected" })];
     case "LoseReply":
@@ -129,9 +121,11 @@ function movesOf(
       const session = earlier.filter((move) => move.do === "end-session" && move.client === client).length;
       return [{ client, do: "end-session", commits, session }];
     }
-    default:
-      // `scriptOf` finds LearnExpiry and a recipe's own writes by comparing states. Apply only lets a lagging
-      // server catch up, and the servers of a script do not lag.
+    case "LearnExpiry":
+      // `scriptOf` adds this move, because a client can also learn of an expiry within another action.
+      return [];
+    case "Apply":
+      // A lagging server catches up, but the servers of a script do not lag.
       return [];
   }
 }

@@ -72,15 +72,21 @@ import { elections, type Guard } from "./variants.ts";
  * token.
  */
 interface Election extends ServiceState<CandidateState> {
-  /** The token of the write that the resource accepted last; 0 before the first. */
+  /** The token of the write that the resource accepted last; `noToken` before the first. */
   resource: number;
-  /** The clients that have checked their token and will now write, whatever happens in between. */
+  /**
+   * True for a client that has checked its token (AskWhetherToWrite) and has yet to write (GuardedWrite). It
+   * will write whatever happens in between. Only the guard "client" has these two steps.
+   */
   cleared: PerClient<boolean>;
 }
 
 const { action, invariant, stepProperty, witness, leadsTo } = vocabulary<Election>();
 
 const electionPath = "/election";
+
+/** Lower than every token, because a token is the czxid of a candidate's znode, and those count from 1. */
+const noToken = 0;
 
 function believes(now: Now<Election>, client: Client): boolean {
   return now.client[client].phase === "leading";
@@ -97,15 +103,15 @@ function leads(now: Now<Election>, client: Client): boolean {
   return candidate.phase === "leading" && ownsZnode(now, client, childPath(electionPath, candidate.node));
 }
 
-/** The client's token if it leads, otherwise 0. */
+/** The client's token if it leads, otherwise `noToken`. */
 function tokenOf(now: Now<Election>, client: Client): number {
   const candidate = now.client[client];
-  return candidate.phase === "leading" ? candidate.token : 0;
+  return candidate.phase === "leading" ? candidate.token : noToken;
 }
 
 /** Whether a resource whose last accepted token is `resource` accepts a write with `token`. */
 function accepts(resource: number, token: number): boolean {
-  return acceptToken(resource === 0 ? [] : [resource], token) !== "deposed";
+  return acceptToken(resource === noToken ? [] : [resource], token) !== "deposed";
 }
 
 /** The client believes that it leads, and the resource would accept its write. */
@@ -161,7 +167,7 @@ function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: G
 
 /** How a path of this model is recorded as a history of the workload. */
 const role: Recipe<CandidateState, Election>["role"] = {
-  paths: [electionPath, candidatesPath],
+  paths: { model: electionPath, workload: candidatesPath },
   waiting: ({ phase }) =>
     ["out", "leading", "leaving"].includes(phase) ? undefined : { f: "lead", value: null },
   claim: candidateClaim,
@@ -188,7 +194,9 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     ...(variant === undefined ? {} : { variant }),
     recipe: { players, role },
     identities: [all],
-    initial: [{ ...initial(treeOf(electionPath), players), resource: 0, cleared: table(all, () => false) }],
+    initial: [
+      { ...initial(treeOf(electionPath), players), resource: noToken, cleared: table(all, () => false) },
+    ],
     actions: steps,
     fairness: fairness(steps, ["resign"]),
     ...properties(all, bounds),

@@ -82,7 +82,7 @@ function wantsLock(now: Now<Locks>, client: Client): boolean {
 function roleOf(key: string): Recipe<LockState>["role"] {
   const path = `/zabcheck/${key}`;
   return {
-    paths: [queuePath, path],
+    paths: { model: queuePath, workload: path },
     waiting: (state) =>
       state.phase === "free" || state.phase === "holding" || state.phase === "releasing"
         ? undefined

@@ -1,21 +1,15 @@
 import { inWords } from "../../plural.ts";
-import {
-  nameOf,
-  type Client,
-  type Now,
-  type Presentation,
-  type Source,
-  type Taken,
-} from "../../specification/index.ts";
+import { nameOf, type Now, type Presentation, type Source, type Taken } from "../../specification/index.ts";
 import { serviceFinding, servicePicture, shortName } from "./picture.ts";
 import type { RecipeResponse, RecipeRequest } from "./requests.ts";
-import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
-import { responseTo, deliveredEvent, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
+import type { ServiceState } from "./service.ts";
+import { serviceStepOf, type ServiceStep } from "./steps.ts";
+import { serviceTraffic, serviceWords } from "./words.ts";
 
 /*
  * Explains the steps of a recipe's model to readers who do not know ZooKeeper's API; words.ts has the terse
  * form. An explanation has up to three sentences: what happens, whose watches that fires, and how the step's
- * client reacts. Each is derived from the states `before` and `after` the step.
+ * client reacts.
  */
 
 type State = Now<ServiceState>;
@@ -53,75 +47,55 @@ export function recipePresentation(
 
 /** A step in plain sentences. Znodes have the short names that the picture gives them. */
 function serviceExplanation(before: State, after: State, taken: Taken): string | undefined {
-  const client = taken.parameters[0] as Client;
-  const action = describeAction(before, after, taken);
+  const step = serviceStepOf(before, after, taken);
+  if (step === undefined) return undefined;
+  const action = describeAction(step);
   if (action === undefined) return undefined;
-  const sentences = [
-    action,
-    describeWakeUps(before, after, client),
-    describeReaction(before, after, taken.action, client),
-  ];
+  const sentences = [action, describeWakeUps(step), describeReaction(step)];
   return sentences.filter((sentence) => sentence !== undefined).join(" ");
 }
 
-/** Names the other clients whose watches the step's deletions fire, if there are any. */
-function describeWakeUps(before: State, after: State, client: Client): string | undefined {
-  const woken = new Set(deletedPaths(before, after).flatMap((path) => wokenBy(before, path)));
-  const others = [...woken].filter((other) => other !== client).map(nameOf);
-  return others.length === 0 ? undefined : `That wakes ${inWords(others)}.`;
+function describeWakeUps({ woken }: ServiceStep): string | undefined {
+  return woken.length === 0 ? undefined : `That wakes ${inWords(woken.map(nameOf))}.`;
 }
 
 /** The request that the client sends next, or else its new phase, if it has one. */
-function describeReaction(before: State, after: State, action: string, client: Client): string | undefined {
-  const sent = sentBy(before, after, action, client);
+function describeReaction({ action, client, request, sent, newPhase }: ServiceStep): string | undefined {
   if (sent !== null) {
     const isLoss = action === "LoseRequest" || action === "LoseReply";
-    const isRetry = isLoss && before.request[client]?.op === sent.op;
+    const isRetry = isLoss && request?.op === sent.op;
     return `${nameOf(client)} sends ${sent.op}${isRetry ? " again" : ""}.`;
   }
-  const phase = phaseOf(after, client);
-  if (phase === undefined || phase === phaseOf(before, client)) return undefined;
-  return `${nameOf(client)} is now ${phase}.`;
+  return newPhase === undefined ? undefined : `${nameOf(client)} is now ${newPhase}.`;
 }
 
-function describeAction(before: State, after: State, { action, parameters }: Taken): string | undefined {
-  const client = parameters[0] as Client;
-  const name = nameOf(client);
-  // Answer and LoseReply are enabled only while a request is in flight, so it is not null in those cases.
-  const request = before.request[client] as RecipeRequest | null;
-  switch (action) {
+function describeAction(step: ServiceStep): string | undefined {
+  const name = nameOf(step.client);
+  switch (step.action) {
     case "Command":
-      return `The program of ${name} calls ${String(parameters[1])}.`;
+      return `The program of ${name} calls ${step.command}.`;
     case "Answer": {
-      // How many pending transactions the server applies first. The unreduced service has no such parameter.
-      const applied = Number(parameters[1] ?? 0);
-      const { response, behind } = responseTo(before, client, request!, applied);
-      return `${describeResponse(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
+      const lag = step.behind === 0 ? "" : ", at a server that lags";
+      return `${describeResponse(name, step.request, step.response)}${lag}.`;
     }
-    case "LoseReply": {
-      // Only writes lose their replies, and the server's lag does not affect a write.
-      const { response } = responseTo(before, client, request!, 0);
-      return `${describeResponse(name, request!, response)}, but the reply is lost.`;
-    }
+    case "LoseReply":
+      return `${describeResponse(name, step.request, step.response)}, but the reply is lost.`;
     case "LoseRequest":
-      if (request === null) return `${name} loses its connection.`;
-      return `${name} loses its connection, and its ${request.op} never arrives.`;
-    case "Notify": {
-      const event = deliveredEvent(before, after, client);
-      return event && `${name} receives ${event.type} for ${shortName(event.path)}.`;
-    }
+      if (step.request === null) return `${name} loses its connection.`;
+      return `${name} loses its connection, and its ${step.request.op} never arrives.`;
+    case "Notify":
+      return `${name} receives ${step.event.type} for ${shortName(step.event.path)}.`;
     case "Reconnect":
       return `${name} connects again.`;
     case "Expire": {
-      const gone = deletedPaths(before, after).map(shortName);
+      const gone = step.deleted.map(shortName);
       const removed = gone.length === 0 ? "" : `, which deletes ${inWords(gone)}`;
-      // A client that learns of the expiry in the same step already has a new session, which is "alive".
-      const unaware = after.session[client] === "expired" ? ` ${name} does not know.` : "";
+      const unaware = step.isUnaware ? ` ${name} does not know.` : "";
       return `The session of ${name} expires${removed}.${unaware}`;
     }
     case "LearnExpiry":
       return `${name} learns that its session has expired.`;
-    default:
+    case "Apply":
       return undefined;
   }
 }

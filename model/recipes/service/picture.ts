@@ -12,8 +12,8 @@ import {
 } from "../../specification/index.ts";
 import type { RecipeRequest } from "./requests.ts";
 import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
+import { phaseOf } from "./steps.ts";
 import type { RecipeZnode } from "./tree.ts";
-import { phaseOf } from "./words.ts";
 
 type State = Now<ServiceState>;
 

@@ -54,7 +54,7 @@ export const plainService: ServiceKind = {
     // A zxid of 0 instead of null turns czxids on, even if the recipe asks for the reduction without them.
     const numbered: Tree = { ...tree, zxid: 0 };
     const state = { ...initialService(numbered, players), number: table(players.all, () => 1) };
-    return state as ReturnType<typeof initialService> as never;
+    return state;
   },
   actions: (players, bounds) => actions(players as unknown as Players<Opaque>, bounds) as never,
 };

@@ -20,6 +20,7 @@ import {
   apply,
   endOfSession,
   find,
+  noSession,
   prepare,
   prepareMulti,
   read,
@@ -406,7 +407,9 @@ function canAnswer(now: Now<State>, client: Client): boolean {
  */
 export function ownsZnode(now: Now<ServiceState>, client: Client, path: string): boolean {
   const owner = find(now.tree as Tree, path)?.owner;
-  return now.session[client] === "alive" && (owner === "" || owner?.startsWith(mention(client)) === true);
+  return (
+    now.session[client] === "alive" && (owner === noSession || owner?.startsWith(mention(client)) === true)
+  );
 }
 
 /** The znodes that are gone after a step. */

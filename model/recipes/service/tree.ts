@@ -20,18 +20,19 @@ import {
  * changes. `apply` cannot fail, and makes these changes in that tree and later in each replica.
  */
 
-/**
- * A znode. `owner` names the session of an ephemeral one, "" otherwise. `created` counts children ever
- * created.
- */
 export type RecipeZnode = {
   readonly path: string;
   readonly data: string;
   readonly version: number;
+  /** The session of an ephemeral znode, or `noSession`. */
   readonly owner: string;
   readonly czxid: number;
+  /** How many children it has ever had. This is the number of its next sequential child. */
   readonly created: number;
 };
+
+/** The owner of a persistent znode. */
+export const noSession = "";
 
 /**
  * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no
@@ -63,7 +64,7 @@ export function childrenOf(tree: Tree, path: string): readonly string[] {
 export function treeOf(...paths: readonly string[]): Tree {
   const nodes = paths
     .toSorted()
-    .map((path) => ({ path, data: "", version: 0, owner: "", czxid: 0, created: 0 }));
+    .map((path) => ({ path, data: "", version: 0, owner: noSession, czxid: 0, created: 0 }));
   return { zxid: 0, nodes };
 }
 
@@ -137,7 +138,7 @@ function prepareCreate(tree: Tree, request: RecipeCreateRequest, session: string
   const suffix = request.sequential ? sequenceSuffix(parent.created) : "";
   const path = request.path + suffix;
   if (find(tree, path) !== undefined) return refused("NodeExists");
-  const owner = request.ephemeral ? session : "";
+  const owner = request.ephemeral ? session : noSession;
   const czxid = tree.zxid === null ? 0 : tree.zxid + 1;
   const node: RecipeZnode = { path, data: request.data, version: 0, owner, czxid, created: 0 };
   return { transaction: [{ op: "create", node }], response: { ...done, path } };
