@@ -246,7 +246,10 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       },
     ],
     actions: [...transactionManager(RM, partitions), ...resourceManagers(RM, partitions), Terminating],
-    presentation: { finding: ({ now }) => commitFinding(now.rmStates) },
+    presentation: {
+      finding: ({ now }) =>
+        commitFinding(all, now.rmStates, { committed: "Committed", aborted: "AbortedTransaction" }),
+    },
     invariants: [
       /** `Inv`: if some resource manager aborts, none commits. */
       invariant({ name: "Inv", meaning: "No resource manager aborts while another one commits." }, (now) =>

@@ -119,7 +119,9 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
       RMRcvAbortMsg,
       ...(variant === "manager-crashes" ? [TMCrash] : []),
     ],
-    presentation: { finding: ({ now }) => commitFinding(now.rmState) },
+    presentation: {
+      finding: ({ now }) => commitFinding(all, now.rmState, { committed: "committed", aborted: "aborted" }),
+    },
     invariants: [consistent(all)],
     witnesses: [
       witness({ name: "AllCommit", meaning: "All resource managers commit." }, (now) =>
@@ -153,19 +155,20 @@ function consistent(all: readonly Server[]): Invariant<TwoPhase> {
 
 /**
  * The resource managers that disagree; or, if none do, those that are blocked. Three-phase commit uses this
- * too, so the patterns also match its states "Committed" and "AbortedTransaction".
+ * too, so the caller says what its specification calls the two final states.
  */
-export function commitFinding(states: { readonly [rm in Server]: string }): BreachDescription {
+export function commitFinding(
+  all: readonly Server[],
+  states: { readonly [rm in Server]: string },
+  { committed, aborted }: { readonly committed: string; readonly aborted: string },
+): BreachDescription {
   const managersWhere = (matches: (state: string) => boolean): readonly string[] =>
-    // The keys are servers, although `Object.entries` types them as strings.
-    Object.entries<string>(states).flatMap(([rm, state]) =>
-      matches(state) ? [nameOf(rm as unknown as Server)] : [],
-    );
-  const [commits] = managersWhere((state) => /^committed/i.test(state));
-  const [aborts] = managersWhere((state) => /^aborted/i.test(state));
+    all.filter((rm) => matches(states[rm])).map(nameOf);
+  const [commits] = managersWhere((state) => state === committed);
+  const [aborts] = managersWhere((state) => state === aborted);
   if (commits !== undefined && aborts !== undefined)
     return { sentence: `${commits} commits, but ${aborts} aborts`, marked: [commits, aborts] };
-  const marked = managersWhere((state) => !/^(committed|aborted)/i.test(state));
+  const marked = managersWhere((state) => state !== committed && state !== aborted);
   return { sentence: `${inWords(marked)} can neither commit nor abort`, marked };
 }
 
