@@ -210,7 +210,10 @@ function checkLeader(now: State, i: Server, votes: FleVotes, leader: Server | nu
   return leader !== null && votes[leader].vote.proposedLeader !== null && votes[leader].state === "LEADING";
 }
 
-/** Server i leads or follows. In a leader's new term, only its own acknowledgement counts. */
+/**
+ * Server i leads or follows. `voters` is the quorum for `leader`; it is absent if the server only believes a
+ * leader's own notification. A new leader forgets who else has acknowledged its transactions (`ackSid`).
+ */
 function endElection(
   now: State,
   next: Fle,

@@ -13,8 +13,8 @@ export function reduced(
   servers: IdentitySet<Server>,
   actions: readonly Action<Fle>[],
 ): readonly Action<Fle>[] {
-  const handle = actions.find(({ name }) => name === "HandleNotmsg")!;
-  const wait = actions.find(({ name }) => name === "WaitNewNotmsg")!;
+  const handle = actionNamed(actions, "HandleNotmsg");
+  const wait = actionNamed(actions, "WaitNewNotmsg");
   // The specification lets votes arrive between a timeout and its handling. As these are one step here, votes
   // that are under way must not prevent it. Otherwise two servers could never repeat their votes at the same
   // time.
@@ -22,29 +22,39 @@ export function reduced(
     if (now.state[i] !== "LOOKING") return disabled;
     next.recvQueue[i] = [{ mtype: "NONE" }];
   });
+
+  /** The action, after which its server handles its queue in the same step. */
+  const withHandling = (action: Action<Fle>): Action<Fle> => ({
+    ...action,
+    wrapped: action.effect,
+    effect(now, next, ...parameters) {
+      if (action.effect(now, next, ...parameters) === disabled) return disabled;
+      const i = parameters[0] as Server;
+      // `wait` and `handle` continue from the result so far, so `next` is also their `now`. Each does nothing
+      // if it is disabled. A better vote makes `wait` end the waiting, and `handle` then adopts that vote.
+      if (next.recvQueue[i].length > 0) wait.effect(next, next, i);
+      handle.effect(next, next, i);
+      forgetUnread(servers, next, i);
+    },
+  });
+
+  // HandleNotmsg is now a part of every other action, so it needs no step of its own.
   return actions
     .filter((action) => action !== handle)
-    .map((action) => (action.name === timeout.name ? timeout : action))
-    .map((action) => ({
-      ...action,
-      wrapped: action.effect,
-      effect(now, next, ...parameters) {
-        if (action.effect(now, next, ...parameters) === disabled) return disabled;
-        const i = parameters[0] as Server;
-        // Both continue from the result so far, so `next` is also their `now`. Each does nothing if it is
-        // disabled. A better vote ends the wait, and is then handled.
-        if (next.recvQueue[i].length > 0) wait.effect(next, next, i);
-        handle.effect(next, next, i);
-        forget(servers, next, i);
-      },
-    }));
+    .map((action) => withHandling(action.name === timeout.name ? timeout : action));
+}
+
+function actionNamed(actions: readonly Action<Fle>[], name: string): Action<Fle> {
+  const found = actions.find((action) => action.name === name);
+  if (found === undefined) throw new Error(`the election has no action ${name}`);
+  return found;
 }
 
 /**
- * No decision depends on a vote's `version`, or on what a server has collected in an election that it has
- * ended.
+ * Resets what server i will never read, so that states which differ only there become equal. No decision
+ * depends on a vote's `version`, or on what a server has collected in an election that it has ended.
  */
-function forget(servers: IdentitySet<Server>, next: Fle, i: Server): void {
+function forgetUnread(servers: IdentitySet<Server>, next: Fle, i: Server): void {
   const isLooking = next.state[i] === "LOOKING";
   for (const votes of [next.receiveVotes[i], next.outOfElection[i]]) {
     const kept = isLooking ? votes : noVotes(servers);
