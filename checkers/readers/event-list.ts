@@ -96,7 +96,7 @@ export class EventList {
     const locate = ({ index }: Pick<Event, "index">): string => `${file}:${lineOf(index)}`;
     const rules = new HistoryRules(locate);
     for (const event of events) {
-      if (event.process !== bystander) rules.check(event);
+      if (event.process !== bystander) rules.accept(event);
     }
 
     const warnings = [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)];

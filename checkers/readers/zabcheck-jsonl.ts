@@ -29,7 +29,7 @@ export class ZabcheckReader implements HistoryReader {
             this.#excerpt.add(rest, { line: this.#lines.line, index, time });
             return;
           }
-          rules.check(event);
+          rules.accept(event);
           this.#events.push(event);
           this.#lineNumbers.push(this.#lines.line);
         },

@@ -56,7 +56,7 @@ export class HistoryBuilder {
       value,
       ...evidence,
     };
-    this.#rules.check(whole);
+    this.#rules.accept(whole);
     if (type === "invoke") this.#open.set(process, whole);
     else this.#open.delete(process);
     this.#events.push(whole);

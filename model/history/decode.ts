@@ -290,7 +290,7 @@ export class HistoryDecoder {
     const rules = new HistoryRules(() => this.#lines.location);
     this.#lines = new HistoryLines(options, {
       take: (event) => {
-        rules.check(event);
+        rules.accept(event);
         this.#events.push(event);
       },
     });

@@ -11,8 +11,9 @@ export function byIndex(event: EventHead): string {
 /** The fields of an event that the rules need. */
 export type EventHead = Pick<Event, "index" | "time" | "process" | "type" | "f">;
 
-/** A process: its last invocation, whether that is open, and the caller's item for it. */
+/** A process's last invocation. All operations of the process reuse one slot, which saves allocations. */
 interface Slot<Item> {
+  /** False after the completion. The other fields are read only while this is true. */
   isOpen: boolean;
   f: string;
   index: number;
@@ -35,7 +36,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
 
   /**
    * An item is what the caller wants to remember about an open operation. `createItem` makes it from the
-   * invocation, and `check` returns it for the completion. By default it is the invocation itself.
+   * invocation, and `accept` returns it for the completion. By default it is the invocation itself.
    */
   constructor(
     locate: (event: Head) => string = byIndex,
@@ -46,9 +47,10 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
   }
 
   /**
-   * Returns the item of the invocation that the event completes, if any. Throws InputError for a broken rule.
+   * Checks the next event of the history, and records it. Call this once for each event, in order. Returns
+   * the item of the invocation that the event completes, if any. Throws InputError for a broken rule.
    */
-  check(event: Head): Item | undefined {
+  accept(event: Head): Item | undefined {
     if (event.index <= this.#lastIndex) {
       throw this.#errorAt(
         event,
@@ -121,7 +123,7 @@ export function pairOperations(events: Iterable<Event>, locate: LocateEvent = by
     return operation;
   });
   for (const event of events) {
-    const operation = rules.check(event);
+    const operation = rules.accept(event);
     if (operation !== undefined) operation.completion = event;
   }
   return operations;

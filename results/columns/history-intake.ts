@@ -206,7 +206,7 @@ export class HistoryIntake {
     const nextRow = this.#count;
     // For an invocation, `check` takes the next row, which raises `#count` (see the constructor). For a
     // completion, it returns the row of the invocation.
-    const completedRow = this.#rules.check(head);
+    const completedRow = this.#rules.accept(head);
     this.#lastNs = head.time;
     const columns = this.#columns;
     const at = head.time - this.#originNs;

@@ -62,7 +62,7 @@ export class StepReader {
   addEvent(event: Event): void {
     // For an invocation, `check` calls `#createStep` and keeps the result. It returns that step only when it
     // gets the matching completion.
-    const step = this.#rules.check(event);
+    const step = this.#rules.accept(event);
     if (step !== undefined) {
       step.complete(event, this.#paths);
       this.#lists.addCompleted(step);
