@@ -192,6 +192,7 @@ const lineageKinds = {
   "znodes-lost": "data",
   /** Two disks have different znodes, and no transaction in common. */
   "unrelated-disks": "data",
+  /** Only an old snapshot has some writes, which may have been committed. */
   "writes-dropped": "data",
 } as const;
 

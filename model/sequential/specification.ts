@@ -1,5 +1,21 @@
 import type { Json } from "../json.ts";
 
+/*
+ * How a data type is described to the linearizability checker. A specification needs only `name`, `initial`,
+ * `step` and `key`. For a register that holds 1, `step` returns:
+ *
+ *     write(2)           [2]
+ *     read, result 1     [1]
+ *     read, result 2     []     this result is impossible here
+ *     read, unanswered   [1]
+ *
+ * The optional members have three purposes:
+ *
+ *     prepare the calls     refuse, interpret
+ *     speed up the search   dataType, begins, beginnings, partition, readOnly, effect, restrictedTo
+ *     word the report       describeState, describeCall
+ */
+
 /**
  * One call as a sequential specification sees it. `result` is undefined when the operation was never
  * answered.
@@ -16,11 +32,13 @@ export interface RecordedCall extends Call {
 }
 
 /**
- * A call with the closed interval in which it took effect, in ranks; it ends at Infinity where it was not
- * answered.
+ * A call with the closed interval in which it took effect. The interval's ends are *ranks*: they have the
+ * order of the history's times, but no unit.
  */
 export interface TimedCall extends Call {
+  /** The rank of the invocation. */
   readonly call: number;
+  /** The rank of the completion; Infinity if the call was never answered. */
   readonly return: number;
 }
 
