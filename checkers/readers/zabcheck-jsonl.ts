@@ -60,7 +60,7 @@ class WholeHistory implements Collector {
   add(event: Event, line: number): void {
     this.#events.push(event);
     this.#lineNumbers.push(line);
-    this.#rules.check(event);
+    this.#rules.accept(event);
   }
 
   end(warnings: readonly string[]): ParsedHistory {

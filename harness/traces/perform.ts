@@ -81,7 +81,7 @@ class ScriptRunner implements PlayerContext {
   /** An election or a lock uses the paths of its workload. Any other recipe's znodes go below `root`. */
   readonly realPath = (path: string): string => {
     if (this.role === undefined) return root + path;
-    const [parentInModel, parentInWorkload] = this.role.paths;
+    const { model: parentInModel, workload: parentInWorkload } = this.role.paths;
     return parentInWorkload + path.slice(parentInModel.length);
   };
 
