@@ -160,15 +160,16 @@ export class ZnodeTree {
     const parent = this.#nodes.get(parentPath(path));
     if (stat === undefined) {
       if (old === undefined) return;
-      this.#nodes.delete(path);
-      this.#owners.remove(path, old.ephemeralOwner);
+      this.#removeNode(path, old);
       parent?.children?.delete(nodeName(path));
       return;
     }
 
-    if (old !== undefined) this.#owners.remove(path, old.ephemeralOwner);
-    const node = observedNode(stat, data, old);
-    this.#nodes.set(path, node);
+    if (old !== undefined) {
+      this.#digest -= old.digest;
+      this.#owners.remove(path, old.ephemeralOwner);
+    }
+    const node = this.#addNode(path, observedNode(stat, data, old));
     this.#owners.add(path, node.ephemeralOwner);
     if (parent !== undefined && path !== "/") addChild(parent, path);
   }
@@ -178,7 +179,9 @@ export class ZnodeTree {
    */
   countCreates(path: string, creates: number): void {
     const node = this.#nodes.get(path);
-    if (node !== undefined) node.creates = creates;
+    if (node === undefined) return;
+    node.creates = creates;
+    this.#updateDigest(path, node);
   }
 
   /**
@@ -344,9 +347,7 @@ export class ZnodeTree {
 
     const node = this.#nodes.get(path);
     if (node === undefined) return false;
-    this.#nodes.delete(path);
-    this.#digest -= node.digest;
-    this.#owners.remove(path, node.ephemeralOwner);
+    this.#removeNode(path, node);
     this.#listener?.deleted(path, parentName, zxid, node.acl, parent.acl);
     return true;
   }
@@ -390,7 +391,16 @@ export class ZnodeTree {
     return node;
   }
 
-  /** Call this after each change of a node. It replaces the node's old share of the sum by the new one. */
+  #removeNode(path: string, node: Znode): void {
+    this.#nodes.delete(path);
+    this.#digest -= node.digest;
+    this.#owners.remove(path, node.ephemeralOwner);
+  }
+
+  /**
+   * Call this after each change of a node. It replaces the node's old share of the sum by the new one. The
+   * share does not depend on `acl` or `children`, so a change of only those fields needs no call.
+   */
   #updateDigest(path: string, node: Znode): void {
     if (!this.#keepsDigest) return;
     const digest = nodeDigest(path, node);
