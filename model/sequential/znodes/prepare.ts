@@ -42,8 +42,11 @@ export interface PrepareOptions {
 
 interface TrackedSession {
   readonly timeoutMs: number;
-  /** The server through which the client is connected. Requests through another one get SessionMoved. */
-  owner: string | undefined;
+  /**
+   * The server through which the client is connected, which ZooKeeper calls the session's owner. Requests
+   * through another server get SessionMoved.
+   */
+  server: string | undefined;
   closing: boolean;
 }
 
@@ -52,7 +55,7 @@ interface RequestContext {
   readonly header: TransactionHeader;
   readonly identities: readonly AuthId[];
   /** The server that received the request. */
-  readonly owner: string | undefined;
+  readonly server: string | undefined;
 }
 
 type RequestOf<Op> = Extract<WriteRequest, { op: Op }>;
@@ -91,7 +94,7 @@ export class RequestPreparation {
     this.#checkSessions = options.checkSessions ?? true;
     this.#appliesAtOnce = options.appliesAtOnce ?? false;
     for (const [session, timeoutMs] of tree.sessions) {
-      this.#sessions.set(session, { timeoutMs, owner: undefined, closing: false });
+      this.#sessions.set(session, { timeoutMs, server: undefined, closing: false });
     }
   }
 
@@ -100,30 +103,33 @@ export class RequestPreparation {
     header: TransactionHeader,
     request: WriteRequest,
     identities: readonly AuthId[] = [],
-    owner?: string,
+    server?: string,
   ): TransactionBody {
-    return asTransaction(this.#prepareRequest(request, { header, identities, owner }));
+    return asTransaction(this.#prepareRequest(request, { header, identities, server }));
   }
 
-  createSession(header: TransactionHeader, timeoutMs: number, owner?: string): TransactionBody {
-    this.#sessions.set(header.session, { timeoutMs, owner, closing: false });
+  createSession(header: TransactionHeader, timeoutMs: number, server?: string): TransactionBody {
+    this.#sessions.set(header.session, { timeoutMs, server, closing: false });
     return { type: "createSession", timeoutMs };
   }
 
   /** A session's client has reconnected through another server, which owns the session from now on. */
-  moveSession(session: string, owner: string): void {
+  moveSession(session: string, server: string): void {
     const tracked = this.#sessions.get(session);
-    if (tracked !== undefined) tracked.owner = owner;
+    if (tracked !== undefined) tracked.server = server;
   }
 
-  /** The leader's check for sync and other requests without a transaction: the error code, or undefined. */
-  checkSession(session: string, owner?: string): ErrorCode | undefined {
+  /**
+   * Returns the error for a request of this session through this server, or undefined if there is none. Call
+   * it for sync and other requests without a transaction. It also binds a session without a server to this
+   * one, because a new leader does not know where the old sessions are connected.
+   */
+  checkSession(session: string, server?: string): ErrorCode | undefined {
     if (!this.#checkSessions) return undefined;
     const tracked = this.#sessions.get(session);
     if (tracked === undefined || tracked.closing) return "SessionExpired";
-    // A new leader does not know an old session's owner. It takes the first server that sends a request.
-    tracked.owner ??= owner;
-    return owner !== undefined && tracked.owner !== owner ? "SessionMoved" : undefined;
+    tracked.server ??= server;
+    return server !== undefined && tracked.server !== server ? "SessionMoved" : undefined;
   }
 
   /** The client's own close, or the expiry by the leader: deletes all ephemeral nodes in one step. */
@@ -163,7 +169,7 @@ export class RequestPreparation {
       case "reconfig":
         return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
       case "setACL":
-        return this.checkSession(context.header.session, context.owner) ?? this.#setAcl(request, context);
+        return this.checkSession(context.header.session, context.server) ?? this.#setAcl(request, context);
       default:
         return this.#prepareOperation(request, context);
     }
@@ -200,7 +206,7 @@ export class RequestPreparation {
       const ttlError = this.#checkTtl(request.ttlMs);
       if (ttlError !== undefined) return ttlError;
     }
-    const sessionError = this.checkSession(context.header.session, context.owner);
+    const sessionError = this.checkSession(context.header.session, context.server);
     if (sessionError !== undefined) return sessionError;
 
     switch (request.op) {
