@@ -31,12 +31,12 @@ export const lockCalls: Required<
     const lock = (argument as { readonly lock?: Json } | null)?.lock;
     return lock === undefined ? undefined : JSON.stringify(lock);
   },
-  readOnly: (call) => lockCall(call)?.isRefused === true,
+  readOnly: (call) => parseAlone(call)?.isRefused === true,
   describeCall: describeLockCall,
 };
 
 function describeLockCall(call: Call): string {
-  const { lock, owner, permits } = lockCall(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
+  const { lock, owner, permits } = parseAlone(call) ?? { lock: unnamedLock, owner: undefined, permits: 1 };
   const words = [call.f];
   if (lock !== unnamedLock) words.push(lock);
   if (permits !== 1) words.push(`(${permits} permits)`);
@@ -178,7 +178,7 @@ function mayBeSameOwner(one: string, other: string): boolean {
 }
 
 /** Parses a call without looking at the rest of the history. A plain value then names the owner. */
-function lockCall(call: Call): LockCall | undefined {
+function parseAlone(call: Call): LockCall | undefined {
   return parseLockCall(call, "owner");
 }
 
@@ -191,7 +191,7 @@ export function stepOfLock<State>(
   call: Call,
   after: (lock: LockCall) => State | undefined,
 ): readonly State[] {
-  const lock = lockCall(call);
+  const lock = parseAlone(call);
   if (lock === undefined) return [];
   if (lock.isRefused) return [state];
   const next = after(lock);
@@ -204,7 +204,7 @@ export function refuseLockCall(
   call: Call,
   { mayShare = false }: { readonly mayShare?: boolean } = {},
 ): string | undefined {
-  const { permits = 1 } = lockCall(call) ?? {};
+  const { permits = 1 } = parseAlone(call) ?? {};
   if (!Number.isInteger(permits)) return `${call.f} needs a whole number of permits, not ${permits}`;
   const known = mayShare ? lockFunctions : ["acquire", "release"];
   const what = lockFunction(call.f);
@@ -212,36 +212,40 @@ export function refuseLockCall(
   return `there is no operation ${JSON.stringify(call.f)}, only ${known.join(", ")}`;
 }
 
-/**
- * Returns a function that infers the owner of a call that names none; undefined stands for anybody.
- *
- * If other calls name owners, it is that of the last one with the same value, or else that of its process.
- * A process may change its name. So a release gets the name that it used last, and an acquire the next one.
- *
- * If no call does, the process is the owner, unless one of its calls was not answered: then its client may
- * continue as another process, and release the lock from there.
- */
-function ownerInference(
-  calls: readonly RecordedCall[],
-  parsed: readonly (LockCall | undefined)[],
-): (call: RecordedCall, index: number) => string | undefined {
-  const byValue = new Map<Json, string>();
-  const uses = calls.map(({ process }, index) => ({ process, owner: parsed[index]?.owner }));
-  for (const [index, { argument }] of calls.entries()) {
-    const { owner } = uses[index]!;
-    if (owner !== undefined && typeof argument === "string") byValue.set(argument, owner);
-  }
-  if (uses.some(({ owner }) => owner !== undefined)) {
-    const previous = latestOwners(uses);
-    const next = latestOwners(uses.toReversed()).toReversed();
-    return ({ argument }, index) => {
-      const nearest = parsed[index]?.action === "release" ? previous[index] : next[index];
-      return byValue.get(argument) ?? nearest ?? previous[index] ?? next[index];
-    };
-  }
+/** Infers the owner of a call that names none. Returns undefined if the owner may be anybody. */
+type OwnerInference = (call: RecordedCall, index: number) => string | undefined;
 
+/**
+ * For a history in which no call names an owner: the process is the owner. A process with an unanswered call
+ * is an exception. Its client may continue as another process, and release the lock from there.
+ */
+function ownersFromProcesses(calls: readonly RecordedCall[]): OwnerInference {
   const crashed = new Set(calls.filter(({ result }) => result === undefined).map(({ process }) => process));
   return ({ process }) => (crashed.has(process) ? undefined : JSON.stringify(process));
+}
+
+/**
+ * For a history in which some calls name owners. A call gets the owner of the last call with the same value,
+ * or else an owner that its process has named. A process may change its name. So a release prefers the name
+ * that the process used before, and an acquire prefers the name that the process uses next.
+ */
+function ownersFromOtherCalls(
+  calls: readonly RecordedCall[],
+  parsed: readonly (LockCall | undefined)[],
+): OwnerInference {
+  const byValue = new Map<Json, string>();
+  for (const [index, { argument }] of calls.entries()) {
+    const owner = parsed[index]?.owner;
+    if (owner !== undefined && typeof argument === "string") byValue.set(argument, owner);
+  }
+
+  const uses = calls.map(({ process }, index) => ({ process, owner: parsed[index]?.owner }));
+  const previous = latestOwners(uses);
+  const next = latestOwners(uses.toReversed()).toReversed();
+  return ({ argument }, index) => {
+    const preferred = parsed[index]?.action === "release" ? previous[index] : next[index];
+    return byValue.get(argument) ?? preferred ?? previous[index] ?? next[index];
+  };
 }
 
 /** For each call: the last owner that its process has named up to there. */
@@ -265,14 +269,15 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   const calls = withPlainRefusals(recorded);
   const valuesName = valuesNameIn(calls);
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
-  const ownerOf = ownerInference(calls, parsed);
-  const hasNames = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
+  const namesOwners = parsed.some((call) => call?.owner !== undefined);
+  const ownerOf = namesOwners ? ownersFromOtherCalls(calls, parsed) : ownersFromProcesses(calls);
+  const namesLocks = parsed.some((call) => call !== undefined && call.lock !== unnamedLock);
   return calls.map((call, index) => {
     const lock = parsed[index];
     if (lock === undefined) return call;
     const owner = lock.owner ?? ownerOf(call, index);
     const argument = {
-      ...(hasNames ? { lock: JSON.parse(lock.lock) as Json } : {}),
+      ...(namesLocks ? { lock: JSON.parse(lock.lock) as Json } : {}),
       permits: lock.permits,
       ...(owner === undefined ? {} : { owner: JSON.parse(owner) as Json }),
     };

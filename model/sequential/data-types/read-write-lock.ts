@@ -24,7 +24,7 @@ export function readWriteLock(
     key: ({ readers, writer }) => `${writer ?? ""}|${readers.join(",")}`,
     step: (state, call) =>
       stepOfLock(state, call, (lock) =>
-        lock.action === "acquire" ? acquired(state, lock) : released(state, lock),
+        lock.action === "acquire" ? afterAcquire(state, lock) : afterRelease(state, lock),
       ),
     describeState({ readers, writer }) {
       if (writer !== undefined) return `written by ${writer}`;
@@ -33,16 +33,22 @@ export function readWriteLock(
   };
 }
 
-function acquired({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {
+/** Returns undefined if the lock cannot be acquired. An acquire without a mode is for writing. */
+function afterAcquire({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {
   const { mode, owner = anybody } = lock;
-  if (writer !== undefined || (mode !== "read" && readers.length > 0)) return undefined;
-  return mode === "read" ? { readers: [...readers, owner].sort(), writer } : { readers, writer: owner };
+  if (writer !== undefined) return undefined;
+  if (mode === "read") return { readers: [...readers, owner].sort(), writer };
+  return readers.length === 0 ? { readers, writer: owner } : undefined;
 }
 
-function released({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {
+/** Returns undefined if the owner does not hold the lock. A release without a mode fits either mode. */
+function afterRelease({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {
   const { mode, owner } = lock;
-  if (mode !== "read" && writer !== undefined && withoutHolder([writer], owner) !== undefined)
-    return { readers, writer: undefined };
-  const others = mode === "write" ? undefined : withoutHolder(readers, owner);
-  return others && { readers: others, writer };
+  const releasesWriter =
+    mode !== "read" && writer !== undefined && withoutHolder([writer], owner) !== undefined;
+  if (releasesWriter) return { readers, writer: undefined };
+  if (mode === "write") return undefined;
+
+  const otherReaders = withoutHolder(readers, owner);
+  return otherReaders === undefined ? undefined : { readers: otherReaders, writer };
 }

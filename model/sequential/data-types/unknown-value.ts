@@ -12,32 +12,34 @@ type Register = SequentialSpecification<Json>;
  * successful `cas`, reveals the value. A failed `cas` rules one out.
  */
 export function withUnknownValue(register: Register): SequentialSpecification<PerhapsKnown> {
-  const stepWhileUnknown = (
-    { f, argument, result }: Call,
-    except: readonly string[],
-  ): readonly PerhapsKnown[] => {
-    const mayBe = (value: Json): boolean => !except.includes(JSON.stringify(value));
-    if (f === "write") return [{ value: argument }];
-    if (f === "read") {
-      if (result === undefined) return [{ except }];
-      return mayBe(result) ? [{ value: result }] : [];
-    }
-    if (f !== "cas" || !Array.isArray(argument)) return [];
-    const [old, replacement] = argument as unknown as readonly [Json, Json];
-    const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: replacement }] : [];
-    const failed = { except: [...new Set([...except, JSON.stringify(old)])].sort() };
-    // An unanswered cas may have gone either way, so both states can follow.
-    if (result === undefined) return [...matched, failed];
-    return result === false ? [failed] : matched;
-  };
   const make = register.name === "register" ? plainRegister : casRegister;
   return {
-    ...beginningWith(register, stepWhileUnknown, "an unknown value"),
+    ...beginningWith(register, stepOfUnknownValue, "an unknown value"),
     // Even a read or a failed cas changes the state, because it changes what is known.
     readOnly: (call) => call.f === "read" && call.result === undefined,
     // A checker may instead try an ordinary register for each candidate of the initial value.
     beginnings: (calls) => firstValues(calls).map((value) => make(value) as SequentialSpecification<unknown>),
   };
+}
+
+/** The states that can follow a call while the value is unknown. `except` has the values ruled out so far. */
+function stepOfUnknownValue(
+  { f, argument, result }: Call,
+  except: readonly string[],
+): readonly PerhapsKnown[] {
+  const mayBe = (value: Json): boolean => !except.includes(JSON.stringify(value));
+  if (f === "write") return [{ value: argument }];
+  if (f === "read") {
+    if (result === undefined) return [{ except }];
+    return mayBe(result) ? [{ value: result }] : [];
+  }
+  if (f !== "cas" || !Array.isArray(argument)) return [];
+  const [old, replacement] = argument as unknown as readonly [Json, Json];
+  const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: replacement }] : [];
+  const failed = { except: [...new Set([...except, JSON.stringify(old)])].sort() };
+  // An unanswered cas may have gone either way, so both states can follow.
+  if (result === undefined) return [...matched, failed];
+  return result === false ? [failed] : matched;
 }
 
 /** The possible initial values of a register: those seen before any write, the likeliest first. */
@@ -67,15 +69,16 @@ export function withNullAtFirst(register: Register): SequentialSpecification<Per
   const initial = register.key(register.initial);
   // This register rules no values out. It uses the unknown state only to say that nothing was written yet.
   const unwritten: PerhapsKnown = { except: [] };
-  const stepWhileUnknown = (call: Call): readonly PerhapsKnown[] => {
+  const stepWhileUnwritten = (call: Call): readonly PerhapsKnown[] => {
     if (call.f === "read" && call.result === null) return [unwritten];
     const states = register.step(register.initial, call);
-    // A write ends that state even if it writes the initial value. Any other call must change the value.
-    return states.map((value) =>
-      call.f !== "write" && register.key(value) === initial ? unwritten : { value },
-    );
+    return states.map((value) => {
+      // A write counts even if it writes the initial value. Any other call counts only if the value changes.
+      const isWritten = call.f === "write" || register.key(value) !== initial;
+      return isWritten ? { value } : unwritten;
+    });
   };
-  return beginningWith(register, stepWhileUnknown, `${initial} or null`);
+  return beginningWith(register, stepWhileUnwritten, `${initial} or null`);
 }
 
 /** A register that handles calls with `stepWhileUnknown` until its value is known. */

@@ -2,22 +2,23 @@ import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { casRegister } from "./registers.ts";
 
-/**
- * The value, and for each process the number of its calls that are explained so far. Empty before the first
- * step.
- */
+/** A call is *explained* once it has its position in the order that the search builds. */
 export interface ZookeeperRegisterState {
   readonly value: Json;
+  /**
+   * For each process, how many of its calls are explained. The initial state has an empty list, because the
+   * processes are not known until `interpret` has seen the calls.
+   */
   readonly explained: readonly number[];
 }
 
 /** What `interpret` makes of a call's argument. All numbers count from 0. */
 type PlacedArgument = {
   readonly original: Json;
-  /** The independent key. `interpret` is called once for each. */
+  /** Which register the call is on. A history may have several, and `interpret` is called once for each. */
   readonly object: number;
   readonly process: number;
-  /** Among the calls of its process. */
+  /** The position of the call among the calls of its process. */
   readonly place: number;
 };
 
@@ -31,7 +32,11 @@ type Reads = (string | undefined)[];
  *
  * Each process is assumed to read as early as it can, which leaves it the most choice. So whenever the
  * register has the value of a process's next read, that read is explained. At its real time, a read only
- * demands that this has happened.
+ * demands that this has happened. In this history, the read of p2 is stale but valid:
+ *
+ *     p1 write 1     also explains the read of p2, which is the next call of p2 and returns 1
+ *     p1 write 2
+ *     p2 read -> 1   is explained already, so the current value does not matter
  */
 export function zookeeperRegister(initial: Json = null): SequentialSpecification<ZookeeperRegisterState> {
   const plain = casRegister(initial);
@@ -52,7 +57,10 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
       ),
     };
   };
-  const unplaced = (call: Call): Call => ({ ...call, argument: (call.argument as PlacedArgument).original });
+  const withOriginalArgument = (call: Call): Call => ({
+    ...call,
+    argument: (call.argument as PlacedArgument).original,
+  });
 
   return {
     name: "zookeeper-register",
@@ -65,19 +73,20 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
     },
     step(state, call) {
       const { object, process, place } = call.argument as PlacedArgument;
-      const { value, explained } =
-        state.explained.length === 0 ? explainReads(object, state.value, []) : state;
+      // In the initial state, the reads of the initial value have yet to be explained.
+      const isInitial = state.explained.length === 0;
+      const { value, explained } = isInitial ? explainReads(object, state.value, []) : state;
       if (call.f === "read") return explained[process]! > place ? [state] : [];
       // A write comes after all earlier calls of its process.
       if (explained[process] !== place) return [];
       return plain
-        .step(value, unplaced(call))
+        .step(value, withOriginalArgument(call))
         .map((next) => explainReads(object, next, explained.with(process, place + 1)));
     },
     key: ({ value, explained }) => `${plain.key(value)} ${explained.join()}`,
     readOnly: ({ f }) => f === "read",
     describeState: ({ value }) => plain.key(value),
-    describeCall: (call) => plain.describeCall!(unplaced(call)),
+    describeCall: (call) => plain.describeCall!(withOriginalArgument(call)),
   };
 }
 
