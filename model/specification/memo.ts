@@ -10,19 +10,24 @@ class Existing {
 
 /**
  * Keeps the hashes and the canonical text of a frozen value in private fields, where no model can see or copy
- * them.
+ * them. `new WithMemo(value, ...)` creates no object: it adds the fields to `value` itself.
+ *
+ *     const list = [1, 2];
+ *     new WithMemo(list, lo, hi, fieldOrder);
+ *     WithMemo.has(list);    // true
+ *     Reflect.ownKeys(list); // still "0", "1" and "length"
  */
 export class WithMemo extends Existing {
   readonly #lo: number;
   readonly #hi: number;
-  readonly #order: number;
+  readonly #fieldOrder: number;
   #text: string | undefined;
 
-  constructor(value: object, lo: number, hi: number, order: number) {
+  constructor(value: object, lo: number, hi: number, fieldOrder: number) {
     super(value);
     this.#lo = lo;
     this.#hi = hi;
-    this.#order = order;
+    this.#fieldOrder = fieldOrder;
   }
 
   /** True if a value has these fields. The other functions need them. */
@@ -36,9 +41,9 @@ export class WithMemo extends Existing {
     return (value as WithMemo).#lo;
   }
 
-  /** See `fieldOrderOf`. */
-  static order(value: object): number {
-    return (value as WithMemo).#order;
+  /** The hash of the order of the value's fields, as `fieldOrderOf` (value.ts) has computed it. */
+  static fieldOrder(value: object): number {
+    return (value as WithMemo).#fieldOrder;
   }
 
   /** The text, which is computed when it is first needed. */

@@ -215,7 +215,7 @@ function hashRecord(record: Fields): number {
 /** A hash of the order of the fields in all records of a value. Equal values can differ in it. */
 export function fieldOrderOf(value: Value): number {
   if (typeof value !== "object" || value === null) return 0;
-  if (WithMemo.has(value)) return WithMemo.order(value);
+  if (WithMemo.has(value)) return WithMemo.fieldOrder(value);
   let hash = 0;
   if (Array.isArray(value) || value instanceof FiniteSet || value instanceof Map) {
     const parts = partsOf(value);
