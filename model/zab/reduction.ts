@@ -12,6 +12,7 @@ import type { StepName, StepParameters } from "./protocol/steps.ts";
 /** Takes a step if it is possible, and says whether it was. */
 export type Take = <Name extends StepName>(name: Name, ...parameters: StepParameters[Name]) => boolean;
 
+/** The steps of a leader, and those of a follower, that can be merged into the step before them. */
 const ofLeader = ["CountEpoch", "CountPromise", "CountSynced", "CountAck", "LoseFollower"] as const;
 const ofFollower = ["StartServing", "Deliver", "LoseLeader"] as const;
 
@@ -21,12 +22,12 @@ export interface Merged {
   readonly ofFollower: readonly (typeof ofFollower)[number][];
 }
 
-/**
- * A client that reads can tell when a follower delivers and when it stops serving, so those steps then stay
- * apart.
- */
+/** The steps to merge, for the model's parameters `merge` and `reads`. */
 export function mergedSteps(merge: boolean, reads: number): Merged {
-  return { ofLeader: merge ? ofLeader : [], ofFollower: merge && reads === 0 ? ofFollower : [] };
+  if (!merge) return { ofLeader: [], ofFollower: [] };
+  // A client that reads can tell when a follower delivers and when it stops serving.
+  if (reads !== 0) return { ofLeader, ofFollower: [] };
+  return { ofLeader, ofFollower };
 }
 
 /** Takes the steps that follow at once, after `actor` has taken one under this leader. */
@@ -40,7 +41,8 @@ export function takeMerged(
 ): void {
   for (const name of merged.ofLeader) take(name, leader, actor);
   if (merged.ofFollower.length === 0) return;
-  // If a variant lets servers deliver different transactions, their names must not decide who does so first.
+  // A variant may let servers deliver different transactions, and their names must not decide who does so
+  // first. So the leader and the actor come before the others. The Set drops their second occurrences.
   for (const follower of new Set<Server>([leader, actor, ...servers])) {
     // Each of these steps takes a message or ends the connection, so the loop ends.
     let hasStepped = true;
