@@ -104,8 +104,9 @@ export function delaysSync(
 }
 
 /**
- * The packet with which `syncFollower` begins, for the zxids of real servers. `committedLog` has at most
- * seven of them, because the model's zxids have one digit for their counter.
+ * The packet with which `syncFollower` begins, for the zxids of real servers. The model's zxids have one
+ * digit for their counter, so it can tell nine real zxids apart. `lastProcessedZxid` and `peerLastZxid` may
+ * need two of those, so `committedLog` must have at most seven.
  */
 export function firstSyncPacket(
   release: string,

@@ -5,7 +5,7 @@ import { commit, logRequest } from "./follower.ts";
 import { attempt, JavaException } from "./java-exception.ts";
 import type { Packet } from "./packets.ts";
 import { type TermEnd, crash, leave, restart } from "./quorum-peer.ts";
-import { withSnapshotThread } from "./snapshot-thread.ts";
+import { diskAfterSnapshotThread } from "./snapshot-thread.ts";
 import { zookeeper, type Database, type Disk, type Following, type Read, type ZooKeeper } from "./state.ts";
 import {
   addCommittedProposal,
@@ -58,10 +58,7 @@ interface Result extends Omit<Learner, "isObserver"> {
 /** Synchronization: a follower adopts the leader's history, packet by packet. */
 export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
-  // The numbers of disk writes after which a crash can come. NEWLEADER writes two halves of a snapshot, each
-  // transaction, and the epoch. A crash after the last write is an ordinary Crash, so that one is not
-  // counted.
-  const writeCounts = Array.from({ length: bounds.transactions + 2 }, (_, index) => index + 1);
+  const writeCounts = writeCountsBeforeCrash(bounds.transactions);
 
   /** `Learner.syncWithLeader`: follower i processes the next packet of its leader j. */
   const SyncWithLeader = zookeeper.action("SyncWithLeader", eachPair, (now, next, i, j) => {
@@ -82,7 +79,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       isObserver: now.isObserver[i],
       // A running snapshot thread keeps the DataTree that it began with. So the model lets it finish now,
       // before that tree is replaced.
-      disk: replacesDatabase ? withSnapshotThread(serverConstants, now, i) : now.disk[i],
+      disk: replacesDatabase ? diskAfterSnapshotThread(serverConstants, now, i) : now.disk[i],
       database: now.database[i],
       peer,
     };
@@ -172,6 +169,16 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   );
 
   return [SyncWithLeader, AckProposalBeforeNewLeader, CrashInNewLeader, DiskErrorInNewLeader];
+}
+
+/** The numbers of disk writes at NEWLEADER after which a crash can come: 1, 2, and so on. */
+function writeCountsBeforeCrash(transactionsMax: number): readonly number[] {
+  // `writesAtNewLeader` writes two halves of a snapshot, each transaction, and the epoch.
+  const snapshotWrites = 2;
+  const epochWrites = 1;
+  const writesMax = snapshotWrites + transactionsMax + epochWrites;
+  // A crash after the last write is an ordinary Crash, so the list ends before that write.
+  return Array.from({ length: writesMax - 1 }, (_, index) => index + 1);
 }
 
 /** Ends a term with what the disk has. If an earlier disk error has left a hole there, the process ends. */

@@ -17,7 +17,7 @@ import {
   type Read,
   type ZooKeeper,
 } from "./state.ts";
-import { withSnapshotThread } from "./snapshot-thread.ts";
+import { diskAfterSnapshotThread } from "./snapshot-thread.ts";
 import { endElection, isElected } from "./votes.ts";
 import { duringSnapshot, loadDataBase, takeSnapshot } from "./zk-database.ts";
 import { shutdown } from "./zookeeper-server.ts";
@@ -85,7 +85,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       const serverConstants = ownConstants(constants, now.isUpgraded, i);
       const halfWritten = duringSnapshot(
         serverConstants,
-        withSnapshotThread(serverConstants, now, i),
+        diskAfterSnapshotThread(serverConstants, now, i),
         now.database[i],
       );
       // A new leader of 3.4 takes no snapshot.
@@ -231,7 +231,7 @@ function follow(
  * (ZOOKEEPER-1558).
  */
 function loadData(serverConstants: Constants, now: Read, leader: Server): Disk {
-  const disk = withSnapshotThread(serverConstants, now, leader);
+  const disk = diskAfterSnapshotThread(serverConstants, now, leader);
   return serverConstants.code.is34 ? disk : takeSnapshot(serverConstants, disk, now.database[leader]);
 }
 
@@ -407,7 +407,7 @@ function lookForLeader(
   const serverConstants = ownConstants(constants, now.isUpgraded, server);
   const waitsForSnapshot =
     serverConstants.code.fixed("growing-snapshot") || serverConstants.code.locksSnapshots;
-  const disk = waitsForSnapshot ? withSnapshotThread(serverConstants, now, server) : now.disk[server];
+  const disk = waitsForSnapshot ? diskAfterSnapshotThread(serverConstants, now, server) : now.disk[server];
   if (waitsForSnapshot) next.snapshotThread[server] = null;
   const process = {
     disk,

@@ -25,7 +25,7 @@ export function snapshots(constants: Constants): Action<ZooKeeper>[] {
 
   const FinishSnapshotThread = zookeeper.action("FinishSnapshotThread", eachServer, (now, next, i) => {
     if (now.snapshotThread[i] === null) return disabled;
-    next.disk[i] = withSnapshotThread(ownConstants(constants, now.isUpgraded, i), now, i);
+    next.disk[i] = diskAfterSnapshotThread(ownConstants(constants, now.isUpgraded, i), now, i);
     next.snapshotThread[i] = null;
   });
 
@@ -33,7 +33,7 @@ export function snapshots(constants: Constants): Action<ZooKeeper>[] {
 }
 
 /** The disk of server i when its snapshot thread, if there is one, has finished. */
-export function withSnapshotThread(constants: Constants, now: Read, i: Server): Disk {
+export function diskAfterSnapshotThread(constants: Constants, now: Read, i: Server): Disk {
   const zxid = now.snapshotThread[i];
   if (zxid === null) return now.disk[i];
   return takeSnapshot(constants, now.disk[i], { ...now.database[i], lastProcessedZxid: zxid });
