@@ -23,22 +23,22 @@ export interface SharedTexts {
   readonly sessions: Names;
 }
 
-export function newVocabulary(): SharedTexts {
-  const vocabulary = {
+export function newSharedTexts(): SharedTexts {
+  const sharedTexts = {
     functions: new Names(),
     keys: new Names(),
     servers: new Names(),
     sessions: new Names(),
   };
-  vocabulary.keys.numberOf("");
-  vocabulary.servers.numberOf("");
-  vocabulary.sessions.numberOf("");
-  return vocabulary;
+  sharedTexts.keys.intern("");
+  sharedTexts.servers.intern("");
+  sharedTexts.sessions.intern("");
+  return sharedTexts;
 }
 
 const encoder = new TextEncoder();
 /** The separators between the parts of a line that are read. */
-const texts = {
+const separators = {
   index: encoder.encode('{"index":'),
   time: encoder.encode(',"time":'),
   process: encoder.encode(',"process":'),
@@ -107,41 +107,42 @@ export class EventScanner {
   /** Can also be "watches"; nothing else is read from such an event. */
   process: number | string = 0;
   type: EventType = "info";
-  /** Numbers in the vocabulary. */
+  /** `f`, `key`, `server` and `session` are numbers in the `SharedTexts`. */
   f = 0;
   /** Only for invocations. */
   key: number = noName;
   server: number = noName;
   session: number = noName;
   zxid: number = unknownZxid;
-  readonly #vocabulary: SharedTexts;
+  readonly #sharedTexts: SharedTexts;
   #bytes: Uint8Array = new Uint8Array();
   /** The position of the forward scan. The backward scan stops there. */
   #offset = 0;
   /** The result of `#readInteger`. */
   #number = 0;
 
-  constructor(vocabulary: SharedTexts) {
-    this.#vocabulary = vocabulary;
+  constructor(sharedTexts: SharedTexts) {
+    this.#sharedTexts = sharedTexts;
   }
 
   /** Returns the end of the line that begins at `from`, or `notRecognised`. */
   read(bytes: Uint8Array, from: number): number {
     this.#bytes = bytes;
     this.#offset = from;
-    if (!this.#consume(texts.index) || !this.#readInteger()) return notRecognised;
+    if (!this.#consume(separators.index) || !this.#readInteger()) return notRecognised;
     this.index = this.#number;
-    if (!this.#consume(texts.time) || !this.#readInteger()) return notRecognised;
+    if (!this.#consume(separators.time) || !this.#readInteger()) return notRecognised;
     this.time = this.#number;
-    if (!this.#consume(texts.process)) return notRecognised;
-    if (this.#consume(texts.watches)) return this.#watchEvent();
+    if (!this.#consume(separators.process)) return notRecognised;
+    if (this.#consume(separators.watches)) return this.#watchEvent();
     if (!this.#readInteger()) return notRecognised;
     this.process = this.#number;
-    if (!this.#consume(texts.type) || !this.#readType() || !this.#consume(texts.f)) return notRecognised;
+    if (!this.#consume(separators.type) || !this.#readType() || !this.#consume(separators.f))
+      return notRecognised;
     const name = this.#offset;
     if (!this.#skipString()) return notRecognised;
-    this.f = this.#vocabulary.functions.find(bytes, name, this.#offset);
-    if (!this.#consume(texts.value)) return notRecognised;
+    this.f = this.#sharedTexts.functions.internBytes(bytes, name, this.#offset);
+    if (!this.#consume(separators.value)) return notRecognised;
     this.key = noName;
     if (this.type === "invoke" && !this.#readKey()) return notRecognised;
     const end = this.#lineEnd();
@@ -153,11 +154,11 @@ export class EventScanner {
   /** Reads the znode at the beginning of a value. False for other objects and lists. */
   #readKey(): boolean {
     const bytes = this.#bytes;
-    if (!this.#consume(texts.path))
+    if (!this.#consume(separators.path))
       return bytes[this.#offset] !== openBrace && bytes[this.#offset] !== openBracket;
     const start = this.#offset;
     if (!this.#skipString()) return false;
-    this.key = this.#vocabulary.keys.find(bytes, start, this.#offset);
+    this.key = this.#sharedTexts.keys.internBytes(bytes, start, this.#offset);
     return true;
   }
 
@@ -245,9 +246,9 @@ export class EventScanner {
         this.zxid = 0;
         for (let at = start; at < end; at++) this.zxid = this.zxid * 10 + (bytes[at]! - digit0);
       } else if (field === "server") {
-        this.server = this.#vocabulary.servers.find(bytes, start + 1, end - 1);
+        this.server = this.#sharedTexts.servers.internBytes(bytes, start + 1, end - 1);
       } else if (field === "session" && isText) {
-        this.session = this.#vocabulary.sessions.find(bytes, start + 1, end - 1);
+        this.session = this.#sharedTexts.sessions.internBytes(bytes, start + 1, end - 1);
       }
       end = nameStart - ',"'.length;
       if (bytes[end] !== comma) return false;

@@ -10,7 +10,7 @@ import type { Json } from "../../model/json.ts";
 import {
   EventScanner,
   notRecognised,
-  newVocabulary,
+  newSharedTexts,
   watchesProcess,
   type SharedTexts,
 } from "./event-scanner.ts";
@@ -47,7 +47,7 @@ function newColumns(rows: number) {
   };
 }
 
-/** The fields of an event besides its head. Texts are numbers in the vocabulary. */
+/** The fields of an event besides its head. Texts are numbers in the `SharedTexts`. */
 type NumberedFields = Pick<EventScanner, "f" | "key" | "server" | "session" | "zxid">;
 
 const firstRows = 1 << 14;
@@ -60,15 +60,15 @@ const clockOfRunMaxNs = 60e9;
  * tests.
  */
 export class HistoryIntake {
-  readonly #vocabulary: SharedTexts = newVocabulary();
-  readonly #scanner = new EventScanner(this.#vocabulary);
+  readonly #sharedTexts: SharedTexts = newSharedTexts();
+  readonly #scanner = new EventScanner(this.#sharedTexts);
   readonly #processes = new Names();
   readonly #numbersOfProcesses = new Map<number | string, number>();
   /** The colours of answered operations, by the numbers of their functions. */
   readonly #kindsOfOk: number[] = [];
   readonly #functions: string[] = [];
   readonly #lines: HistoryLines;
-  /** Checks the events, and pairs completions with invocations. Each invocation takes the next row. */
+  /** Checks the events. For a completion, it returns the row of the invocation. */
   readonly #rules: HistoryRules<number, EventHead>;
   readonly #otherEvents: Event[] = [];
   #columns = newColumns(firstRows);
@@ -80,7 +80,7 @@ export class HistoryIntake {
   #lastNs = 0;
   #problem: string | undefined;
   #torn: string | undefined;
-  /** The event that is being added. */
+  /** The event that is being added. One object serves all events, to avoid allocation. */
   readonly #head: { -readonly [field in keyof EventHead]: EventHead[field] } = {
     index: 0,
     time: 0,
@@ -92,13 +92,14 @@ export class HistoryIntake {
   constructor(file: string, { recognises = true }: { readonly recognises?: boolean } = {}) {
     this.#rules = new HistoryRules<number, EventHead>(
       () => this.#lines.location,
-      () => this.#count++,
+      // The row that `#addInvocation` fills next.
+      () => this.#count,
     );
     this.#lines = new HistoryLines(
       { file, isLenient: true },
       {
-        recognise: (bytes, from) => (recognises ? this.#recognise(bytes, from) : notRecognised),
-        take: (event) => this.#addEvent(event),
+        recognise: (bytes, from) => (recognises ? this.#addScannedLine(bytes, from) : notRecognised),
+        take: (event) => this.#addParsedEvent(event),
       },
     );
   }
@@ -136,7 +137,7 @@ export class HistoryIntake {
     // An open operation is drawn up to the last event. Only the copy says so, as its completion may still
     // come.
     for (let row = 0; row < rows; row++) if (cut.end[row] === notCompleted) cut.end[row] = spanNs;
-    const { functions, keys, servers, sessions } = this.#vocabulary;
+    const { functions, keys, servers, sessions } = this.#sharedTexts;
     const names = {
       processes: this.#processes.data,
       functions: functions.data,
@@ -164,7 +165,8 @@ export class HistoryIntake {
     }
   }
 
-  #recognise(bytes: Uint8Array, from: number): number {
+  /** The fast path. Returns the end of the line, or `notRecognised` if JSON.parse has to read it. */
+  #addScannedLine(bytes: Uint8Array, from: number): number {
     const scanned = this.#scanner;
     const end = scanned.read(bytes, from);
     if (end === notRecognised) return notRecognised;
@@ -180,66 +182,70 @@ export class HistoryIntake {
   }
 
   #functionOf(number: number): string {
-    return (this.#functions[number] ??= this.#vocabulary.functions.text(number));
+    return (this.#functions[number] ??= this.#sharedTexts.functions.text(number));
   }
 
-  #addEvent(event: Event): void {
+  #addParsedEvent(event: Event): void {
     const { index, time, process, type, f, value, server = "", session = "", zxid = unknownZxid } = event;
     Object.assign(this.#head, { index, time, process, type, f });
-    const { functions, keys, servers, sessions } = this.#vocabulary;
+    const { functions, keys, servers, sessions } = this.#sharedTexts;
     const isOperation = this.#add({
-      key: type === "invoke" ? keys.numberOf(keyOf(value)) : noName,
-      f: functions.numberOf(f),
-      server: servers.numberOf(server),
-      session: sessions.numberOf(session),
+      key: type === "invoke" ? keys.intern(keyOf(value)) : noName,
+      f: functions.intern(f),
+      server: servers.intern(server),
+      session: sessions.intern(session),
       zxid,
     });
     if (!isOperation && process !== watchesProcess) this.#otherEvents.push(event);
   }
 
   /** Adds the event in `#head`, with these fields. Returns false if it belongs to no operation. */
-  #add({ f, key, server, session, zxid }: NumberedFields): boolean {
+  #add(fields: NumberedFields): boolean {
     const head = this.#head;
     this.#originNs ??= head.time >= 0 && head.time < clockOfRunMaxNs ? 0 : head.time;
     this.#events++;
-    if (this.#count === this.#columns.start.length) this.#grow();
-    const nextRow = this.#count;
-    // For an invocation, `check` takes the next row, which raises `#count` (see the constructor). For a
-    // completion, it returns the row of the invocation.
     const completedRow = this.#rules.check(head);
     this.#lastNs = head.time;
+    const sinceOriginNs = head.time - this.#originNs;
+    if (head.type === "invoke") this.#addInvocation(head, fields, sinceOriginNs);
+    else if (completedRow !== undefined) this.#addCompletion(completedRow, head, fields, sinceOriginNs);
+    else return false;
+    return true;
+  }
+
+  #addInvocation(head: EventHead, { f, key, server, session }: NumberedFields, startNs: number): void {
+    if (this.#count === this.#columns.start.length) this.#grow();
+    const row = this.#count++;
     const columns = this.#columns;
-    const at = head.time - this.#originNs;
-    const isInvocation = this.#count > nextRow;
-    if (isInvocation) {
-      columns.start[nextRow] = at;
-      columns.process[nextRow] = this.#processOf(head.process);
-      columns.f[nextRow] = f;
-      columns.key[nextRow] = key;
-      columns.server[nextRow] = server;
-      columns.session[nextRow] = session;
-      columns.index[nextRow] = head.index;
-      columns.invokedAt[nextRow] = this.#lines.lineAt;
-      return true;
-    }
-    if (completedRow === undefined) return false;
-    columns.end[completedRow] = at;
-    columns.kind[completedRow] =
+    columns.start[row] = startNs;
+    columns.process[row] = this.#processOf(head.process);
+    columns.f[row] = f;
+    columns.key[row] = key;
+    columns.server[row] = server;
+    columns.session[row] = session;
+    columns.index[row] = head.index;
+    columns.invokedAt[row] = this.#lines.lineAt;
+  }
+
+  #addCompletion(row: number, head: EventHead, fields: NumberedFields, endNs: number): void {
+    const { f, server, session, zxid } = fields;
+    const columns = this.#columns;
+    columns.end[row] = endNs;
+    columns.kind[row] =
       head.type === "ok"
         ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
         : kinds.indexOf(kindOf(head.f, head.type));
     // If the completion names no server or session, those of the invocation stay.
-    if (server !== noName) columns.server[completedRow] = server;
-    if (session !== noName) columns.session[completedRow] = session;
-    columns.zxid[completedRow] = zxid;
-    columns.completedAt[completedRow] = this.#lines.lineAt;
-    return true;
+    if (server !== noName) columns.server[row] = server;
+    if (session !== noName) columns.session[row] = session;
+    columns.zxid[row] = zxid;
+    columns.completedAt[row] = this.#lines.lineAt;
   }
 
   #processOf(process: number | string): number {
     let number = this.#numbersOfProcesses.get(process);
     if (number === undefined) {
-      number = this.#processes.numberOf(String(process));
+      number = this.#processes.intern(String(process));
       this.#numbersOfProcesses.set(process, number);
     }
     return number;

@@ -32,13 +32,14 @@ export class Names {
   #slots = new Int32Array(1 << 10);
   #count = 0;
 
-  numberOf(text: string): number {
+  /** The number of this text. A new text is added, and gets the next number. */
+  intern(text: string): number {
     const bytes = encoder.encode(text);
-    return this.find(bytes, 0, bytes.length);
+    return this.internBytes(bytes, 0, bytes.length);
   }
 
-  /** The number of the text in these bytes. A new text is added, and gets the next number. */
-  find(bytes: Uint8Array, from: number, to: number): number {
+  /** Like `intern`, for the UTF-8 text between two positions of `bytes`. */
+  internBytes(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
     // The size is a power of two, so the mask wraps around. The search ends, because some slot is free.
