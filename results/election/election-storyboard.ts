@@ -15,7 +15,7 @@ import {
   programProcess,
 } from "../../model/recipes/index.ts";
 import { ElectionScene, service } from "./scene.ts";
-import { narrationOf } from "./sentences.ts";
+import { narrationOf, type WinnerRole } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /*
@@ -71,7 +71,7 @@ export function electionStoryboard(recordedEvents: readonly Event[], finding: Fi
   const narrated = events.filter(
     (event) => scene.clientOf(event) !== undefined && narrationOf(event, role) !== undefined,
   );
-  const shownEvents = withoutRepeats(selectRelevantEvents(narrated, anchors, scene), scene);
+  const shownEvents = withoutRepeats(selectRelevantEvents(narrated, anchors, scene), scene, role);
   const marked = namedEvents.flatMap((event) => scene.clientOf(event) ?? []);
   return { ...buildFrames(events, shownEvents, new ElectionScene(history), role), marked };
 }
@@ -230,11 +230,11 @@ function selectRelevantEvents(
 }
 
 /** A client that polls is shown with its first two equal responses. */
-function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonly Event[] {
+function withoutRepeats(events: readonly Event[], scene: ElectionScene, role: WinnerRole): readonly Event[] {
   const lastTwoTexts = new Map<string | undefined, readonly string[]>();
   return events.filter((event, index) => {
     const client = scene.clientOf(event);
-    const { text } = narrationOf(event, "")!;
+    const { text } = narrationOf(event, role)!;
     const [last = "", before = ""] = lastTwoTexts.get(client) ?? [];
     lastTwoTexts.set(client, [text, last]);
     const isThirdInRow = text === last && text === before;
@@ -250,58 +250,83 @@ function buildFrames(
   events: readonly Event[],
   chosenEvents: readonly Event[],
   scene: ElectionScene,
-  role: string,
+  role: WinnerRole,
 ): Omit<Storyboard, "marked"> {
   const leftOut = Math.max(0, chosenEvents.length - 2 * keptAtEachEnd);
   const shownEvents = chosenEvents.toSpliced(keptAtEachEnd, leftOut);
   const clients = [...new Set(shownEvents.map((event) => scene.clientOf(event)!))].sort();
-  const captionFrame = (text: string): StoryboardFrame => ({
-    text,
-    title: text,
-    lane: service,
-    isFault: false,
-    picture: scene.picture(clients, role),
-  });
+  const recorder = new FrameRecorder(scene, clients, role, invocationsOf(events));
 
-  const frames: StoryboardFrame[] = [];
-  const arrows: MessageArrow[] = [];
-  const invocations = invocationsOf(events);
-  /** The step after which each request was sent. */
-  const sent = new Map<Event | undefined, number>();
   let shownCount = 0;
-  const play = (event: Event): void => {
-    scene.applyEvent(event);
-    if (event.type === "invoke" && shownCount > 0) sent.set(event, frames.length - 1);
-  };
   for (const event of events) {
     if (event !== shownEvents[shownCount]) {
-      play(event);
+      recorder.play(event);
       continue;
     }
-
-    // Captions and remarks describe the scene before the event.
-    const followsOmission = leftOut > 0 && shownCount === keptAtEachEnd;
-    if (shownCount === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
-    if (followsOmission) frames.push(captionFrame(`${leftOut} events are left out.`));
-    const remark = remarkOn(event, scene);
-    play(event);
-
-    const lane = scene.clientOf(event)!;
-    const { text, isFault = false } = narrationOf(event, role)!;
-    const title = `event ${event.index} at ${secondsOf(event)}`;
-    const frame = { ...captionFrame(`${lane} ${text}.${remark}`), title, lane, isFault };
-    // A request from before the first frame starts there.
-    const sentStep = sent.get(invocations.get(event)) ?? 0;
-    arrows.push(...arrowsOf(event, lane, sentStep, frames.length));
+    if (shownCount === 0) recorder.addCaption(`The state at ${secondsOf(event)}`);
+    if (leftOut > 0 && shownCount === keptAtEachEnd) recorder.addCaption(`${leftOut} events are left out.`);
     const previous = shownEvents[shownCount - 1] ?? event;
-    addFrame(frames, frame, event, event.time - previous.time);
+    recorder.playAndShow(event, event.time - previous.time);
     shownCount++;
   }
-  return {
-    lanes: [...clients, service],
-    arrows,
-    frames: frames.length === 0 ? [captionFrame("No client took part.")] : frames,
-  };
+  if (shownCount === 0) recorder.addCaption("No client took part.");
+  return { lanes: [...clients, service], arrows: recorder.arrows, frames: recorder.frames };
+}
+
+/** Plays events on a scene, and collects the frames and arrows. A step is a position in `frames`. */
+class FrameRecorder {
+  readonly frames: StoryboardFrame[] = [];
+  readonly arrows: MessageArrow[] = [];
+  readonly #scene: ElectionScene;
+  readonly #clients: readonly string[];
+  readonly #role: WinnerRole;
+  /** The request of each reply. */
+  readonly #invocations: ReadonlyMap<Event, Event | undefined>;
+  /** The step after which each request was sent. Requests from before the first frame have no entry. */
+  readonly #sentSteps = new Map<Event | undefined, number>();
+
+  constructor(
+    scene: ElectionScene,
+    clients: readonly string[],
+    role: WinnerRole,
+    invocations: ReadonlyMap<Event, Event | undefined>,
+  ) {
+    this.#scene = scene;
+    this.#clients = clients;
+    this.#role = role;
+    this.#invocations = invocations;
+  }
+
+  /** Adds a frame that shows the scene as it is now, and belongs to no event. */
+  addCaption(text: string): void {
+    this.frames.push({ text, title: text, lane: service, isFault: false, picture: this.#picture() });
+  }
+
+  /** Advances the scene without a frame. */
+  play(event: Event): void {
+    this.#scene.applyEvent(event);
+    if (event.type === "invoke" && this.frames.length > 0) this.#sentSteps.set(event, this.frames.length - 1);
+  }
+
+  /** Shows a narrated event, `afterNs` after the last shown one. The first frame must be a caption. */
+  playAndShow(event: Event, afterNs: number): void {
+    // The remark describes the scene before the event.
+    const remark = remarkOn(event, this.#scene);
+    this.play(event);
+
+    const lane = this.#scene.clientOf(event)!;
+    const { text, isFault = false } = narrationOf(event, this.#role)!;
+    const title = `event ${event.index} at ${secondsOf(event)}`;
+    const frame = { text: `${lane} ${text}.${remark}`, title, lane, isFault, picture: this.#picture() };
+    // A request from before the first frame starts there.
+    const sentStep = this.#sentSteps.get(this.#invocations.get(event)) ?? 0;
+    this.arrows.push(...arrowsOf(event, lane, sentStep, this.frames.length));
+    addFrame(this.frames, frame, event, afterNs);
+  }
+
+  #picture(): StoryboardFrame["picture"] {
+    return this.#scene.picture(this.#clients, this.#role);
+  }
 }
 
 /** Remarks on an outdated list, or on the deletion of another client's znode. */

@@ -12,7 +12,7 @@ import {
   watchesProcess,
 } from "../../model/index.ts";
 import { clientsOfSessions, isWaiting } from "../../model/recipes/index.ts";
-import { shortName } from "./sentences.ts";
+import { shortName, type WinnerRole } from "./sentences.ts";
 
 /** The lane and the box of the servers. */
 export const service = "ZooKeeper";
@@ -105,7 +105,7 @@ export class ElectionScene {
     this.#latestZxid = Math.max(this.#latestZxid, zxid);
   }
 
-  picture(clients: readonly string[], role: string): Picture {
+  picture(clients: readonly string[], role: WinnerRole): Picture {
     const paths = [...this.znodes.keys()].sort((a, b) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
     const rows = [...new Set(paths.map(parentPath))].map((label) => {
       const children = paths.filter((path) => parentPath(path) === label);
@@ -209,7 +209,7 @@ export class ElectionScene {
     return { text: shortName(path), notes };
   }
 
-  #drawClient(name: string, role: string): PicturePart {
+  #drawClient(name: string, role: WinnerRole): PicturePart {
     const { claims, waits, condition, watches, session } = this.#ensureClient(name);
     const paths = [...this.znodes.keys()];
     // The scene need not know a parent itself. It exists if it has a child.

@@ -7,6 +7,9 @@ export interface Narration {
   readonly isFault?: boolean;
 }
 
+/** What a client does while it believes that it has won: it leads an election, or holds a lock. */
+export type WinnerRole = "leading" | "holding";
+
 /** A sentence shows this many children of a znode, and this many characters from the end of its data. */
 const namesMax = 6;
 const dataLengthMax = 24;
@@ -39,8 +42,8 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
   killed: { text: "dies", isFault: true },
 };
 
-/** Undefined for an event that a reader need not see. `role` is "leading" or "holding". */
-export function narrationOf(event: Event, role: string): Narration | undefined {
+/** Undefined for an event that a reader need not see. */
+export function narrationOf(event: Event, role: WinnerRole): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
   // Numbered processes send requests to ZooKeeper. A request is described once, at its completion.
