@@ -91,7 +91,10 @@ export interface DiagnosisView {
   readonly tables: readonly Observation[];
 }
 
-/** A message of the server: these parts of the store have changed. An entry's id, or "" for the index. */
+/** Stands for the index where changes are followed or announced by the id of an entry. */
+export const indexId = "";
+
+/** A message of the server: these parts of the store have changed. Each is an entry's id, or `indexId`. */
 export interface ChangeNotice {
   readonly ids: readonly string[];
 }

@@ -14,14 +14,9 @@ function followHistory(
   const file = "history.jsonl";
   const decoder = new HistoryDecoder({ file });
   let from = 0;
-  let isReading = false;
-  let grewWhileReading = false;
   let isStopped = false;
-  // Reads must not overlap. Any number of calls during a read cause one more read after it.
-  const read = async (): Promise<void> => {
-    grewWhileReading = isReading;
-    if (isReading || isStopped) return;
-    isReading = true;
+  const read = withoutOverlap(async () => {
+    if (isStopped) return;
     try {
       const bytes = await store.tail(id, file, from);
       from += bytes.length;
@@ -29,16 +24,32 @@ function followHistory(
       if (!isStopped && events.length > 0) take(events);
     } catch (error) {
       if (!isStopped) failed(error);
-    } finally {
-      isReading = false;
     }
-    if (grewWhileReading) await read();
-  };
+  });
   void read();
   const unfollow = store.follow(id, () => void read());
   return () => {
     isStopped = true;
     unfollow();
+  };
+}
+
+/** Returns a function that runs `task`. Any number of calls during a run cause one more run after it. */
+function withoutOverlap(task: () => Promise<void>): () => Promise<void> {
+  let isRunning = false;
+  let isRequested = false;
+  return async () => {
+    isRequested = true;
+    if (isRunning) return;
+    isRunning = true;
+    try {
+      while (isRequested) {
+        isRequested = false;
+        await task();
+      }
+    } finally {
+      isRunning = false;
+    }
   };
 }
 

@@ -10,11 +10,15 @@ export type Loaded<T> =
   | { readonly state: "failed"; readonly error: unknown };
 
 /**
- * Loads something once, and again when one of `inputs` changes. With `follow`, it also reloads when that
- * entry (or the index, for "") changes in the store. The old value stays until the new one arrives, even if
- * an update fails.
+ * Loads something once, and again when one of `inputs` changes. `followedId` is an entry's id, or `indexId`.
+ * With it, the hook also reloads when that part of the store changes. The old value stays until the new one
+ * arrives, even if such an update fails.
  */
-export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[], follow?: string): Loaded<T> {
+export function useLoaded<T>(
+  load: () => Promise<T>,
+  inputs: readonly unknown[],
+  followedId?: string,
+): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
   // Loads can finish out of order. Only the result of the latest one counts.
   const latestLoad = useRef(0);
@@ -33,12 +37,12 @@ export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[],
     };
     void reload("show the error");
     const unfollow =
-      follow === undefined ? undefined : store.follow(follow, () => void reload("keep the value"));
+      followedId === undefined ? undefined : store.follow(followedId, () => void reload("keep the value"));
     return () => {
       latestLoad.current++;
       unfollow?.();
     };
-  }, [...inputs, follow]);
+  }, [...inputs, followedId]);
   return loaded;
 }
 

@@ -1,7 +1,7 @@
 /* Follows the changes that `zabcheck serve` announces. All subscribers share one stream of events. */
 import { addresses, type ChangeNotice } from "./data.ts";
 
-/** By the id of an entry, or "" for the index. */
+/** By the id of an entry, or by `indexId`. */
 const subscribers = new Map<string, Set<() => void>>();
 const connectionSubscribers = new Set<(isLost: boolean) => void>();
 

@@ -37,7 +37,8 @@ export interface Store {
   /** The bytes from this position to the current end. For files that still grow. */
   tail(id: string, path: string, from: number): Promise<Uint8Array<ArrayBuffer>>;
   /**
-   * Calls back when an entry's files have changed, or the index for "". Returns a function that unsubscribes.
+   * Calls back when an entry's files have changed. With `indexId`, it follows the index. Returns a function
+   * that unsubscribes.
    */
   follow(id: string, changed: () => void): () => void;
   /** Calls back with true when the server no longer answers, and with false when it does again. */

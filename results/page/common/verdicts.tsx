@@ -22,9 +22,7 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
   // Each group has a `root` verdict, and the violations that have the same cause (`caused`).
   const { groups, untested } = groupByCause(verdicts);
   const roots = groups.map(({ root }) => root);
-  const inconclusive = roots.filter(({ verdict }) => verdict === "unknown");
-  const reason = inconclusive[0]?.detail ?? "";
-  const areAlike = inconclusive.length >= alikeMin && inconclusive.every(({ detail }) => detail === reason);
+  const alike = undecidedForOneReason(roots);
   // All verdicts share this function. It describes an issue in full only the first time, and later names it.
   const describe = describeEachOnce();
   return (
@@ -32,7 +30,7 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
       <h2>Verdicts</h2>
       {verdicts.length === 0 ? <p>Nothing has been checked yet.</p> : null}
       <Verdicts
-        verdicts={roots.filter((verdict) => !(areAlike && inconclusive.includes(verdict)))}
+        verdicts={roots.filter((verdict) => !alike.includes(verdict))}
         more={(root) => (
           <>
             <VerdictDetails verdict={root} describe={describe} />
@@ -43,20 +41,34 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
           </>
         )}
       />
-      {areAlike ? (
-        <div class="verdict">
-          <div>
-            <Badge outcome="unknown" />
-          </div>
-          <div class="wide">
-            {inconclusive.map(({ name }) => name).join(", ")}: <Data text={reason} max={600} />
-          </div>
-        </div>
-      ) : null}
+      <AlikeVerdicts verdicts={alike} />
       {untested.length === 0 ? null : (
         <p class="note">Not exercised: {untested.map(({ name }) => name).join(", ")}.</p>
       )}
     </section>
+  );
+}
+
+/** The undecided verdicts if they are enough to share a line, and all have the same reason. Else none. */
+function undecidedForOneReason(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const undecided = verdicts.filter(({ verdict }) => verdict === "unknown");
+  const reasons = new Set(undecided.map(({ detail }) => detail));
+  return undecided.length >= alikeMin && reasons.size === 1 ? undecided : [];
+}
+
+/** One line for undecided verdicts that have the same reason. */
+function AlikeVerdicts({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
+  const [first] = verdicts;
+  if (first === undefined) return null;
+  return (
+    <div class="verdict">
+      <div>
+        <Badge outcome="unknown" />
+      </div>
+      <div class="wide">
+        {verdicts.map(({ name }) => name).join(", ")}: <Data text={first.detail} max={600} />
+      </div>
+    </div>
   );
 }
 

@@ -44,23 +44,23 @@ interface ByHandProps {
   readonly parameters: URLSearchParams;
 }
 
-/** `walk` is the path that the address asks for. `walked` is what the model has computed for it. */
+/** `walk` is the path that the address asks for. `result` is what the model has computed for it. */
 function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
   const requestedStep = parameters.get("step");
   const at = requestedStep === null ? walk.steps.length : Number(requestedStep);
   // Each render parses a new `walk` object from the address, so only its JSON shows whether it has changed.
-  const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
+  const loading = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   // The reader's display settings persist when the path changes.
   const settings = Object.fromEntries(
     ["hide", "watch", "pane"].map((name) => [name, parameters.get(name) ?? undefined]),
   );
   const abandonedPaths = useAbandonedPaths(walk);
-  const found = walked.state === "loaded" ? walked.value : undefined;
-  const finding = found?.described.details.finding;
+  const result = loading.state === "loaded" ? loading.value : undefined;
+  const finding = result?.described.details.finding;
   const variant = offered.variants.find(({ name }) => name === walk.variant);
-  const path = (): ComponentChild => (
-    <Show loaded={walked} what="the path">
-      {(loaded) => <WalkedPath walk={walk} walked={loaded} settings={settings} parameters={parameters} />}
+  const pathTab = (): ComponentChild => (
+    <Show loaded={loading} what="the path">
+      {(loaded) => <WalkedPath walk={walk} result={loaded} settings={settings} parameters={parameters} />}
     </Show>
   );
   return (
@@ -82,7 +82,7 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
           )
         }
         tabs={[
-          { name: "path", title: "Your path", content: path },
+          { name: "path", title: "Your path", content: pathTab },
           offered.variants.length + Object.keys(offered.parameters).length > 0 && {
             name: "model",
             title: "Parameters and seeded defects",
@@ -91,12 +91,12 @@ function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
           abandonedPaths.length > 0 && {
             name: "left",
             title: "Paths that you left",
-            content: () => <Branches paths={abandonedPaths} settings={settings} />,
+            content: () => <AbandonedPaths paths={abandonedPaths} settings={settings} />,
           },
           {
             name: "save",
             title: "Save",
-            content: () => <SaveTab walk={walk} offered={offered} found={found} />,
+            content: () => <SaveTab walk={walk} offered={offered} result={result} />,
           },
         ]}
       />
@@ -108,33 +108,33 @@ type DisplaySettings = { readonly [name: string]: string | undefined };
 
 interface PathProps {
   readonly walk: ChosenPath;
-  readonly walked: WalkResult;
+  readonly result: WalkResult;
   readonly settings: DisplaySettings;
 }
 
 function WalkedPath({
   walk,
-  walked,
+  result,
   settings,
   parameters,
 }: PathProps & { readonly parameters: URLSearchParams }): ComponentChild {
   return (
     <>
-      {walked.impossible.length === 0 ? null : (
+      {result.impossible.length === 0 ? null : (
         <Problem title="The rest of this path is not possible in this model.">
           <p>
-            The first step that is not enabled: <Data text={walked.impossible[0] ?? ""} />
+            The first step that is not enabled: <Data text={result.impossible[0] ?? ""} />
           </p>
         </Problem>
       )}
       <Workspace
-        shown={walked.described}
+        shown={result.described}
         parameters={parameters}
         choices={(step) => (
           <div class="next by-hand">
-            <PathTools walk={walk} walked={walked} settings={settings} />
+            <PathTools walk={walk} result={result} settings={settings} />
             <div class="choices">
-              <NextSteps chosen={walk} at={step} next={walked.next} settings={settings} />
+              <NextSteps chosen={walk} at={step} next={result.next} settings={settings} />
             </div>
           </div>
         )}
@@ -146,18 +146,18 @@ function WalkedPath({
 function SaveTab({
   walk,
   offered,
-  found,
+  result,
 }: {
   readonly walk: ChosenPath;
   readonly offered: ModelOption;
-  readonly found: WalkResult | undefined;
+  readonly result: WalkResult | undefined;
 }): ComponentChild {
   return (
     <section>
       <h2>Explore every state</h2>
       <CommandLine command={commandOf(walk, offered)} />
       <h3>Save this path</h3>
-      {found === undefined ? null : <Save shown={found.described} name={walk.model} trace={found.trace} />}
+      {result === undefined ? null : <Save shown={result.described} name={walk.model} trace={result.trace} />}
     </section>
   );
 }
@@ -169,12 +169,13 @@ function randomSeed(): number {
 }
 
 /** Undoes steps, continues at random, and searches for a witness or a violation. */
-function PathTools({ walk, walked: { described, initials }, settings }: PathProps): ComponentChild {
+function PathTools({ walk, result: { described, initials }, settings }: PathProps): ComponentChild {
   const [status, setStatus] = useState("");
   const showPath = (steps: readonly string[]): void => {
     setStatus("");
     location.hash = hrefOfWalk({ ...walk, steps }, settings);
   };
+  // `extended` gives all steps of the longer path, or undefined if a search has found nothing.
   const extendPath = async (
     activity: string,
     extended: Promise<readonly string[] | undefined>,
@@ -303,7 +304,7 @@ function useAbandonedPaths(walk: ChosenPath): readonly ChosenPath[] {
   return abandonedPaths.filter((path) => JSON.stringify(path) !== key);
 }
 
-function Branches({
+function AbandonedPaths({
   paths,
   settings,
 }: {

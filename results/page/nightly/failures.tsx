@@ -128,9 +128,7 @@ function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: Caus
         />
         {isNew ? "" : `, since ${since.slice(0, 10)}`}
       </span>
-      <span class="links">
-        {first === undefined ? null : <JobLinks job={{ ...first, isDone: true }} listing={listing} />}
-      </span>
+      <span class="links">{first === undefined ? null : <JobLinks job={first} listing={listing} />}</span>
     </div>
   );
 }
@@ -150,8 +148,7 @@ function Commands({
       {jobs.map((job) => (
         <li key={job.id}>
           <span>
-            {job.seed === null ? "" : `seed ${job.seed}`}{" "}
-            <JobLinks job={{ ...job, isDone: true }} listing={listing} />
+            {job.seed === null ? "" : `seed ${job.seed}`} <JobLinks job={job} listing={listing} />
           </span>
           <code>
             <Data text={job.command} max={1000} />

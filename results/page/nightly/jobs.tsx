@@ -71,21 +71,24 @@ function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listi
       <td class="number">{result?.seconds.toFixed(1)}</td>
       <td class="short">
         <JobLinks
-          job={{ id, directory: result?.directory ?? null, isDone: status === "done" }}
+          job={{ id, directory: result?.directory ?? null }}
           listing={listing}
+          showsLog={status !== "done"}
         />
       </td>
     </tr>
   );
 }
 
-/** Links to a job's run, and to the output of its process if it did not end as it should. */
+/** Links to a job's run, and with `showsLog` also to the output of its process. */
 export function JobLinks({
-  job: { id, directory, isDone },
+  job: { id, directory },
   listing: { entry, inner, files },
+  showsLog = false,
 }: {
-  readonly job: { readonly id: string; readonly directory: string | null; readonly isDone: boolean };
+  readonly job: { readonly id: string; readonly directory: string | null };
   readonly listing: Listing;
+  readonly showsLog?: boolean;
 }): ComponentChild {
   // `inner` has the runs within this nightly run. A running job has no `directory` yet, so its run is found
   // below the job's folder. A finished job whose directory is missing has had it deleted.
@@ -99,7 +102,7 @@ export function JobLinks({
     <>
       {run === undefined ? null : <EntryLink entry={run}>report</EntryLink>}
       {run === undefined && directory !== null ? <span class="note">deleted</span> : null}{" "}
-      {isDone || log === undefined ? null : (
+      {!showsLog || log === undefined ? null : (
         <FileLink id={entry.id} path={log.path}>
           log
         </FileLink>

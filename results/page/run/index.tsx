@@ -66,10 +66,14 @@ function Content(props: ContentProps): ComponentChild {
   const { listing, facts } = props;
   if (isCheckedFile(facts) && facts.diagnosis !== undefined)
     return <Diagnosis {...props} facts={facts} diagnosis={facts.diagnosis} />;
-  return hasFile(listing, "history.jsonl") ? <WithOperations {...props} /> : <WithoutOperations {...props} />;
+  return hasFile(listing, "history.jsonl") ? (
+    <RunWithHistoryFile {...props} />
+  ) : (
+    <RunWithoutHistoryFile {...props} />
+  );
 }
 
-function WithOperations(props: ContentProps): ComponentChild {
+function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const { listing, parameters, facts } = props;
   const { verdicts } = facts;
   const manifest = isCheckedFile(facts) || facts.kind !== "run" ? undefined : facts;
@@ -79,34 +83,30 @@ function WithOperations(props: ContentProps): ComponentChild {
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
   const finding = electionFindingOf(verdict, verdicts);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
-  // While the history is still being read, it is assumed to have operations, as nearly all do.
-  const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
-  // This tab is shown only with a finding, which comes from a verdict. So both are defined here.
-  const counterexample = (): ComponentChild => (
-    <WithHistory opened={opened}>
-      {(history) => (
-        <Counterexample
-          verdict={verdict!}
-          history={history}
-          finding={finding!}
-          verdicts={verdicts}
-          parameters={parameters}
-        />
-      )}
-    </WithHistory>
-  );
-  const exercised = (): ComponentChild => (
-    <>
-      {manifest?.evidence === undefined ? null : <Exercised evidence={manifest.evidence} />}
-      <WithHistory opened={opened}>{(history) => <LatencyTable history={history} />}</WithHistory>
-    </>
-  );
+  const counterexampleTab: Tab | false = verdict !== undefined &&
+    finding !== undefined && {
+      name: "counterexample",
+      title: "Counterexample",
+      content: () => (
+        <WithHistory opened={opened}>
+          {(history) => (
+            <Counterexample
+              verdict={verdict}
+              history={history}
+              finding={finding}
+              verdicts={verdicts}
+              parameters={parameters}
+            />
+          )}
+        </WithHistory>
+      ),
+    };
   return (
     <Tabs
       parameters={parameters}
       tabs={[
-        finding !== undefined && { name: "counterexample", title: "Counterexample", content: counterexample },
+        counterexampleTab,
         { name: "timeline", title: "Timeline", content: timeline },
         verdicts.length > 0 && {
           name: "verdicts",
@@ -119,15 +119,29 @@ function WithOperations(props: ContentProps): ComponentChild {
           content: () => <Observations observations={observations} />,
         },
         logs !== undefined && { name: "logs", title: "Disks", content: () => <Logs logs={logs} /> },
-        (hasOperations || manifest?.evidence !== undefined) && {
-          name: "exercised",
-          title: manifest?.evidence === undefined ? "Latency" : "Faults and latency",
-          content: exercised,
-        },
+        exercisedTab(opened, files),
         filesTab(listing, facts),
       ]}
     />
   );
+}
+
+/** What the faults did, and the latency of the operations. False if the run has neither. */
+function exercisedTab(opened: OpenedHistory, { manifest }: RunFiles): Tab | false {
+  const evidence = manifest?.evidence;
+  // While the history is still being read, it is assumed to have operations, as nearly all do.
+  const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
+  if (!hasOperations && evidence === undefined) return false;
+  return {
+    name: "exercised",
+    title: evidence === undefined ? "Latency" : "Faults and latency",
+    content: () => (
+      <>
+        {evidence === undefined ? null : <Exercised evidence={evidence} />}
+        <WithHistory opened={opened}>{(history) => <LatencyTable history={history} />}</WithHistory>
+      </>
+    ),
+  };
 }
 
 interface TimelineTabProps extends ContentProps {
@@ -180,7 +194,7 @@ function useLogPictures(listing: Listing): LogPictures | undefined {
 }
 
 /** The reproduction of a defect, or a run that has not begun. */
-function WithoutOperations({ listing, parameters, facts }: ContentProps): ComponentChild {
+function RunWithoutHistoryFile({ listing, parameters, facts }: ContentProps): ComponentChild {
   const overview = (): ComponentChild => (
     <>
       {isCheckedFile(facts) ? <p class="lead">{facts.notes.join(" ")}</p> : null}

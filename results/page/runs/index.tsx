@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import type { Entry, StoreIndex } from "../common/data.ts";
+import { type Entry, type StoreIndex, indexId } from "../common/data.ts";
 import { EntryBadge, EntryLink, Head } from "../common/entry.tsx";
 import { duration } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
@@ -13,7 +13,7 @@ import "./runs.css";
 
 /** Everything that the store holds, the newest first. */
 export function Runs({ parameters }: ViewProps): ComponentChild {
-  const index = useLoaded(() => store.index(), [], "");
+  const index = useLoaded(() => store.index(), [], indexId);
   return (
     <Show loaded={index} what="the list of results">
       {(index) => (
