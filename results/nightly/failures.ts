@@ -1,3 +1,4 @@
+import { groupBy } from "../../checkers/group-by.ts";
 import { defects } from "../../model/defects/index.ts";
 import { describeStatus } from "./summary-words.ts";
 import type { JobResult, PlannedJob } from "./journal.ts";
@@ -21,15 +22,22 @@ interface Failure {
   readonly result: JobResult;
 }
 
-/** The worst first. A known defect comes last, because by default it does not fail a nightly run. */
-const byWeight = ["violated", "unknown", "known-defect"] as const;
+/**
+ * The most urgent first. Differs from `byWeight` of checkers/verdict.ts: a known defect comes last, because
+ * by default it does not fail a nightly run.
+ */
+const verdictsByUrgency = ["violated", "unknown", "known-defect"] as const;
+
+function urgencyRank(verdict: FailureGroup["verdict"]): number {
+  return verdictsByUrgency.indexOf(verdict);
+}
 
 type Ranked = Pick<FailureGroup, "verdict" | "isNew" | "jobs">;
 
 /** Sorts by verdict, then new failures before old ones, then by the number of jobs. */
 function byUrgency(a: Ranked, b: Ranked): number {
   return (
-    byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict) ||
+    urgencyRank(a.verdict) - urgencyRank(b.verdict) ||
     Number(b.isNew) - Number(a.isNew) ||
     b.jobs.length - a.jobs.length
   );
@@ -105,7 +113,7 @@ function groupOf(
   startedAt: string,
   before: NightlySummary | undefined,
 ): FailureGroup {
-  const worst = failures.toSorted((a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict))[0]!;
+  const worst = failures.toSorted((a, b) => urgencyRank(a.verdict) - urgencyRank(b.verdict))[0]!;
   const knownGroup = before?.failures.find((group) => group.key === key);
   const { kind, name: workload, where: ensemble } = worst.job.topic;
   return {
@@ -180,18 +188,12 @@ export interface FailureCause {
  * in all of its jobs. A known defect is its own cause, and a new failure never joins an old one.
  */
 export function causesOf(failures: readonly FailureGroup[]): readonly FailureCause[] {
-  const keys = failures.map(({ verdict, property }) => keyOf(verdict, property));
-  const properties = [...new Set(keys)].map((key) => {
-    const groups = failures.filter((_, index) => keys[index] === key);
-    const jobs = groups.flatMap((group) => group.jobs);
-    const isNew = groups.some((group) => group.isNew);
-    const { verdict, property } = groups[0]!;
-    return { verdict, property, groups, jobs, isNew, where: describePlaces(groups), others: [] as string[] };
-  });
-  const causes: typeof properties = [];
+  const groupsByProperty = groupBy(failures, ({ verdict, property }) => `${verdict} | ${property}`);
+  const candidates = [...groupsByProperty.values()].map(candidateCause);
+  const causes: GrowingCause[] = [];
   // A property can join only an earlier one in this order. New failures come first, so an old one cannot hide
   // them. Then come those with more jobs, so a possible cause precedes the properties that it covers.
-  for (const candidate of properties.toSorted(byUrgency)) {
+  for (const candidate of candidates.toSorted(byUrgency)) {
     const cause = causes.find(
       ({ verdict, jobs }) =>
         verdict === candidate.verdict && candidate.jobs.every(({ id }) => jobs.some((job) => job.id === id)),
@@ -201,6 +203,25 @@ export function causesOf(failures: readonly FailureGroup[]): readonly FailureCau
     else cause.others.push(candidate.property);
   }
   return causes;
+}
+
+/** A cause to which `causesOf` still adds other properties. */
+interface GrowingCause extends FailureCause {
+  readonly others: string[];
+}
+
+/** The groups of one property with one verdict, as a cause of their own. */
+function candidateCause(groups: readonly FailureGroup[]): GrowingCause {
+  const { verdict, property } = groups[0]!;
+  return {
+    verdict,
+    property,
+    groups,
+    jobs: groups.flatMap((group) => group.jobs),
+    isNew: groups.some((group) => group.isNew),
+    where: describePlaces(groups),
+    others: [],
+  };
 }
 
 /** Names each workload once if all of them failed on the same ensembles. */
