@@ -45,3 +45,13 @@ test("never writes into the results or into a folder with other files", () => {
   expect(() => write(store)).toThrow("is inside the results folder");
   expect(() => write(folder)).toThrow("holds other files");
 });
+
+test("does not overwrite somebody else's site that has an index.json, too", () => {
+  const site = join(folder, "blog");
+  mkdirSync(site);
+  writeFileSync(join(site, "index.json"), "[]");
+  expect(() => write(site)).toThrow("holds other files");
+  writeFileSync(join(site, "index.html"), "<html>my blog</html>");
+  expect(() => write(site)).toThrow("holds other files");
+  expect(readFileSync(join(site, "index.html"), "utf8")).toBe("<html>my blog</html>");
+});

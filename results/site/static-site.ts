@@ -1,4 +1,12 @@
-import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { InputError } from "../../model/index.ts";
 import { unwritable } from "../store/folders.ts";
@@ -14,7 +22,7 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
   if (`${target}${sep}`.startsWith(reader.root + sep)) {
     throw new InputError(`${folder}: is inside the results folder`, "choose a folder outside");
   }
-  if (existsSync(target) && readdirSync(target).length > 0 && !existsSync(join(target, "index.json"))) {
+  if (existsSync(target) && readdirSync(target).length > 0 && !holdsOurSite(target)) {
     throw new InputError(`${folder}: holds other files`, "choose a new or an empty folder");
   }
   const write = (path: string, text: string): void => {
@@ -43,5 +51,15 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
     for (const { id } of index.entries) copy(id);
   } catch (error) {
     throw unwritable(target, error);
+  }
+}
+
+/** Other sites have an index.json, too. So the folder must also have the document that `writeSite` writes. */
+function holdsOurSite(folder: string): boolean {
+  if (!existsSync(join(folder, "index.json"))) return false;
+  try {
+    return readFileSync(join(folder, "index.html"), "utf8").includes('<html lang="en" data-holder="files">');
+  } catch {
+    return false;
   }
 }
