@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
 import { groupings } from "./groups.ts";
-import { arrangeLanes, operationAt, positionOf } from "./lanes.ts";
+import { arrangeLanes, firstEndingFrom, operationAt, positionOf } from "./lanes.ts";
 
 test("a process that replaces another one gets its row, and what clients do above znodes comes first", () => {
   const builder = new HistoryBuilder().invoke("client-3", "acquire-write", "lock-0");
@@ -51,6 +51,23 @@ test("filters leave out operations, and rows without any", () => {
   expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["c1"]);
   expect(arrangeLanes(history, "server", { process: "0", key: "/a" }).labels).toEqual(["s1"]);
   expect(arrangeLanes(history, "process", { key: "/none" }).labels).toEqual([]);
+});
+
+test("short operations in an overfull row do not hide a long one", () => {
+  const builder = new HistoryBuilder();
+  const path = { path: "/a" };
+  for (let process = 0; process < 24; process++) builder.invoke(process, "getData", path);
+  for (const time of [100, 200, 300]) {
+    builder.at(time).invoke(24, "getData", path);
+    builder.at(time + 10).ok(24);
+  }
+  builder.at(1000);
+  for (let process = 0; process < 24; process++) builder.ok(process);
+  const lanes = arrangeLanes(historyOf(builder.events), "key");
+  expect([...lanes.laneOf.slice(23)]).toEqual([23, 23, 23, 23]);
+  expect(firstEndingFrom(lanes, 23, 500)).toBe(positionOf(lanes, 23));
+  expect(operationAt(lanes, 23, 500, 0)).toBe(23);
+  expect(operationAt(lanes, 23, 205, 0)).toBe(25);
 });
 
 const steps = fc.array(

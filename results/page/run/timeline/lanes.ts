@@ -22,7 +22,8 @@ export function outcomeOf(kind: Kind): OperationEnding {
 
 /**
  * Operations in rows, so that none covers another one in its row. The lists hold the operations row by row,
- * and within a row in the order of time: both their starts and their ends ascend there.
+ * and within a row in the order of their starts. Only the last row of a group with more than
+ * `lanesOfGroupMax` concurrent operations has overlaps.
  *
  * A *lane* is such a row of the picture, numbered across all groups. A *position* is an index into the lists.
  * If lane 0 has the operations 0 and 2, and lane 1 has operation 1, then
@@ -39,6 +40,8 @@ export interface Lanes {
   readonly start: Float64Array;
   readonly end: Float64Array;
   readonly kind: Uint8Array;
+  /** For each position: the latest end in its lane so far. Unlike `end`, it ascends despite overlaps. */
+  readonly latestEnd: Float64Array;
   /** The lane of each operation of the table, or `noLane`. */
   readonly laneOf: Int32Array;
 }
@@ -119,7 +122,16 @@ function sortByLane(history: History, laneOf: Int32Array, lanes: number): Omit<L
     sorted.end[position] = end[operation]!;
     sorted.kind[position] = kind[operation]!;
   }
-  return { begins, ...sorted };
+  return { begins, ...sorted, latestEnd: latestEnds(begins, sorted.end) };
+}
+
+function latestEnds(begins: Int32Array, end: Float64Array): Float64Array {
+  const latest = end.slice();
+  for (let lane = 0; lane + 1 < begins.length; lane++) {
+    for (let position = begins[lane]! + 1; position < begins[lane + 1]!; position++)
+      latest[position] = Math.max(latest[position - 1]!, end[position]!);
+  }
+  return latest;
 }
 
 function compileFilter(
@@ -144,9 +156,9 @@ function compileFilter(
 }
 
 /** The position of the first operation of a lane that ends at this time or later. */
-export function firstEndingFrom({ begins, end }: Lanes, lane: number, time: number): number {
+export function firstEndingFrom({ begins, latestEnd }: Lanes, lane: number, time: number): number {
   const begin = begins[lane]!;
-  return begin + firstThat(begins[lane + 1]! - begin, (at) => end[begin + at]! >= time);
+  return begin + firstThat(begins[lane + 1]! - begin, (at) => latestEnd[begin + at]! >= time);
 }
 
 /**
@@ -165,8 +177,12 @@ export function operationAt(lanes: Lanes, lane: number, time: number, reachNs: n
     const isInLane = position >= lanes.begins[lane]! && position < lanes.begins[lane + 1]!;
     return isInLane ? Math.max(0, lanes.start[position]! - time, time - lanes.end[position]!) : Infinity;
   };
-  // Only two operations can be the nearest: the first that has not ended by then, and the one before it.
   const next = firstEndingFrom(lanes, lane, time);
+  // In a lane with overlaps, an operation that starts later is drawn on top of `next`, and so it wins.
+  const lastStarted =
+    next - 1 + firstThat(lanes.begins[lane + 1]! - next, (at) => lanes.start[next + at]! >= time);
+  if (lastStarted > next && distanceTo(lastStarted) <= reachNs) return lanes.operations[lastStarted]!;
+  // Two candidates remain: the first operation that has not ended by then, and the one before it.
   const nearest = distanceTo(next - 1) < distanceTo(next) ? next - 1 : next;
   return distanceTo(nearest) <= reachNs ? lanes.operations[nearest]! : noRow;
 }
