@@ -66,6 +66,16 @@ export function useGestures(
   }, [window]);
 }
 
+/** A press becomes a drag once the pointer has moved far enough. An earlier release is a click. */
+type GestureState =
+  | { readonly phase: "idle" }
+  | {
+      readonly phase: "pressed" | "dragging";
+      readonly start: CanvasPoint;
+      /** True if Shift was held at the start. The drag then selects a range, and does not move the window. */
+      readonly marksRange: boolean;
+    };
+
 /** Recognises clicks, drags and pinches in the pointer events of one canvas. */
 class GestureTracker {
   readonly #canvas: HTMLCanvasElement;
@@ -73,8 +83,7 @@ class GestureTracker {
   readonly #gestures: { readonly current: Gestures };
   /** The last position of each pressed pointer, by its id. */
   readonly #pointers = new Map<number, CanvasPoint>();
-  #start: (CanvasPoint & { readonly marksRange: boolean }) | undefined;
-  #isDragging = false;
+  #state: GestureState = { phase: "idle" };
 
   constructor(canvas: HTMLCanvasElement, window: TimeWindow, gestures: { readonly current: Gestures }) {
     this.#canvas = canvas;
@@ -86,26 +95,27 @@ class GestureTracker {
     if (event.button !== 0) return;
     const point = this.#locate(event);
     this.#pointers.set(event.pointerId, point);
-    this.#start = { ...point, marksRange: event.shiftKey };
     // A second finger begins a pinch at once, so lifting it is never a click.
-    this.#isDragging = this.#pointers.size > 1;
+    const phase = this.#pointers.size > 1 ? "dragging" : "pressed";
+    this.#state = { phase, start: point, marksRange: event.shiftKey };
     this.#canvas.setPointerCapture(event.pointerId);
   }
 
   move(event: PointerEvent): void {
     const { hover, markRange, scroll } = this.#gestures.current;
     const point = this.#locate(event);
-    const start = this.#start;
+    const state = this.#state;
     const last = this.#pointers.get(event.pointerId);
-    if (last === undefined || start === undefined) return hover?.(point, event);
-    if (!this.#isDragging && Math.hypot(point.x - start.x, point.y - start.y) < dragMin) return;
+    if (last === undefined || state.phase === "idle") return hover?.(point, event);
+    const { start, marksRange } = state;
+    if (state.phase === "pressed" && Math.hypot(point.x - start.x, point.y - start.y) < dragMin) return;
 
-    this.#isDragging = true;
+    this.#state = { phase: "dragging", start, marksRange };
     hover?.(undefined, event);
     this.#pointers.set(event.pointerId, point);
 
     const secondFinger = [...this.#pointers.values()].find((pointer) => pointer !== point);
-    if (start.marksRange) {
+    if (marksRange) {
       markRange?.(rangeBetween(start, point));
     } else if (secondFinger !== undefined) {
       const distance = ({ x }: CanvasPoint): number => Math.max(pinchMin, Math.abs(x - secondFinger.x));
@@ -120,21 +130,20 @@ class GestureTracker {
 
   release(event: PointerEvent): void {
     const point = this.#locate(event);
-    const start = this.#start;
+    const state = this.#state;
     this.cancel(event);
-    if (start === undefined) return;
 
-    if (!this.#isDragging) {
+    if (state.phase === "pressed") {
       this.#gestures.current.click?.(point);
-    } else if (start.marksRange) {
-      const { from, to } = rangeBetween(start, point);
+    } else if (state.phase === "dragging" && state.marksRange) {
+      const { from, to } = rangeBetween(state.start, point);
       this.#window.glideTo(this.#timeAt(from), this.#timeAt(to));
     }
   }
 
   cancel(event: PointerEvent): void {
     this.#pointers.delete(event.pointerId);
-    this.#start = undefined;
+    this.#state = { phase: "idle" };
     this.#gestures.current.markRange?.(undefined);
   }
 

@@ -97,8 +97,6 @@ interface Worker {
   readonly name: string;
   /** Numbers in `History.processes`. */
   readonly processes: number[];
-  /** The end of its last process. */
-  until: number;
 }
 
 /** One group for each worker. The operations of a recipe, such as acquiring a lock, come before requests. */
@@ -108,7 +106,8 @@ function groupByWorker(history: History, clients: number | undefined): Groups {
     if (isOfRecipe(worker)) return 0;
     return isNumber(worker.name) ? 1 : 2;
   };
-  const workers = findWorkers(history, clients).sort((a, b) => rank(a) - rank(b) || compare(a.name, b.name));
+  const workers = clients === undefined ? guessWorkers(history) : findWorkersOfRun(history, clients);
+  workers.sort((a, b) => rank(a) - rank(b) || compare(a.name, b.name));
   const groupOfProcess = new Int32Array(history.processes.length);
   for (const [group, { processes }] of workers.entries())
     for (const process of processes) groupOfProcess[process] = group;
@@ -120,25 +119,42 @@ function groupByWorker(history: History, clients: number | undefined): Groups {
   };
 }
 
-/** Assigns each process to a worker. A process with a name such as "client-1" is a worker of its own. */
-function findWorkers(history: History, clients: number | undefined): Worker[] {
+/**
+ * In a run, the number of a process tells its worker. A numbered process of no worker is the harness's own. A
+ * process with a name such as "client-1" is a worker of its own.
+ */
+function findWorkersOfRun(history: History, clients: number): Worker[] {
   const workers: Worker[] = [];
-  for (const [process, { from, to }] of lifetimesOf(history)) {
-    let name = history.processes.at(process);
-    let worker: Worker | undefined;
-    if (isNumber(name) && clients !== undefined) {
-      // The process number tells the worker. A process of no worker is the harness's own.
-      name = String(workerOf(Number(name), clients) ?? "harness");
-      worker = workers.find((worker) => worker.name === name);
-    } else if (isNumber(name)) {
-      // Without the number of clients, a process continues any worker that is idle by then.
-      worker = workers.find((worker) => isNumber(worker.name) && worker.until <= from);
+  for (const process of lifetimesOf(history).keys()) {
+    const processName = history.processes.at(process);
+    if (!isNumber(processName)) {
+      workers.push({ name: processName, processes: [process] });
+      continue;
     }
-    if (worker === undefined) {
-      workers.push({ name, processes: [process], until: to });
+    const name = String(workerOf(Number(processName), clients) ?? "harness");
+    const worker = workers.find((each) => each.name === name);
+    if (worker === undefined) workers.push({ name, processes: [process] });
+    else worker.processes.push(process);
+  }
+  return workers;
+}
+
+/**
+ * Without the number of clients, a numbered process continues the first numbered worker that is idle by then.
+ * A worker has the name of its first process.
+ */
+function guessWorkers(history: History): Worker[] {
+  const workers: (Worker & { busyUntil: number })[] = [];
+  for (const [process, { from, to }] of lifetimesOf(history)) {
+    const name = history.processes.at(process);
+    const idleWorker = isNumber(name)
+      ? workers.find((worker) => isNumber(worker.name) && worker.busyUntil <= from)
+      : undefined;
+    if (idleWorker === undefined) {
+      workers.push({ name, processes: [process], busyUntil: to });
     } else {
-      worker.processes.push(process);
-      worker.until = to;
+      idleWorker.processes.push(process);
+      idleWorker.busyUntil = to;
     }
   }
   return workers;
