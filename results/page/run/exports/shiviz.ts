@@ -3,7 +3,8 @@ import { formatZxid } from "../../../../model/zxid.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 import { unknownZxid } from "../../../columns/operation-table.ts";
 
-type Clock = Map<string, number>;
+/** A vector clock: for each host, how many of its events have happened. A host is a client or a server. */
+type Clock = ReadonlyMap<string, number>;
 
 /**
  * The operations as a log with vector clocks, for ShiViz (Beschastnikh et al., CACM 2016). A client's request
@@ -12,19 +13,7 @@ type Clock = Map<string, number>;
  * clients.
  */
 export function shivizLog(operations: readonly SeenOperation[]): string {
-  const clocks = new Map<string, Clock>();
-  const lines: string[] = [];
-  // Logs an event that happens after the events with these clocks, and returns its own clock.
-  const logEvent = (host: string, text: string, after: readonly (Clock | undefined)[]): Clock => {
-    const clock: Clock = new Map(clocks.get(host));
-    for (const other of after) {
-      for (const [name, count] of other ?? []) clock.set(name, Math.max(clock.get(name) ?? 0, count));
-    }
-    clock.set(host, (clocks.get(host)?.get(host) ?? 0) + 1);
-    clocks.set(host, clock);
-    lines.push(`${host} ${JSON.stringify(Object.fromEntries(clock))}`, text.replaceAll(/\s+/g, " "));
-    return clock;
-  };
+  const log = new VectorClockLog();
   const requestClocks = new Map<SeenOperation, Clock>();
   // The first response with a zxid stands for the write that has this zxid. Sorted by zxid.
   const writes: { readonly zxid: number; readonly clock: Clock }[] = [];
@@ -36,25 +25,49 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
     const { process, server, f, key, zxid, text = `${f} ${key}` } = operation;
     const client = nameOfClient(hostOf(process));
     if (!isEnd) {
-      requestClocks.set(operation, logEvent(client, `${f} ${key}`, []));
+      requestClocks.set(operation, log.append(client, `${f} ${key}`, []));
       continue;
     }
     if (server === "" || zxid === unknownZxid) {
-      logEvent(client, text, []);
+      log.append(client, text, []);
       continue;
     }
-    const seen = writes.findLast((write) => write.zxid <= zxid)?.clock;
-    const answered = logEvent(hostOf(server), `answers at zxid ${formatZxid(zxid)}: ${f} ${key}`, [
+    const lastWrite = writes.findLast((write) => write.zxid <= zxid)?.clock;
+    const answered = log.append(hostOf(server), `answers at zxid ${formatZxid(zxid)}: ${f} ${key}`, [
       requestClocks.get(operation),
-      seen,
+      lastWrite,
     ]);
     if (!writes.some((write) => write.zxid === zxid)) {
       writes.push({ zxid, clock: answered });
       writes.sort((one, other) => one.zxid - other.zxid);
     }
-    logEvent(client, text, [answered]);
+    log.append(client, text, [answered]);
   }
-  return `${lines.join("\n")}\n`;
+  return log.text;
+}
+
+/** A log in ShiViz's format. Each event has two lines: its host with its vector clock, and its text. */
+class VectorClockLog {
+  /** The clock of each host's last event. */
+  readonly #clocks = new Map<string, Clock>();
+  readonly #lines: string[] = [];
+
+  /** Logs an event that happens after the host's last event and after `causes`, and returns its clock. */
+  append(host: string, text: string, causes: readonly (Clock | undefined)[]): Clock {
+    const previous = this.#clocks.get(host);
+    const clock = new Map<string, number>(previous);
+    for (const cause of causes) {
+      for (const [name, count] of cause ?? []) clock.set(name, Math.max(clock.get(name) ?? 0, count));
+    }
+    clock.set(host, (previous?.get(host) ?? 0) + 1);
+    this.#clocks.set(host, clock);
+    this.#lines.push(`${host} ${JSON.stringify(Object.fromEntries(clock))}`, text.replaceAll(/\s+/g, " "));
+    return clock;
+  }
+
+  get text(): string {
+    return `${this.#lines.join("\n")}\n`;
+  }
 }
 
 /** A name without spaces. */

@@ -27,7 +27,7 @@ export interface TimedWatch {
 
 /** Everything that is known of the znodes of a run. */
 export interface TreeHistory {
-  /** The server whose log it comes from, or "answers". */
+  /** The server whose log it comes from, or "responses". */
   readonly source: string;
   /** In the order of their zxids. */
   readonly changes: readonly Change[];

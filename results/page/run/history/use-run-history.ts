@@ -18,17 +18,12 @@ export function useRunHistory(listing: Listing): OpenedHistory {
   const [opened, setOpened] = useState<OpenedHistory>({ state: "reading", bytes: 0 });
   useEffect(() => {
     let isStopped = false;
-    let isReading = false;
-    let grewWhileReading = false;
     const file = new HistoryInWorker(
       () => store.url(id, "history.jsonl"),
       (bytes) => setOpened((before) => (before.state === "reading" ? { state: "reading", bytes } : before)),
     );
-    // Reads must not overlap. Any number of calls during a read cause one more read after it.
-    const read = async (): Promise<void> => {
-      grewWhileReading = isReading;
-      if (isReading) return;
-      isReading = true;
+    const read = withoutOverlap(async () => {
+      if (isStopped) return;
       try {
         const columns = isGrowing ? undefined : await readColumns(listing);
         const history = columns === undefined ? await file.read(isGrowing) : new History(columns, file);
@@ -36,9 +31,7 @@ export function useRunHistory(listing: Listing): OpenedHistory {
       } catch (error) {
         if (!isStopped) setOpened({ state: "failed", error });
       }
-      isReading = false;
-      if (grewWhileReading && !isStopped) await read();
-    };
+    });
     void read();
     const unfollow = isGrowing ? store.follow(id, () => void read()) : undefined;
     return () => {
@@ -48,6 +41,25 @@ export function useRunHistory(listing: Listing): OpenedHistory {
     };
   }, [id, isGrowing]);
   return opened;
+}
+
+/**
+ * Returns a function that starts `task`, which must not reject. Any number of calls while the task is running
+ * cause one more run after it.
+ */
+function withoutOverlap(task: () => Promise<void>): () => Promise<void> {
+  let isRunning = false;
+  let isRequested = false;
+  return async () => {
+    isRequested = true;
+    if (isRunning) return;
+    isRunning = true;
+    while (isRequested) {
+      isRequested = false;
+      await task();
+    }
+    isRunning = false;
+  };
 }
 
 /** The columns that were stored with the run's report; undefined if there are none that fit the history. */

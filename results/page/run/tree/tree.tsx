@@ -50,26 +50,36 @@ function titleOf(source: string): string {
   return source === responses ? "What clients' responses showed" : `The transaction log of ${source}`;
 }
 
-/**
- * Reads the wanted source. The default is the longest log, or the clients' responses if that log ends early.
- */
+/** Reads the source that the reader has chosen, or else the default one. */
 async function readTree(files: RunFiles, history: History, wanted: string | undefined): Promise<TreeHistory> {
-  const { changes, watches } = await history.file.tree();
-  const observed = {
-    source: responses,
-    changes,
-    watches,
-    zxids: [...new Set(changes.map(({ zxid }) => zxid))],
-  };
+  const observed = await readResponses(history);
   const source = wanted ?? sourcesOf(files)[0]!;
   if (source === responses) return observed;
-  const { ends, ...log } = replayLog(await store.text(files.listing.entry.id, `servers/${source}/log.jsonl`));
+  const logged = await readLog(files, source, observed.watches);
+  // The default is the longest log, unless even that log lacks the last write that clients saw.
+  return wanted === undefined && endsEarly(logged, observed) ? observed : logged;
+}
+
+function endsEarly(logged: TreeHistory, observed: TreeHistory): boolean {
   // Plain reads do not count, because their zxid can be the start of an epoch, which is in no log.
-  const lastWrite = changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
-  if (wanted === undefined && (log.zxids.at(-1) ?? 0) < lastWrite) return observed;
+  const lastWrite = observed.changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
+  return (logged.zxids.at(-1) ?? 0) < lastWrite;
+}
+
+async function readResponses(history: History): Promise<TreeHistory> {
+  const { changes, watches } = await history.file.tree();
+  return { source: responses, changes, watches, zxids: [...new Set(changes.map(({ zxid }) => zxid))] };
+}
+
+async function readLog(
+  files: RunFiles,
+  server: string,
+  watches: TreeHistory["watches"],
+): Promise<TreeHistory> {
+  const { ends, ...log } = replayLog(await store.text(files.listing.entry.id, `servers/${server}/log.jsonl`));
   // A log has no watches, so these come from the responses. But it knows exactly when their sessions ended.
   const ended = watches.map((watch) => ({ ...watch, endedAt: ends.get(watch.session) ?? watch.endedAt }));
-  return { source, ...log, watches: ended };
+  return { source: server, ...log, watches: ended };
 }
 
 /** The znodes at the selected moment. */
@@ -115,9 +125,7 @@ function TreeAt({
 }: TreeProps & { readonly tree: TreeHistory }): ComponentChild {
   const { changes, watches, source, zxids } = tree;
   const zxid = moment.zxid ?? zxids.at(-1)!;
-  // The zxid to compare with; NaN if the address has none.
-  const since = parseZxid(parameters.get("since") ?? "");
-  const isComparing = !Number.isNaN(since);
+  const since = comparedZxid(parameters);
   // The first zxid of an epoch, such as 2:0, is not a transaction.
   const isMissing = source !== responses && counterOf(zxid) > 0 && !zxids.includes(zxid);
   const znodes = useMemo(() => [...treeAt(changes, zxid).values()], [changes, zxid]);
@@ -131,7 +139,7 @@ function TreeAt({
           shows only in the clients' responses.
         </p>
       )}
-      {isComparing ? (
+      {since !== undefined ? (
         <Differences differences={differenceOf(changes, Math.min(since, zxid), Math.max(since, zxid))} />
       ) : (
         <>
@@ -154,7 +162,13 @@ function TreeAt({
   );
 }
 
-/** Steps through the transactions. `since` is the zxid to compare with, or NaN. */
+/** The zxid that the reader compares the selected one with; undefined if the address has none. */
+function comparedZxid(parameters: URLSearchParams): number | undefined {
+  const zxid = parseZxid(parameters.get("since") ?? "");
+  return Number.isNaN(zxid) ? undefined : zxid;
+}
+
+/** Steps through the transactions. `since` is the zxid to compare with, if any. */
 function ZxidControls({
   zxids,
   zxid,
@@ -162,9 +176,8 @@ function ZxidControls({
 }: {
   readonly zxids: readonly number[];
   readonly zxid: number;
-  readonly since: number;
+  readonly since: number | undefined;
 }): ComponentChild {
-  const isComparing = !Number.isNaN(since);
   // The selected zxid need not be in this source. The slider then stands at the last one before it.
   const position = firstThat(zxids.length, (index) => zxids[index]! > zxid) - 1;
   const selectPosition = (index: number): void =>
@@ -187,7 +200,7 @@ function ZxidControls({
         ›
       </button>
       <ZxidField label="zxid" zxid={zxid} onChange={selectZxid} />
-      {isComparing ? (
+      {since !== undefined ? (
         <>
           <ZxidField
             label="compared with"
