@@ -161,7 +161,13 @@ function TimelineTab({ listing, parameters, facts, files, opened, logs }: Timeli
             verdicts={verdicts}
             parameters={parameters}
             files={files}
-            tested={<Tested verdicts={verdicts} facts={isCheckedFile(facts) ? facts.notes : manifest} />}
+            tested={
+              <Tested
+                verdicts={verdicts}
+                manifest={manifest}
+                notes={isCheckedFile(facts) ? facts.notes : []}
+              />
+            }
           />
         )}
       </WithHistory>

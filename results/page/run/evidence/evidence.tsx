@@ -71,16 +71,17 @@ export function Evidence(props: EvidenceProps): ComponentChild {
 function Proof({ verdict, history, clients, numbers }: EvidenceProps): ComponentChild {
   const { violation, messages = [] } = verdict;
   const { events = [], earliest } = violation ?? {};
+  const numberOf = (event: Event): number | undefined => numbers.get(history.rowOf(event));
   // A request and its response have the same number, and so share one entry. An event outside of any
   // operation, such as a claim to lead, gets a text as its key, and an entry of its own.
-  const groups = Map.groupBy(events, (event) => numbers.get(history.rowOf(event)) ?? `event ${event.index}`);
+  const groups = Map.groupBy(events, (event) => numberOf(event) ?? `event ${event.index}`);
 
   return (
     <ol>
-      {[...groups].map(([number, sameEvents]) => (
+      {[...groups].map(([key, sameEvents]) => (
         <Operation
-          key={number}
-          number={number}
+          key={key}
+          number={numberOf(sameEvents[0]!)}
           events={sameEvents}
           earliest={earliest}
           history={history}
@@ -116,8 +117,8 @@ const claimWords: ReadonlyMap<string, string> = new Map([
 ]);
 
 interface OperationProps {
-  /** A text stands for an event that is no operation. It has no bar in the timeline, and so no button. */
-  readonly number: number | string;
+  /** Undefined for an event that is no operation. It has no bar in the timeline, and so no button. */
+  readonly number: number | undefined;
   /** The request, the response, or both; never empty. */
   readonly events: readonly Event[];
   readonly earliest: Event | undefined;
@@ -139,7 +140,7 @@ function Operation({ number, events, earliest, history, clients }: OperationProp
   const show = (): void => selectOperation(history, history.rowOf(first), { asNewPage: true });
   return (
     <li class={isEarliest ? "earliest" : ""}>
-      {typeof number === "string" ? null : (
+      {number === undefined ? null : (
         <button
           type="button"
           class="mark"

@@ -24,9 +24,9 @@ export function Figures({
   const [latencies, setLatencies] = useState<Float64Array>();
   // This sorts every operation. As an effect, it does not delay the first picture.
   useEffect(() => setLatencies(history && latenciesOf(history)), [history]);
-  const { lost, checked = 0 } = lossesIn(verdicts);
+  const losses = lossesIn(verdicts);
   const evidence = manifest?.evidence;
-  const gap = evidence?.longestOutage;
+  const outage = evidence?.longestOutage;
   // If the clients were not zabcheck's own workers, their sessions are the only way to count them.
   const isTraffic = history !== undefined && countWorkers(manifest) === undefined;
   const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);
@@ -38,18 +38,18 @@ export function Figures({
           with requests
         </Figure>
       )}
-      {lost === undefined ? null : (
+      {losses === undefined ? null : (
         <Figure
           name="Lost writes"
-          value={count(lost)}
-          isBad={lost > 0}
-        >{`of ${count(checked)} acknowledged`}</Figure>
+          value={count(losses.lost)}
+          isBad={losses.lost > 0}
+        >{`of ${count(losses.checked)} acknowledged`}</Figure>
       )}
-      {gap === undefined ? null : (
+      {outage === undefined ? null : (
         <Figure
           name="Longest outage"
-          value={duration(gap.ms)}
-        >{`without writes, from ${(gap.fromMs / 1000).toFixed(1)}\u00a0s on`}</Figure>
+          value={duration(outage.ms)}
+        >{`without writes, from ${(outage.fromMs / 1000).toFixed(1)}\u00a0s on`}</Figure>
       )}
       {evidence === undefined ? null : <FaultFigure evidence={evidence} />}
       {latencies === undefined ? null : <LatencyFigure latencies={latencies} />}
@@ -83,13 +83,15 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
 }
 
 /** Counts lost writes by the clients' reads, or by the servers' disks if the workload has no such check. */
-function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; readonly checked?: number } {
+function lossesIn(
+  verdicts: readonly Verdict[],
+): { readonly lost: number; readonly checked: number } | undefined {
   // A check that decided nothing must not show up as "0 lost".
   const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
   const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
     .map((check) => decided.find(({ name }) => name === check)?.counts)
     .find((each) => each !== undefined);
-  if (counts === undefined) return {};
+  if (counts === undefined) return undefined;
   return { lost: counts["violations"] ?? 0, checked: counts["checked"] ?? counts["acknowledged"] ?? 0 };
 }
 

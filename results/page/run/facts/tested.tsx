@@ -5,16 +5,16 @@ import type { RunManifest } from "../../../store/manifest.ts";
 import { workSentence } from "../../../text/run-words.ts";
 import { Data } from "../../common/text.tsx";
 
-/**
- * What a run did, what it tested, and what it did not test. `facts` are a history's notes if it has no run.
- */
-export function Tested({
-  verdicts,
-  facts,
-}: {
+interface TestedProps {
   readonly verdicts: readonly Verdict[];
-  readonly facts: RunManifest | readonly string[] | undefined;
-}): ComponentChild {
+  /** Undefined for a history that was checked without a run. */
+  readonly manifest: RunManifest | undefined;
+  /** Sentences about a history without a run. */
+  readonly notes: readonly string[];
+}
+
+/** What a run did, what it tested, and what it did not test. */
+export function Tested({ verdicts, manifest, notes }: TestedProps): ComponentChild {
   const { untested } = groupByCause(verdicts);
   const namesWith = (outcome: string): string =>
     verdicts
@@ -23,14 +23,13 @@ export function Tested({
       .filter(({ name, verdict }) => name !== "run-coverage" || verdict !== "holds")
       .map(({ name }) => name)
       .join(", ");
-  const manifest = facts !== undefined && "spec" in facts ? facts : undefined;
   const hasNoFaults = manifest?.evidence?.faults.every(({ outcome }) => outcome !== "applied") === true;
   const notExercised = untested.map(({ name }) => name);
   if (hasNoFaults) notExercised.push("faults");
   if (manifest?.cluster.kind === "embedded") notExercised.push("real servers");
 
   const lines = [
-    ["What ran", describeWork(facts)],
+    ["What ran", manifest === undefined ? notes.join(" ") : describeWork(manifest)],
     ["Violated", namesWith("violated")],
     ["Holds in this history", namesWith("holds")],
     ["Known defect", namesWith("known-defect")],
@@ -53,8 +52,7 @@ export function Tested({
   );
 }
 
-function describeWork(facts: RunManifest | readonly string[] | undefined): string {
-  if (facts === undefined) return "";
-  if (!("spec" in facts)) return facts.join(" ");
-  return facts.outcome === null ? "" : workSentence(facts);
+/** A run without an outcome has not been checked, and gets no sentence. */
+function describeWork(manifest: RunManifest): string {
+  return manifest.outcome === null ? "" : workSentence(manifest);
 }
