@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { changedParts, showValue } from "../../../checkers/exploration/index.ts";
+import { changedParts, showValue, type EncodedValue } from "../../../checkers/exploration/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
 import { entriesOf, stateAt, variableOf, type ShownPath } from "./path.ts";
@@ -56,21 +56,7 @@ export function StateTable({
     ([entry]) => !hidden.includes(variableOf(entry)),
   );
   const changed = new Set(path.steps[step - 1]?.changes.map(({ entry }) => entry));
-  const lanes = spaceTime.lanes.filter((lane) => entries.some(([entry]) => entry.endsWith(`[${lane}]`)));
-  // "role[s1]" belongs to s1. A channel such as "msgs[s2][s1]" belongs to no single lane.
-  const ofLane = (entry: string): boolean => lanes.some((lane) => entry === `${variableOf(entry)}[${lane}]`);
-  // Empty sequences (<<>>) and sets ({}) would crowd out the rest. They appear only if this step emptied
-  // them.
-  const others = entries.filter(
-    ([entry, value]) => !ofLane(entry) && (changed.has(entry) || !["<<>>", "{}"].includes(showValue(value))),
-  );
-  const groups = [
-    ...lanes.map((lane) => ({
-      title: lane,
-      variables: entries.filter(([entry]) => entry === `${variableOf(entry)}[${lane}]`),
-    })),
-    { title: lanes.length === 0 ? "" : "others", variables: others },
-  ];
+  const groups = groupByLane(entries, spaceTime.lanes, changed);
   return (
     <div class="state">
       {groups.map(({ title, variables }) => (
@@ -81,9 +67,9 @@ export function StateTable({
             </h2>
           )}
           <dl>
-            {variables.map(([entry, value]) => (
+            {variables.map(({ entry, label, value }) => (
               <div key={entry}>
-                <dt>{ofLane(entry) ? variableOf(entry) : entry}</dt>
+                <dt>{label}</dt>
                 <dd class={changed.has(entry) ? "changed" : ""}>
                   <ValueView value={value} />
                 </dd>
@@ -94,6 +80,47 @@ export function StateTable({
       ))}
     </div>
   );
+}
+
+interface VariableGroup {
+  /** "" if the group needs no heading, because it is the only one. */
+  readonly title: string;
+  readonly variables: readonly {
+    readonly entry: string;
+    readonly label: string;
+    readonly value: EncodedValue;
+  }[];
+}
+
+/** One group for each lane that has entries, and a last group for the entries of no single lane. */
+function groupByLane(
+  entries: readonly (readonly [entry: string, value: EncodedValue])[],
+  allLanes: readonly string[],
+  changed: ReadonlySet<string>,
+): readonly VariableGroup[] {
+  const lanes = allLanes.filter((lane) => entries.some(([entry]) => entry.endsWith(`[${lane}]`)));
+  const laneGroups = lanes.map((lane) => ({
+    title: lane,
+    variables: entries
+      .filter(([entry]) => belongsTo(entry, lane))
+      .map(([entry, value]) => ({ entry, label: variableOf(entry), value })),
+  }));
+  const others = entries
+    .filter(([entry]) => !lanes.some((lane) => belongsTo(entry, lane)))
+    // Empty collections would crowd out the rest. They appear only if this step emptied them.
+    .filter(([entry, value]) => changed.has(entry) || !isEmptyCollection(value))
+    .map(([entry, value]) => ({ entry, label: entry, value }));
+  return [...laneGroups, { title: lanes.length === 0 ? "" : "others", variables: others }];
+}
+
+/** "role[s1]" belongs to s1. A channel such as "msgs[s2][s1]" belongs to no single lane. */
+function belongsTo(entry: string, lane: string): boolean {
+  return entry === `${variableOf(entry)}[${lane}]`;
+}
+
+/** True for an empty sequence or set. */
+function isEmptyCollection(value: EncodedValue): boolean {
+  return ["<<>>", "{}"].includes(showValue(value));
 }
 
 /** Lets the reader hide variables. The address remembers them. */
