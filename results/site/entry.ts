@@ -20,18 +20,20 @@ import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 type RunState = Exclude<EntryState, "unreadable">;
 
 /**
- * The files that describe a run, and those of a nightly run. The first of each list exists from the start.
+ * The files that describe a run, and those of a nightly run. The `head` exists from the start, and so marks a
+ * directory as an entry. The `later` files may be missing.
  */
-const headFiles = [
-  [runFiles.manifest],
-  [nightlyFiles.nightlyRun, nightlyFiles.journal, nightlyFiles.summary],
-] as const;
+const describingFiles = {
+  run: { head: runFiles.manifest, later: [] },
+  nightly: { head: nightlyFiles.nightlyRun, later: [nightlyFiles.journal, nightlyFiles.summary] },
+} as const;
 
 /** A text that changes with an entry's description; undefined if the directory holds no entry. */
 export function stampOfEntry(directory: string): string | undefined {
-  const names = headFiles.find(([first]) => existsSync(join(directory, first)));
-  return names
-    ?.map((name) => {
+  const files = Object.values(describingFiles).find(({ head }) => existsSync(join(directory, head)));
+  if (files === undefined) return undefined;
+  return [files.head, ...files.later]
+    .map((name) => {
       const stat = statSync(join(directory, name), { throwIfNoEntry: false });
       // A manifest is replaced by renaming a new file, so its inode changes even if its time and size do not.
       return stat === undefined ? "" : `${stat.mtimeMs} ${stat.size} ${stat.ino}`;
@@ -47,11 +49,12 @@ export function describeEntry(directory: string, id: string, isAlive: IsAlive): 
   try {
     // The folder may come from somebody else. Reading a pipe could block forever, and a link may lead
     // anywhere.
-    for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));
+    for (const { head, later } of Object.values(describingFiles))
+      for (const name of [head, ...later]) refuseSpecialFiles(join(directory, name));
     return isNightly ? describeNightlyRun(directory, id, isAlive) : describeRun(directory, id, isAlive);
   } catch (error) {
     const kind = isNightly ? "nightly" : "run";
-    const head = join(directory, isNightly ? nightlyFiles.nightlyRun : runFiles.manifest);
+    const head = join(directory, describingFiles[kind].head);
     return unreadable(id, kind, problemOf(kind, head, error));
   }
 }

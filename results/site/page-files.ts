@@ -40,12 +40,12 @@ export const servedPolicy: string = policy({
 });
 
 /**
- * The document for a web server. It loads `app.js` and `app.css`. `isLive` says that the server reports
- * changes.
+ * The document for a web server. It loads `app.js` and `app.css`. `holder` is "served" for zabcheck's own
+ * server, which reports changes, and "files" for any other.
  */
-export function servedDocument(isLive: boolean): string {
+export function servedDocument(holder: "served" | "files"): string {
   return documentOf(
-    isLive ? "served" : "files",
+    holder,
     servedPolicy,
     markup`<link rel="stylesheet" href="app.css" />`,
     markup`<script src="app.js"></script>`,

@@ -87,7 +87,7 @@ function handleRequest(
     switch (first) {
       case "":
         response.setHeader("content-security-policy", `${servedPolicy}; frame-ancestors 'none'`);
-        return send(response, "text/html", servedDocument(true));
+        return send(response, "text/html", servedDocument("served"));
       case "app.js":
         return send(response, "text/javascript", page.script);
       case "app.css":
@@ -170,12 +170,12 @@ function follow(reader: StoreReader, ids: readonly string[], response: ServerRes
   response.write("retry: 1000\n\n");
   const stamps = new Map(ids.map((id) => [id, reader.stamp(id)]));
   const compare = (): void => {
-    const changed = ids.filter((id) => {
+    const changed: string[] = [];
+    for (const id of ids) {
       const stamp = reader.stamp(id);
-      const isSame = stamp === stamps.get(id);
+      if (stamp !== stamps.get(id)) changed.push(id);
       stamps.set(id, stamp);
-      return !isSame;
-    });
+    }
     if (changed.length > 0)
       response.write(`data: ${JSON.stringify({ ids: changed } satisfies ChangeNotice)}\n\n`);
   };

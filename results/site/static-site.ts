@@ -44,7 +44,7 @@ export function writeSite(reader: StoreReader, folder: string, page: PageFiles =
   };
   try {
     const index = reader.index();
-    write("index.html", servedDocument(false));
+    write("index.html", servedDocument("files"));
     write("app.js", page.script);
     write("app.css", page.style);
     write("index.json", JSON.stringify(index));
