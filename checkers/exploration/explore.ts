@@ -188,21 +188,19 @@ interface SearchSetup {
   readonly secondsBefore: number;
 }
 
+function checkpointsIn(directory: string | undefined, setup: SearchSetup): Checkpoints | undefined {
+  if (directory === undefined) return undefined;
+  const { memory, identity, spill, secondsBefore } = setup;
+  return new Checkpoints(memory, { directory, identity: identity(), spill, secondsBefore });
+}
+
 async function searchBreadthFirst(
   setup: SearchSetup,
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const { program, memory, identity, threads, spill, secondsBefore } = setup;
+  const { program, memory, threads, spill, secondsBefore } = setup;
   const started = performance.now();
-  const checkpoints =
-    options.checkpoint === undefined
-      ? undefined
-      : new Checkpoints(memory, {
-          directory: options.checkpoint,
-          identity: identity(),
-          spill,
-          secondsBefore,
-        });
+  const checkpoints = checkpointsIn(options.checkpoint, setup);
 
   const { deadlock, workers } = settingsOf(options);
   const searchOptions: SearchOptions = {

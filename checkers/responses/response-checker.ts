@@ -9,6 +9,7 @@ import {
 } from "../../model/sequential/znodes/index.ts";
 import { counterOf } from "../../model/zxid.ts";
 import { type ReportWithout, type ValueDifference, completeReport } from "../sentences/index.ts";
+import { isInSystemTree } from "../zookeeper/index.ts";
 import { initialZxid } from "../zxids.ts";
 import { findDifference } from "./difference.ts";
 import { type Exchange, hasSessionId, pathOf, referTo } from "./exchanges.ts";
@@ -128,7 +129,7 @@ export class ResponseChecker {
       difference && { kind: this.#wrongResultKind(exchange), details: { difference } };
 
     // Servers write below /zookeeper without a transaction, so the model's tree does not apply there.
-    if ("path" in request && request.path.startsWith("/zookeeper"))
+    if ("path" in request && isInSystemTree(request.path))
       return deviation(this.#differenceOfCounters(exchange));
 
     this.#tally.checked.responses++;

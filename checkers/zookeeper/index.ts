@@ -14,6 +14,7 @@
  */
 export { checkOrderOfReplies, checkZookeeper, analyzeZookeeper, type ZookeeperOptions } from "./check.ts";
 export { readZookeeperFile } from "./history/read-file.ts";
+export { isInSystemTree } from "./history/server-managed.ts";
 export { checksRequest } from "./history/operation-kinds.ts";
 
 export { checkPartial, analyzePartial } from "./partial/check.ts";

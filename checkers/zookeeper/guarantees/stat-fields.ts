@@ -3,6 +3,7 @@ import type { Stat } from "../../../model/history/index.ts";
 import { blameOneOf } from "../../blame.ts";
 import type { StatMisfit, DetailsOf } from "../../sentences/index.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
+import { isInSystemTree } from "../history/server-managed.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import { referTo } from "./describe.ts";
@@ -28,7 +29,7 @@ export class StatFieldsCheck {
 
   readonly #checkStat = (path: string, stat: Stat, step: Step): void => {
     // Servers write below /zookeeper without a transaction, so equal zxids do not imply equal times there.
-    const last = path.startsWith("/zookeeper") ? undefined : this.#last.get(path);
+    const last = isInSystemTree(path) ? undefined : this.#last.get(path);
     // The reader of the history interns Stats: equal consecutive ones are one object, so `!==` compares them.
     if (last?.stat !== stat) this.#last.set(path, { stat, step });
     const guarantee = step.isWrite ? this.#writes : this.#reads;

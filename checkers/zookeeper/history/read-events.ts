@@ -60,7 +60,7 @@ export class StepReader {
   }
 
   addEvent(event: Event): void {
-    // For an invocation, `check` calls `#createStep` and keeps the result. It returns that step only when it
+    // For an invocation, `accept` calls `#createStep` and keeps the result. It returns that step only when it
     // gets the matching completion.
     const step = this.#rules.accept(event);
     if (step !== undefined) {

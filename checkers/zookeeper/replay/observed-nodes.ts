@@ -1,6 +1,7 @@
 import type { Stat } from "../../../model/history/index.ts";
 import { childPath, parentPath, statOf, type ZnodeTree } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import { isInSystemTree } from "../history/server-managed.ts";
 import { unknownOwner } from "../history/steps.ts";
 import { unknownData, unknownStat } from "./differences.ts";
 import type { UndoLog } from "./undo-log.ts";
@@ -72,8 +73,8 @@ export class ObservedNodes {
     tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
     undoLog.set(this.#isPartialByPath, path, true);
 
-    const isBuiltIn = path === "/zookeeper" || path.startsWith("/zookeeper/");
-    if (stat.czxid < this.#floor && !isBuiltIn) undoLog.add(this.#parentsOfOlder, parentPath(path));
+    if (stat.czxid < this.#floor && !isInSystemTree(path))
+      undoLog.add(this.#parentsOfOlder, parentPath(path));
     // Even a new ensemble has nodes below /zookeeper, so only other nodes show an earlier history.
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }

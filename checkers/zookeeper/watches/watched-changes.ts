@@ -2,6 +2,7 @@ import { parentPath, type WatchEventType } from "../../../model/sequential/znode
 import type { Zxid } from "../../../model/zxid.ts";
 import { searchIndex } from "../../ascending.ts";
 import { appendTo, getOrCreate } from "../../collections.ts";
+import { isInSystemTree } from "../history/server-managed.ts";
 import type { Step } from "../history/steps.ts";
 import { UnreadablePaths } from "../history/unreadable-paths.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -169,7 +170,7 @@ export class WatchedChanges {
    * without changes is not if the history has created one of its ancestors.
    */
   #mayBeOlder(path: string): boolean {
-    if (path.startsWith("/zookeeper")) return true;
+    if (isInSystemTree(path)) return true;
     const firstChange = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;
     if (firstChange(path) !== undefined) return firstChange(path) !== "created";
     return !pathsUpwards(path).some((ancestor) => firstChange(ancestor) === "created");

@@ -40,7 +40,7 @@ function lettersFor(transitions: readonly PathTransition[]): Letters | undefined
 
 /** `servers` has the leader, its followers, and then the observer. The result sorts all but the leader. */
 function assignLetters(servers: readonly Server[], order: string): Letters {
-  const named = servers.map((server, index) => ({ server, letter: order[index] ?? observerLetter }));
+  const named = servers.map((server, index) => ({ server, letter: order[index] ?? observerLetter }) as const);
   const leader = named[0]!;
   const others = named.slice(1).toSorted((one, other) => one.letter.localeCompare(other.letter));
   return new Map([leader, ...others].map(({ server, letter }) => [server, letter]));

@@ -69,7 +69,7 @@ export function serviceStepOf(before: State, after: State, taken: Taken): Servic
     newPhase: phase === phaseOf(before, client) ? undefined : phase,
     deleted,
     woken: [...woken].filter((other) => other !== client),
-  };
+  } as const;
   return { ...common, ...details };
 }
 

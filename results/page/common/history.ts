@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Event, HistoryDecoder } from "../../../model/history/index.ts";
 import { store } from "./store.ts";
+import { withoutOverlap } from "./without-overlap.ts";
 
 /**
  * Reads a history that may still be growing, from its beginning. `take` gets each event once, in order.
@@ -31,25 +32,6 @@ function followHistory(
   return () => {
     isStopped = true;
     unfollow();
-  };
-}
-
-/** Returns a function that runs `task`. Any number of calls during a run cause one more run after it. */
-function withoutOverlap(task: () => Promise<void>): () => Promise<void> {
-  let isRunning = false;
-  let isRequested = false;
-  return async () => {
-    isRequested = true;
-    if (isRunning) return;
-    isRunning = true;
-    try {
-      while (isRequested) {
-        isRequested = false;
-        await task();
-      }
-    } finally {
-      isRunning = false;
-    }
   };
 }
 

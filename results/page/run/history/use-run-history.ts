@@ -3,6 +3,7 @@ import { columnFile, decodeColumns } from "../../../columns/column-file.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
+import { withoutOverlap } from "../../common/without-overlap.ts";
 import { HistoryInWorker } from "./history-file.ts";
 import { History } from "./history.ts";
 
@@ -41,25 +42,6 @@ export function useRunHistory(listing: Listing): OpenedHistory {
     };
   }, [id, isGrowing]);
   return opened;
-}
-
-/**
- * Returns a function that starts `task`, which must not reject. Any number of calls while the task is running
- * cause one more run after it.
- */
-function withoutOverlap(task: () => Promise<void>): () => Promise<void> {
-  let isRunning = false;
-  let isRequested = false;
-  return async () => {
-    isRequested = true;
-    if (isRunning) return;
-    isRunning = true;
-    while (isRequested) {
-      isRequested = false;
-      await task();
-    }
-    isRunning = false;
-  };
 }
 
 /** The columns that were stored with the run's report; undefined if there are none that fit the history. */
