@@ -94,7 +94,8 @@ export class SessionEndCheck {
 
   /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
-    if (step.outcome !== "ok") return;
+    // PrepRequestProcessor does not check the session of a closeSession, so closing an ended session can succeed.
+    if (step.outcome !== "ok" || step.kind.op === "closeSession") return;
     const end = this.#endedAt.get(step.session);
     // An operation that began before the end was reported may have taken effect while the session lived.
     if (end === undefined || step.invokedAt < end) return;
