@@ -6,6 +6,7 @@ import {
   readFileSync,
   readlinkSync,
   renameSync,
+  rmdirSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -29,8 +30,8 @@ export const runFiles = {
 } as const;
 
 /**
- * A run's directory while it is written. Every change is on disk when a method returns. All methods are
- * synchronous.
+ * A run's directory while it is written. Every change survives a kill of the process once a method has
+ * returned. All methods are synchronous.
  */
 export class RunDirectory<Kind extends Manifest = RunManifest> {
   #path: string;
@@ -113,8 +114,12 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   /** Deletes the directory of a run that never began, and the scenario's folder if it is empty. */
   discard(): void {
     rmSync(this.path, { recursive: true, force: true });
-    const scenario = dirname(this.path);
-    if (readdirSync(scenario).length === 0) rmSync(scenario, { recursive: true });
+    try {
+      // One call tests and deletes. With two, we could delete a run that another process began in between.
+      rmdirSync(dirname(this.path));
+    } catch {
+      // The folder holds other runs, or another process has deleted it.
+    }
   }
 
   #write(): void {
@@ -213,8 +218,9 @@ export function findRun(name: string, root: string): string {
   const found = candidates(name, root).find(holdsRun);
   if (found !== undefined) {
     // The next run moves the link "latest", so the caller gets its present target.
-    const link = lstatSync(found).isSymbolicLink();
-    return link ? resolve(dirname(found), readlinkSync(found)) : resolve(found);
+    // `resolve` drops a trailing slash, with which `lstat` would follow the link.
+    const path = resolve(found);
+    return lstatSync(path).isSymbolicLink() ? resolve(dirname(path), readlinkSync(path)) : path;
   }
   throw new InputError(
     name === "latest" ? `no run is kept in ${root}` : `${name}: this is not the directory of a run`,
@@ -222,7 +228,7 @@ export function findRun(name: string, root: string): string {
   );
 }
 
-/** True if `findRun` accepts this name. */
+/** True if the name stands for a run. "latest" always does, so that `findRun` can say that there is none. */
 export function isRun(name: string, root: string): boolean {
   return name === "latest" || candidates(name, root).some(holdsRun);
 }
