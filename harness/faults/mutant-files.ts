@@ -21,8 +21,9 @@ export function findMutants(list: string | undefined): readonly string[] {
 function filesNamed(word: string, builtIn: readonly string[]): readonly string[] {
   const entry = statSync(word, { throwIfNoEntry: false });
   if (entry !== undefined && !entry.isDirectory()) return [resolve(word)];
-  const files =
-    entry === undefined ? builtIn.filter((path) => basename(path).startsWith(word)) : rulesIn(word);
+  // Every name begins with the empty word, which a stray comma gives.
+  const isNamed = (path: string): boolean => word !== "" && basename(path).startsWith(word);
+  const files = entry === undefined ? builtIn.filter(isNamed) : rulesIn(word);
   if (files.length > 0) return files;
   throw new InputError(
     `unknown mutant '${word}'`,

@@ -24,6 +24,7 @@ test("finds mutants by the beginning of their names", () => {
     "m14-acl-not-checked.btm",
   ]);
   expect(() => findMutants("m99")).toThrow("unknown mutant 'm99'");
+  expect(() => findMutants("m07,")).toThrow("unknown mutant ''");
 });
 
 const caught: MutantScore = {
