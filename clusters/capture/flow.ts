@@ -10,7 +10,7 @@ interface End {
   readonly stream: ByteStream;
   /** The first bytes that it has sent. */
   head: string;
-  /** Decodes the connection with this end as the client, until the other end turns out to be that. */
+  /** Decodes the connection with this end as the client. Undefined once this end is known as the server. */
   decoder: ConnectionDecoder | undefined;
 }
 
@@ -33,11 +33,13 @@ const strayBytesMax = 20;
 export class Flow {
   /** The sequence number of its SYN, if the capture has it. */
   readonly synSequence: number | undefined;
-  /** Why all its bytes are left out. */
+  /** Set by `CaptureReader` if it does not decode this flow. It then passes every segment to `skip`. */
   whyIgnored: ByteFate | undefined;
-  /** The number of its last packet. */
+  /** Set by `CaptureReader`: the number of the flow's last segment. It forgets the oldest flows first. */
   lastPacket = 0;
+  /** True after `finish`, or after a FIN or RST from an end that is not known as the client. */
   isClosed = false;
+  /** At least one of the two always has a decoder. */
   readonly #ends: readonly [End, End];
   readonly #tally = new ByteTally();
   /** The payload that went to the two streams. `finish` divides it among the fates. */
@@ -54,7 +56,7 @@ export class Flow {
   #createEnd(address: string, decoder: ConnectionDecoder | undefined): End {
     const stream = new ByteStream({
       data: (bytes) => this.#decode(address, bytes),
-      gap: () => this.#end(missingPackets),
+      gap: () => this.#endDecoders(missingPackets),
     });
     return { address, decoder, head: "", stream };
   }
@@ -81,8 +83,14 @@ export class Flow {
     this.#close(reason);
     const [client, server] = this.#clientAndServer();
     const decoder = client.decoder!;
+    this.#countStreamedBytes(client, server, decoder);
+    if (decoder.hasReplies || decoder.hasHandshake) account.addServer(server.address);
+    account.addConnection([server.address, client.address], this.#tally);
+  }
 
-    // A proxy's second leg repeats another connection, so none of its bytes are new.
+  /** Gives each streamed byte a fate: it was repeated, or decoded, or belongs to the rest. */
+  #countStreamedBytes(client: End, server: End, decoder: ConnectionDecoder): void {
+    // A proxy's second leg (proxy-legs.ts) repeats another connection, so none of its bytes are new.
     const retransmitted = client.stream.repeatedBytes + server.stream.repeatedBytes;
     const repeated = decoder.isSecondLeg ? this.#streamedBytes : retransmitted;
     const decoded = decoder.isSecondLeg ? 0 : decoder.decodedBytes;
@@ -97,9 +105,6 @@ export class Flow {
     } else {
       this.#tally.count(this.#isFourLetterWord ? "in four-letter words" : "in incomplete exchanges", rest);
     }
-
-    if (decoder.hasReplies || decoder.hasHandshake) account.addServer(server.address);
-    account.addConnection([server.address, client.address], this.#tally);
   }
 
   /** True after a malformed message, or if more than a few bytes have passed and no reply was understood. */
@@ -152,10 +157,10 @@ export class Flow {
   #close(reason: string): void {
     this.isClosed = true;
     for (const { stream } of this.#ends) stream.flush();
-    this.#end(reason);
+    this.#endDecoders(reason);
   }
 
-  #end(reason: string): void {
+  #endDecoders(reason: string): void {
     for (const { decoder } of this.#ends) decoder?.end(reason);
   }
 }

@@ -90,19 +90,29 @@ export function beginsReply(head: Buffer, isInFlight: (xid: number) => boolean):
   return length >= fixedBytes.reply && isErrorPlausible && isZxidPlausible && isInFlight(xid);
 }
 
+/** The stream does not know where a frame begins, and tests each byte for a header. */
+interface Searching {
+  readonly phase: "searching";
+  /** The last bytes searched. A header may begin in them, and end in the next chunk. */
+  tail: Buffer;
+  /** True once bytes were dropped, so that `tail` no longer begins at the stream's first byte. */
+  hasSkipped: boolean;
+}
+
+/** The stream has found a frame. The length of each frame leads to the next. */
+interface Aligned {
+  readonly phase: "aligned";
+  readonly frames: FrameReader;
+}
+
 /**
  * Splits one direction of a connection into frames. It may begin in the middle of one, and then looks for the
  * next.
  */
 export class MessageStream {
   readonly #begins: (head: Buffer, isFirst: boolean) => boolean;
-  /** Undefined while the stream looks for the beginning of a frame. */
-  #frames: FrameReader | undefined;
-  /** The last bytes searched. A header may begin in them, and end in the next chunk. */
-  #tail: Buffer = Buffer.alloc(0);
-  /** True once bytes were dropped, so that `#tail` no longer begins at the stream's first byte. */
-  #hasSkipped = false;
-  /** The frames since it last had to look for one. */
+  #state: Searching | Aligned = { phase: "searching", tail: Buffer.alloc(0), hasSkipped: false };
+  /** The number of frames since the stream last had to search for one. */
   framesInARow = 0;
 
   /** `begins` recognises a message. `isFirst` is true at the stream's first byte. */
@@ -110,46 +120,49 @@ export class MessageStream {
     this.#begins = begins;
   }
 
-  /** The next byte is known to begin a frame. */
+  /** Ends the search, because the next byte is known to begin a frame. */
   align(): void {
-    this.#frames ??= new FrameReader(frameBytesMax);
+    if (this.#state.phase === "searching")
+      this.#state = { phase: "aligned", frames: new FrameReader(frameBytesMax) };
   }
 
-  /** The next byte may be anywhere in a frame. */
+  /** Begins a new search, because the next byte may be anywhere in a frame. */
   reset(): void {
-    this.#frames = undefined;
-    this.#tail = Buffer.alloc(0);
-    this.#hasSkipped = true;
+    this.#state = { phase: "searching", tail: Buffer.alloc(0), hasSkipped: true };
     this.framesInARow = 0;
   }
 
   /** Passes on the frames that these bytes complete. Throws ProtocolError. */
   write(bytes: Buffer, onFrame: (frame: Buffer) => void): void {
-    const rest = this.#frames === undefined ? this.#search(bytes) : bytes;
-    if (rest === undefined) return;
-    this.align();
-    this.#frames!.push(rest);
-    // `onFrame` may call `reset`, which clears `#frames`. So the field is read again for each frame.
-    for (let frame = this.#frames?.next(); frame !== undefined; frame = this.#frames?.next()) {
+    if (this.#state.phase === "aligned") this.#state.frames.push(bytes);
+    else this.#search(this.#state, bytes);
+
+    // `onFrame` may call `reset`, so the state is read again for each frame.
+    while (this.#state.phase === "aligned") {
+      const frame = this.#state.frames.next();
+      if (frame === undefined) return;
       onFrame(frame);
       this.framesInARow++;
     }
   }
 
-  /** The bytes from the first plausible header on. */
-  #search(chunk: Buffer): Buffer | undefined {
-    const bytes = Buffer.concat([this.#tail, chunk]);
+  /** Aligns the stream at the first plausible header. Without one, it remembers where to continue. */
+  #search(search: Searching, chunk: Buffer): void {
+    const bytes = Buffer.concat([search.tail, chunk]);
     for (let start = 0; start + prefixBytes + lengthMin <= bytes.length; start++) {
       const length = bytes.readInt32BE(start);
       if (length < lengthMin || length > frameBytesMax) continue;
       const candidate = bytes.subarray(start, start + prefixBytes + length);
-      const isFirst = start === 0 && !this.#hasSkipped;
-      if (this.#begins(candidate, isFirst)) return bytes.subarray(start);
+      const isFirst = start === 0 && !search.hasSkipped;
+      if (!this.#begins(candidate, isFirst)) continue;
+      const frames = new FrameReader(frameBytesMax);
+      this.#state = { phase: "aligned", frames };
+      frames.push(bytes.subarray(start));
+      return;
     }
 
     // Nothing was found. The tail is copied, so that it does not keep the whole chunk in memory.
-    this.#hasSkipped ||= bytes.length > headBytes;
-    this.#tail = Buffer.from(bytes.subarray(-headBytes));
-    return undefined;
+    search.hasSkipped ||= bytes.length > headBytes;
+    search.tail = Buffer.from(bytes.subarray(-headBytes));
   }
 }

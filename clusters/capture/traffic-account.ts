@@ -11,7 +11,7 @@ export type ByteFate =
   | "encrypted"
   | "not understood";
 
-const namedMax = 3;
+const examplesMax = 3;
 const refusalsMax = 1000;
 
 /** The bytes of some connections. */
@@ -28,7 +28,7 @@ export class ByteTally {
   add(other: ByteTally): void {
     for (const [fate, bytes] of other.bytes) this.count(fate, bytes);
     this.undecodedConnections += other.undecodedConnections;
-    this.undecodedExamples = [...this.undecodedExamples, ...other.undecodedExamples].slice(0, namedMax);
+    this.undecodedExamples = [...this.undecodedExamples, ...other.undecodedExamples].slice(0, examplesMax);
   }
 }
 
@@ -36,7 +36,49 @@ export class ByteTally {
 export interface Refusal {
   readonly session: string;
   readonly server: string;
+  /** The newest zxid that the client has seen, as its handshake says. */
   readonly lastZxidSeen: Zxid;
+}
+
+/** A refusal of a client that has seen a newer zxid than that of the server's last reply. */
+type ClientAhead = Refusal & { readonly serverZxid: Zxid };
+
+/**
+ * Finds out why handshakes were refused. A server refuses a client that has seen a newer zxid than its own.
+ * But a server that is not serving refuses everybody, so only a later reply shows that it did serve.
+ *
+ * `count` orders replies and refusals: a reply came after refusal number 3 if at least 3 came before it.
+ */
+class RefusalTracker {
+  /** The number of refusals so far, by all servers. */
+  count = 0;
+  /** By server. */
+  readonly #lastReplies = new Map<string, { readonly zxid: Zxid; readonly refusalsBefore: number }>();
+  /** The first refusal for each server and zxid. `number` is its place among all refusals, from 1. */
+  readonly #refusals = new Map<string, { readonly refusal: Refusal; readonly number: number }>();
+
+  addReply(server: string, zxid: Zxid): void {
+    this.#lastReplies.set(server, { zxid, refusalsBefore: this.count });
+  }
+
+  addRefusal(refusal: Refusal): void {
+    const number = ++this.count;
+    const key = `${refusal.server} ${refusal.lastZxidSeen}`;
+    if (!this.#refusals.has(key)) this.#refusals.set(key, { refusal, number });
+    // A Map keeps the order of insertion, so this drops the oldest refusal.
+    if (this.#refusals.size > refusalsMax) this.#refusals.delete(this.#refusals.keys().next().value!);
+  }
+
+  clientsAhead(): readonly ClientAhead[] {
+    const ahead: ClientAhead[] = [];
+    for (const { refusal, number } of this.#refusals.values()) {
+      const reply = this.#lastReplies.get(refusal.server);
+      const servedLater = reply !== undefined && reply.refusalsBefore >= number;
+      if (servedLater && reply.zxid < refusal.lastZxidSeen)
+        ahead.push({ ...refusal, serverZxid: reply.zxid });
+    }
+    return ahead;
+  }
 }
 
 /**
@@ -44,15 +86,11 @@ export interface Refusal {
  * clients.
  */
 export class TrafficAccount {
-  /** A port may turn out to be a server's after its first connections have ended. */
+  /** Has other ports too, because a port may turn out to be a server's after its first connections. */
   readonly #byPort = new Map<string, ByteTally>();
   /** At first, the customary clientPort and secureClientPort. */
   readonly #serverPorts = new Set(["2181", "2281"]);
-  /** By server. `refusalsBefore` counts the refusals of all servers until that reply. */
-  readonly #lastReplies = new Map<string, { readonly zxid: Zxid; readonly refusalsBefore: number }>();
-  /** The first refusal for each server and zxid. `number` is its place among all refusals, from 1. */
-  readonly #refusals = new Map<string, Refusal & { readonly number: number }>();
-  unansweredHandshakes = 0;
+  readonly #refusals = new RefusalTracker();
 
   /** Notes that a ZooKeeper server listens at this address. */
   addServer(address: string): void {
@@ -72,26 +110,20 @@ export class TrafficAccount {
   }
 
   addReply(server: string, zxid: Zxid): void {
-    this.#lastReplies.set(server, { zxid, refusalsBefore: this.unansweredHandshakes });
+    this.#refusals.addReply(server, zxid);
   }
 
   addRefusal(refusal: Refusal): void {
-    const number = ++this.unansweredHandshakes;
-    const key = `${refusal.server} ${refusal.lastZxidSeen}`;
-    if (!this.#refusals.has(key)) this.#refusals.set(key, { ...refusal, number });
-    // A Map keeps the order of insertion, so this drops the oldest refusal.
-    if (this.#refusals.size > refusalsMax) this.#refusals.delete(this.#refusals.keys().next().value!);
+    this.#refusals.addRefusal(refusal);
+  }
+
+  get unansweredHandshakes(): number {
+    return this.#refusals.count;
   }
 
   /** The refusals by servers that continued to serve, and never reached what the client had seen. */
-  get clientsAhead(): readonly (Refusal & { readonly serverZxid: Zxid })[] {
-    return [...this.#refusals.values()].flatMap(({ number, ...refusal }) => {
-      const last = this.#lastReplies.get(refusal.server);
-      // A server that is not serving refuses everybody. Only a reply after the refusal shows that it did
-      // serve.
-      const servedLater = last !== undefined && last.refusalsBefore >= number;
-      return servedLater && last.zxid < refusal.lastZxidSeen ? [{ ...refusal, serverZxid: last.zxid }] : [];
-    });
+  get clientsAhead(): readonly ClientAhead[] {
+    return this.#refusals.clientsAhead();
   }
 
   /** Notes on traffic at other ports that may be ZooKeeper's. */
@@ -102,6 +134,7 @@ export class TrafficAccount {
     return hasTls ? ["connections that are encrypted with TLS were left out"] : [];
   }
 
+  /** The bytes at the servers' ports. */
   get total(): ByteTally {
     const total = new ByteTally();
     for (const [port, tally] of this.#byPort) if (this.#serverPorts.has(port)) total.add(tally);
