@@ -28,6 +28,7 @@ export function toClientEvent(event: WatchEvent, folder: string): WatchEvent {
   return { ...event, path: toClientPath(event.path, folder) };
 }
 
+/** With the folder "/run", the client's "/lock" is the server's "/run/lock", and its "/" is "/run". */
 function toServerPath(path: string, folder: string): string {
   return path === "/" ? folder : `${folder}${path}`;
 }
@@ -40,10 +41,7 @@ function toServerRequest(request: ClientRequest, folder: string): ClientRequest 
   const move = (path: string): string => toServerPath(path, folder);
   switch (request.op) {
     case "multi": {
-      const operations = request.operations.map((request): SubRequest => ({
-        ...request,
-        path: move(request.path),
-      }));
+      const operations = request.operations.map((each): SubRequest => ({ ...each, path: move(each.path) }));
       return { ...request, operations };
     }
     case "multiRead":
@@ -72,20 +70,18 @@ function toServerRequest(request: ClientRequest, folder: string): ClientRequest 
   }
 }
 
+/** Three fields of a result have whole paths. `children` has only names, which need no translation. */
 function toClientResponse(response: ZnodeResponse, folder: string): ZnodeResponse {
-  const result = (each: SubResult): SubResult =>
-    each.op === "create" ? { ...each, path: toClientPath(each.path, folder) } : each;
   if (response.error !== null) return response;
-  const { path, results, ephemerals } = response.result;
-  return {
-    ...response,
-    result: {
-      ...response.result,
-      ...(path === undefined ? {} : { path: toClientPath(path, folder) }),
-      ...(results === undefined ? {} : { results: results.map(result) }),
-      ...(ephemerals === undefined
-        ? {}
-        : { ephemerals: ephemerals.map((each) => toClientPath(each, folder)) }),
-    },
-  };
+  const result = { ...response.result };
+  const { path, results, ephemerals } = result;
+  if (path !== undefined) result.path = toClientPath(path, folder);
+  if (results !== undefined) result.results = results.map((each) => toClientSubResult(each, folder));
+  if (ephemerals !== undefined) result.ephemerals = ephemerals.map((each) => toClientPath(each, folder));
+  return { ...response, result };
+}
+
+/** Among the results of a multi, only that of a create has a path. */
+function toClientSubResult(result: SubResult, folder: string): SubResult {
+  return result.op === "create" ? { ...result, path: toClientPath(result.path, folder) } : result;
 }
