@@ -36,7 +36,7 @@ export interface PendingRequest {
 /** A server's end of a connection with a client. */
 export class ClientConnection {
   readonly toClient: Pipe<ToClient>;
-  /** "" until the session is established. */
+  /** The handshake sets these two. See `hasSession`. */
   session = "";
   timeoutMs = 0;
   open = true;
@@ -48,6 +48,11 @@ export class ClientConnection {
 
   constructor(toClient: Pipe<ToClient>) {
     this.toClient = toClient;
+  }
+
+  /** False until the handshake has created a session, or has resumed one. */
+  get hasSession(): boolean {
+    return this.session !== "";
   }
 
   close(reason: string): void {

@@ -36,10 +36,18 @@ export interface ServingProcess {
  * Serves the clients of one server, like ZooKeeper's connections, FollowerRequestProcessor and
  * CommitProcessor. It answers reads from the server's own tree, and sends writes, session requests and syncs
  * to the leader. The requests of each connection are answered in arrival order.
+ *
+ *     the client asks for   this service sends            the answer arrives in
+ *     a new session         `submit` of createSession     `onApplied`
+ *     its old session       `revalidate`                  `onRevalidated`
+ *     a write               `submit` of the write         `onApplied`
+ *     a sync                `submit` of the sync          `onSynced`
+ *     a read                nothing                       at once, or after the requests in `pending`
  */
 export class ClientService implements Clients {
   readonly #server: ServingProcess;
   readonly #connections: Set<ClientConnection> = new Set();
+  /** The connection of each session whose handshake is complete. */
   readonly #bySession: Map<string, ClientConnection> = new Map();
   /** The connections that wait to hear whether their session is alive, by the token of the question. */
   readonly #revalidations = new Map<
@@ -75,7 +83,7 @@ export class ClientService implements Clients {
   /** The server no longer has a leader, or is shutting down. */
   stop(reason: string): void {
     this.#serving = false;
-    for (const connection of [...this.#connections]) this.#end(connection, reason);
+    for (const connection of [...this.#connections]) this.#closeConnection(connection, reason);
     this.#revalidations.clear();
   }
 
@@ -91,11 +99,11 @@ export class ClientService implements Clients {
       case "connect":
         return this.#connect(connection, message);
       case "request":
-        return this.#request({ connection, xid: message.xid, request: message.request });
+        return this.#onRequest({ connection, xid: message.xid, request: message.request });
       case "ping":
         return connection.toClient.send({ type: "pong", zxid: this.#server.tree.tree.lastProcessedZxid });
       case "bye":
-        return this.#end(connection, "left by the client");
+        return this.#closeConnection(connection, "left by the client");
     }
   }
 
@@ -142,14 +150,14 @@ export class ClientService implements Clients {
   /** The transaction that closes the session was applied. */
   onSessionClosed(session: string): void {
     const connection = this.#bySession.get(session);
-    if (connection !== undefined) this.#end(connection, "the session was closed");
+    if (connection !== undefined) this.#closeConnection(connection, "the session was closed");
   }
 
   /** The sessions that were active since the last call, for the leader. */
   takeActiveSessions(): string[] {
     const heard: string[] = [];
     for (const connection of this.#connections) {
-      if (!connection.wasActive || connection.session === "") continue;
+      if (!connection.wasActive || !connection.hasSession) continue;
       connection.wasActive = false;
       heard.push(connection.session);
     }
@@ -211,7 +219,7 @@ export class ClientService implements Clients {
     const { session, timeoutMs } = connection;
     const earlierConnection = this.#bySession.get(session);
     if (earlierConnection !== undefined && earlierConnection !== connection)
-      this.#end(earlierConnection, "the session has moved");
+      this.#closeConnection(earlierConnection, "the session has moved");
     this.#bySession.set(session, connection);
     const password = this.#server.passwordOf(session);
     connection.toClient.send({ type: "connected", session, password, timeoutMs });
@@ -219,12 +227,13 @@ export class ClientService implements Clients {
 
   #refuse(connection: ClientConnection, failure: "expired" | "refused" | "closed", reason: string): void {
     connection.toClient.send({ type: "refused", failure, reason });
-    this.#end(connection, reason);
+    this.#closeConnection(connection, reason);
   }
 
-  #request(pendingRequest: PendingRequest): void {
+  #onRequest(pendingRequest: PendingRequest): void {
     const { connection, xid } = pendingRequest;
     const request = pendingRequest.request;
+    // Only `#createSession` makes such a request. A client cannot send it.
     if (request.op === "createSession") return;
     if (request.op === "addAuth") return this.#authenticate(connection, xid, request);
     if (isWrite(request) || request.op === "sync") {
@@ -235,10 +244,10 @@ export class ClientService implements Clients {
     }
     // A read waits for the earlier writes of its connection.
     if (connection.pending.length > 0) connection.pending.push(pendingRequest);
-    else this.#respond(connection, xid, request);
+    else this.#answerLocally(connection, xid, request);
   }
 
-  #respond(connection: ClientConnection, xid: number, request: LocalRequest): void {
+  #answerLocally(connection: ClientConnection, xid: number, request: LocalRequest): void {
     connection.toClient.send({
       type: "reply",
       xid,
@@ -252,8 +261,9 @@ export class ClientService implements Clients {
     request: Extract<LocalRequest, { op: "addAuth" }>,
   ): void {
     const identity = authenticate(request.scheme, request.auth);
-    this.#respond(connection, xid, request);
-    if (identity === undefined) this.#end(connection, `unknown authentication scheme ${request.scheme}`);
+    this.#answerLocally(connection, xid, request);
+    if (identity === undefined)
+      this.#closeConnection(connection, `unknown authentication scheme ${request.scheme}`);
     else connection.identities = [...connection.identities, identity];
   }
 
@@ -269,11 +279,11 @@ export class ClientService implements Clients {
       // This request waits for the leader, and all later ones wait for it.
       if (request.op === "createSession" || request.op === "sync" || isWrite(request)) return;
       pending.shift();
-      this.#respond(connection, xid, request);
+      this.#answerLocally(connection, xid, request);
     }
   }
 
-  #end(connection: ClientConnection, reason: string): void {
+  #closeConnection(connection: ClientConnection, reason: string): void {
     connection.close(reason);
     this.#connections.delete(connection);
     // The session may belong to another connection by now, whose entry must stay.
