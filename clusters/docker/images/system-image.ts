@@ -20,8 +20,9 @@ export async function imageOfSystem(
 ): Promise<string> {
   const { name, version, installation } = system;
   const { artifacts, script, files = {} } = installation;
-  const recipe = createHash("sha256").update(JSON.stringify(installation)).digest("hex").slice(0, 8);
-  const tag = `zabcheck/${name}:${version}-${recipe}`;
+  // The tag has a hash of the installation, so a change of it gives a new image.
+  const hash = createHash("sha256").update(JSON.stringify(installation)).digest("hex").slice(0, 8);
+  const tag = `zabcheck/${name}:${version}-${hash}`;
   return await ensureImage(engine, { tag, progress }, async (scratch) => {
     const folder = join(scratch, "files");
     const wanted = { name: `${name} ${version}`, otherwise: "use another Engine" };
@@ -35,20 +36,36 @@ export async function imageOfSystem(
   });
 }
 
+/**
+ * A line stays empty if the installation does not need it:
+ *
+ *     FROM zabcheck/java:0123456789ab
+ *     COPY files/ /opt/system/
+ *     RUN <install the packages> && <the installation's commands>
+ *     LABEL <releaseLabel>=3.4.23
+ */
 function dockerfileOf(base: string, { version, installation }: Software): string {
   const { packages = [], commands = [], artifacts, script, files } = installation;
+  const hasFiles = artifacts !== undefined || script !== undefined || files !== undefined;
+  const copy = hasFiles ? "COPY files/ /opt/system/" : "";
+  const steps = [...installCommands(packages), ...commands];
+  const run = steps.length === 0 ? "" : `RUN ${steps.join(" && ")}`;
+  return `FROM ${base}
+${copy}
+${run}
+LABEL ${releaseLabel}=${version}
+`;
+}
+
+/** The shell commands that install these Debian packages. */
+function installCommands(packages: readonly string[]): readonly string[] {
+  if (packages.length === 0) return [];
   const quotedPackages = packages.map((each) => `'${each}'`).join(" ");
-  const install = [
-    // Packages must not start their servers.
+  return [
+    // Packages must not start their servers. They ask policy-rc.d first, and its exit code 101 forbids it.
     String.raw`printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d`,
     "apt-get update -qq",
     `apt-get install -y -qq --no-install-recommends ${quotedPackages}`,
     "rm -rf /var/lib/apt/lists/*",
   ];
-  const steps = [...(packages.length === 0 ? [] : install), ...commands];
-  return `FROM ${base}
-${(artifacts ?? script ?? files) === undefined ? "" : "COPY files/ /opt/system/"}
-${steps.length === 0 ? "" : `RUN ${steps.join(" && ")}`}
-LABEL ${releaseLabel}=${version}
-`;
 }
