@@ -42,25 +42,41 @@ export function sitesIn(disassembly: string): readonly FailpointSite[] {
 function sitesInClass(text: string): readonly FailpointSite[] {
   const className = /^(?:\w+ )*class ([\w.$]+)/m.exec(text)?.[1];
   if (className === undefined) return [];
-  // A stream's type does not say where it leads.
-  const hasFiles = /\bjava\/(io|nio\/\w+)\/File/.test(text);
-  return text.split(/^ {2}(?=\S)/m).flatMap((member) => {
-    const [header = ""] = member.split("\n", 1);
-    // The name of a constructor has dots. Byteman finds no method that the compiler has made, whose name has
-    // a `$`.
-    const method = / (\w+)\(/.exec(header)?.[1];
-    if (method === undefined) return [];
-    const sites: FailpointSite[] = [];
-    if (member.includes(": monitorenter"))
-      sites.push({ className, method, call: "synchronized", kind: "lock" });
-    for (const [, called = ""] of member.replaceAll('"', "").matchAll(/Method ([\w/$]+\.[\w<>]+):/g)) {
-      const kind = calls.find(([, pattern]) => pattern.test(called))?.[0];
-      const call = called.slice(called.lastIndexOf("/") + 1);
-      if (kind !== undefined)
-        sites.push({ className, method, call, kind: kind === "write" && !hasFiles ? "send" : kind });
-    }
-    return sites;
-  });
+  const usesFiles = /\bjava\/(io|nio\/\w+)\/File/.test(text);
+  const members = text.split(/^ {2}(?=\S)/m);
+  return members.flatMap((member) => sitesInMember(member, className, usesFiles));
+}
+
+/** A member is a field, a constructor or a method. Its text is its header, followed by its instructions. */
+function sitesInMember(text: string, className: string, classUsesFiles: boolean): readonly FailpointSite[] {
+  const [header = ""] = text.split("\n", 1);
+  // This skips constructors, whose names have dots. It also skips the methods that the compiler has made,
+  // whose names have a `$`, because Byteman does not find them.
+  const method = / (\w+)\(/.exec(header)?.[1];
+  if (method === undefined) return [];
+
+  const sites: FailpointSite[] = [];
+  if (text.includes(": monitorenter")) sites.push({ className, method, call: "synchronized", kind: "lock" });
+  for (const callee of calleesIn(text)) {
+    const kind = kindOfCall(callee, classUsesFiles);
+    const withoutPackage = callee.slice(callee.lastIndexOf("/") + 1);
+    if (kind !== undefined) sites.push({ className, method, call: withoutPackage, kind });
+  }
+  return sites;
+}
+
+/** The methods that a member calls, such as "java/io/BufferedOutputStream.flush". */
+function calleesIn(member: string): readonly string[] {
+  // javap puts quotes around "<init>", the name of a constructor.
+  const matches = member.replaceAll('"', "").matchAll(/Method ([\w/$]+\.[\w<>]+):/g);
+  return [...matches].map((match) => match[1]!);
+}
+
+/** Undefined if the call is not a failpoint. */
+function kindOfCall(callee: string, classUsesFiles: boolean): FailpointKind | undefined {
+  const kind = calls.find(([, pattern]) => pattern.test(callee))?.[0];
+  // A stream's type does not say where it leads. In a class without files, it is taken for a socket's.
+  return kind === "write" && !classUsesFiles ? "send" : kind;
 }
 
 /** Runs in the server's image. Copies ZooKeeper's jars, wherever they are, to /jars, which `find` skips. */
