@@ -7,17 +7,22 @@ import { faultEntries, type DockerEnsemble, mechanismsInOrder } from "./faults/i
 import { lifecycle } from "./faults/lifecycle.ts";
 import type { UndoJournal, UndoStep } from "./undo-journal.ts";
 
+/** A fault from the moment at which it is in the journal. */
 interface Active {
   /** A copy, so that two equal faults are undone separately. */
   readonly fault: Fault;
   /** The number in the journal. */
   readonly number: number;
-  /** The reason why it could not be applied. */
-  failure?: unknown;
-  /** The steps of the fault that are still in progress. */
-  injecting?: Promise<void>;
-  /** The undo that is in progress or done. */
-  ending?: Promise<void>;
+  /** Settles when the fault's `inject` has ended. An undo waits for it. */
+  injecting: Promise<void>;
+  /** The undo that is in progress or has succeeded. Undefined before the first one, and after a failure. */
+  undoing: Promise<void> | undefined;
+}
+
+/** A fault whose mechanisms were tried. Even after a failure, a part of it may have to be undone. */
+interface Begun {
+  readonly active: Active;
+  readonly reconciliation: PromiseSettledResult<void>;
 }
 
 /**
@@ -27,6 +32,9 @@ interface Active {
  * A fault has two parts, and either may be empty. Its *mechanisms* keep a state, such as a packet filter:
  * `#reconcile` makes that state fit all faults in force. Its *steps*, `inject` and `revert`, are longer
  * procedures, such as a reconfig. They run outside `inTurn`, so that they can call it themselves.
+ *
+ *     apply   in turn: refuse, write the journal, add to both sets, reconcile; then inject
+ *     undo    in turn: remove from `#inForce`, reconcile; then revert, and remove from `#unfinished`
  */
 export class FaultControl {
   readonly #journal: UndoJournal;
@@ -68,21 +76,21 @@ export class FaultControl {
     const fault = { ...wantedFault };
     // Throws for an unknown server, before anything is written to the journal.
     for (const server of serversOf(fault)) this.#ensemble.member(server);
-    const active = await this.inTurn(() => this.#begin(fault));
+    const { active, reconciliation } = await this.inTurn(() => this.#begin(fault));
     try {
-      if (active.failure !== undefined) throw active.failure;
+      if (reconciliation.status === "rejected") throw reconciliation.reason;
       active.injecting = faultEntries[fault.kind].inject?.(fault, this.#ensemble) ?? Promise.resolve();
       await active.injecting;
     } catch (error) {
       // A fault that cannot be applied completely is undone. If that fails too, `heal` tries again.
-      await this.#end(active).catch(() => undefined);
+      await this.#undoOnce(active).catch(() => undefined);
       throw error;
     }
-    return { fault, undo: () => this.#end(active) };
+    return { fault, undo: () => this.#undoOnce(active) };
   }
 
-  /** Throws OperationError "fault" if nothing was done, so that nothing has to be undone. */
-  async #begin(fault: Fault): Promise<Active> {
+  /** Puts a fault in force. Throws OperationError "fault" if it is refused, before anything is done. */
+  async #begin(fault: Fault): Promise<Begun> {
     const reason = this.#stopped
       ? "the ensemble is being removed"
       : await faultEntries[fault.kind].refuse?.(fault, this.#ensemble);
@@ -93,20 +101,18 @@ export class FaultControl {
         "heal the faults first",
       );
     }
-    const active: Active = { fault, number: this.#journal.intend(fault, this.#undoStepsOf(fault)) };
+    const number = this.#journal.intend(fault, this.#undoStepsOf(fault));
+    const active: Active = { fault, number, injecting: Promise.resolve(), undoing: undefined };
     this.#inForce.add(active);
     this.#unfinished.add(active);
-    // The error is stored and not thrown, because `apply` needs `active` to undo what was partly done.
-    await this.#reconcile(fault).catch((error: unknown) => {
-      active.failure = error;
-    });
-    return active;
+    const [reconciliation] = await Promise.allSettled([this.#reconcile(fault)]);
+    return { active, reconciliation };
   }
 
   /** Undoes every fault, the latest first. After trying them all, it throws the first failure. */
   async heal(): Promise<void> {
     const results = await Promise.allSettled(
-      [...this.#unfinished].toReversed().map((active) => this.#end(active)),
+      [...this.#unfinished].toReversed().map((active) => this.#undoOnce(active)),
     );
     const failure = results.find((result) => result.status === "rejected");
     if (failure !== undefined) throw failure.reason;
@@ -120,17 +126,18 @@ export class FaultControl {
   }
 
   /** Like `#undo`, but concurrent and repeated calls share one attempt. */
-  async #end(active: Active): Promise<void> {
-    active.ending ??= this.#undo(active);
+  async #undoOnce(active: Active): Promise<void> {
+    active.undoing ??= this.#undo(active);
     try {
-      await active.ending;
+      await active.undoing;
     } catch (error) {
       // It still has to be undone: this can be tried again, and the journal keeps it.
-      delete active.ending;
+      active.undoing = undefined;
       throw error;
     }
   }
 
+  /** `stop` may be called during any wait, so each later part checks for it again. */
   async #undo(active: Active): Promise<void> {
     if (this.#stopped) return;
     await this.inTurn(async () => {
@@ -143,8 +150,8 @@ export class FaultControl {
         throw error;
       }
     });
-    // The steps notice that the fault is no longer in force, and stop as soon as possible.
-    await active.injecting?.catch(() => undefined);
+    // `inject` may still run. A rolling restart sees that it is no longer in force, and ends early.
+    await active.injecting.catch(() => undefined);
     if (this.#stopped) return;
     await faultEntries[active.fault.kind].revert?.(active.fault, this.#ensemble);
     if (this.#stopped) return;

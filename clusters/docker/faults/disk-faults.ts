@@ -7,7 +7,7 @@ import { diskSpace } from "./disk-space.ts";
 import { type DockerEnsemble, type FaultEntry, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { lifeMechanisms } from "./lifecycle.ts";
 import { logWrites, probeTrace } from "./log-writes.ts";
-import { repair, restartAndRepair } from "./repair.ts";
+import { repairAfterFault, restartAndRepair } from "./repair.ts";
 
 /*
  * The faults of a server's disk. In each entry, `mechanisms` put the fault into effect, `probe` tests whether
@@ -19,7 +19,7 @@ export const powerCut: FaultEntry = {
   mechanisms: lifeMechanisms,
   needs: "disks",
   probe: probeDisks,
-  revert: repair,
+  revert: repairAfterFault,
 };
 
 export const diskFull: FaultEntry = {

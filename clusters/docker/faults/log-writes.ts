@@ -5,9 +5,11 @@ import type { DockerServer } from "../docker-server.ts";
 import { tryOut } from "../try-out.ts";
 import { heldDead, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
-/** The traced start of the server's container, and the options of the trace. */
+/** The strace that is attached to a server. */
 interface Trace {
+  /** Identifies the server's process: the time at which its container was started. */
   readonly startedAt: string;
+  /** The result of `traceArguments`, joined by spaces for comparison. */
   readonly words: string;
 }
 
@@ -21,20 +23,25 @@ export const logWrites: Mechanism = {
   undo: (member) => [{ step: "remove", container: containerOf(member) }],
   async reconcile(member, inForce) {
     const words = traceArguments(member.name, inForce);
-    const before = traces.get(member);
-    if (before === undefined && words.length === 0) return;
+    const hasFault = words.length > 0;
+    const current = traces.get(member);
+    if (current === undefined && !hasFault) return;
+
     const { running, startedAt } = await member.state();
-    const alive = running && !heldDead(member.name, inForce);
+    const needsTrace = hasFault && running && !heldDead(member.name, inForce);
+    const wanted: Trace = { startedAt, words: words.join(" ") };
     // A trace ends with its process. So after a restart, even the same arguments need a new trace.
-    const isUnchanged = before?.startedAt === startedAt && before.words === words.join(" ");
-    if (alive && isUnchanged) return;
-    if (before !== undefined) {
+    const isUpToDate = current?.startedAt === wanted.startedAt && current.words === wanted.words;
+    if (needsTrace && isUpToDate) return;
+
+    if (current !== undefined) {
       traces.delete(member);
       await member.endTrace(containerOf(member));
     }
-    if (!alive || words.length === 0) return;
-    traces.set(member, { startedAt, words: words.join(" ") });
-    await member.trace(containerOf(member), [logThread, ...words]);
+    if (needsTrace) {
+      traces.set(member, wanted);
+      await member.trace(containerOf(member), [logThread, ...words]);
+    }
   },
   async findLeftover(member) {
     return (await member.isTraced())

@@ -10,7 +10,18 @@ import { lostRecords } from "./lost-records.ts";
 
 /*
  * Restarts servers, and repairs them as an operator would. A repair wipes a server's data, which is safe only
- * while all other voters serve. Each one is reported to the ensemble, and becomes a finding.
+ * while all other voters serve. Each one is reported to the ensemble, and becomes a finding. There are two
+ * reasons for a repair:
+ *
+ *     wipeIfRecordsLost      the server's log has a hole, which the server may not notice
+ *     repairIfStartRefused   the server has exited at its start, and its log shows a known reason
+ *
+ * Faults reach them through these functions:
+ *
+ *     repairAfterFault   after a power cut; the server was started already
+ *     restartAndRepair   after a full or failing disk; it alone looks for a hole
+ *     rollingRestarts    for rolling restarts and upgrades
+ *     repairAll          after all faults are undone
  *
  * There are two locks. The turn (`DockerEnsemble.inTurn`) covers one change of a container. The restart lock
  * covers a whole restart until the server serves again, and is always taken first.
@@ -20,6 +31,7 @@ import { lostRecords } from "./lost-records.ts";
 export const servingMsMax = 15_000;
 
 const pollMs = 250;
+/** `awaitOthersServing` gives up after about five seconds. */
 const rolePollsMax = 20;
 
 /** Fewer lines than a server writes during its start, so that none is from an earlier start. */
@@ -114,39 +126,53 @@ export async function rollingRestarts(
   whileDown?: (member: DockerServer) => Promise<void>,
 ): Promise<void> {
   for (const server of servers) {
-    let isDone = false;
-    while (!isDone && isWanted()) {
-      const silent = await silentServers(ensemble, allServingMsMax);
-      if (silent.length > 0 && isWanted()) {
-        const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMsMax / 1000} s`;
-        throw new OperationError("restart", problem, "the log of each server is in the run's folder");
-      }
-      isDone = await withRestartLock(ensemble, async () => {
-        // Another restart may have held the lock since the check above, and left a server down. Then the loop
-        // waits again, without the lock.
-        if ((await silentServers(ensemble, 0)).length > 0) return false;
-        await restartUntilServing(server, ensemble, whileDown === undefined ? {} : { whileDown });
-        return true;
-      });
+    const options: RestartOptions = whileDown === undefined ? {} : { whileDown };
+    // Another restart may get the lock after the wait, and leave a server down. Then the loop waits again.
+    while (isWanted()) {
+      const silent = await awaitAllServing(ensemble, allServingMsMax);
+      if (silent.length > 0 && isWanted()) throw notRestarted(server, silent);
+      const outcome = await withRestartLock(ensemble, () => restartIfAllServe(server, ensemble, options));
+      if (outcome === "done") break;
     }
   }
+}
+
+/** The caller must hold the restart lock. So this asks the servers once, and does not wait. */
+async function restartIfAllServe(
+  server: ServerName,
+  ensemble: DockerEnsemble,
+  options: RestartOptions,
+): Promise<"done" | "postponed"> {
+  if ((await silentServers(ensemble)).length > 0) return "postponed";
+  await restartUntilServing(server, ensemble, options);
+  return "done";
+}
+
+function notRestarted(server: ServerName, silent: readonly ServerName[]): OperationError {
+  const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMsMax / 1000} s`;
+  return new OperationError("restart", problem, "the log of each server is in the run's folder");
 }
 
 /**
  * Waits until every server of the ensemble serves. Returns those that are still not serving at the time
  * limit.
  */
-async function silentServers(ensemble: DockerEnsemble, timeoutMs: number): Promise<readonly ServerName[]> {
+async function awaitAllServing(ensemble: DockerEnsemble, timeoutMs: number): Promise<readonly ServerName[]> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const roles = [...(await ensemble.roles())];
-    const inForce = ensemble.inForce();
-    const silent = roles
-      .filter(([server, role]) => role === "none" && !isRemoved(server, inForce))
-      .map(([server]) => server);
+    const silent = await silentServers(ensemble);
     if (silent.length === 0 || performance.now() >= deadline) return silent;
     await sleep(pollMs);
   }
+}
+
+/** The servers that do not serve now, except those that a reconfig has removed. */
+async function silentServers(ensemble: DockerEnsemble): Promise<readonly ServerName[]> {
+  const roles = [...(await ensemble.roles())];
+  const inForce = ensemble.inForce();
+  return roles
+    .filter(([server, role]) => role === "none" && !isRemoved(server, inForce))
+    .map(([server]) => server);
 }
 
 async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
@@ -190,8 +216,8 @@ export async function repairAll(servers: readonly ServerName[], ensemble: Docker
   }
 }
 
-/** Makes sure that each of the fault's servers serves. They have already been started. */
-export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
+/** Waits for the fault's servers, which were started already, and repairs those that refuse to start. */
+export async function repairAfterFault(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
     if (!heldDead(server, ensemble.inForce())) await repairIfStartRefused(server, ensemble);
   }
