@@ -104,16 +104,18 @@ export function extractTarball(path: string, folder: string, budget?: UnpackingB
 const fileBytesMax = 256 * 1024 * 1024;
 
 /**
- * Reads the requested regular files of an archive into memory, by path without a leading slash. The Engine
- * names the files of a folder /a/b as b/..., so `folder` completes the names. Throws RangeError for a file
- * that is too large.
+ * Reads the wanted regular files of an archive into memory, by path without a leading slash. Throws
+ * RangeError for a file that is too large.
+ *
+ * `archivedPath` is the path for which the Engine has made the archive. In an archive of /a/b, the Engine
+ * names the file /a/b/c only "b/c". This function returns it as "a/b/c".
  */
 export async function filesOf(
   archive: NodeJS.ReadableStream,
   wanted: (name: string) => boolean,
-  folder = "/conf",
+  archivedPath: string,
 ): Promise<Record<string, Buffer>> {
-  const above = posix.dirname(folder).replace(/^\//, "");
+  const above = posix.dirname(archivedPath).replace(/^\//, "");
   const reader = extract();
   const files: Record<string, Buffer> = {};
   reader.on("entry", (header, stream, next) => {

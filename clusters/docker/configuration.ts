@@ -30,6 +30,21 @@ const forTests: Settings = {
   "fastleader.maxNotificationInterval": 1000,
 };
 
+/**
+ * Servers that wait for a message that a fault holds must not give up on each other, so both limits are 30 s.
+ *
+ * A follower tries five times to reach its new leader, usually within half a second. On a busy machine the
+ * leader may listen only after that, and would have no followers until `initLimit`. So the delay is longer.
+ */
+const forHeldMessages: Settings = {
+  initLimit: 150,
+  syncLimit: 150,
+  leaderConnectDelayDuringRetryMs: 500,
+};
+
+/** Files are preallocated by only 64 KiB, so that a run's data can be kept. */
+const forSmallFiles: Settings = { preAllocSize: 64 };
+
 /** Without these, zabcheck cannot reach, ask or collect the servers. */
 const requiredSettings: Settings = {
   dataDir: "/data",
@@ -43,7 +58,7 @@ const forClientTls: Settings = { "ssl.clientAuth": "none" };
 /** Servers know each other only by address. */
 const forQuorumTls: Settings = { "ssl.quorum.hostnameVerification": false };
 
-/** They describe the hosts of another ensemble. */
+/** The names of settings that describe the hosts of the user's own ensemble. They are dropped. */
 const ofOtherHosts =
   /^(server\.\d+|group\.\d+|weight\.\d+|dynamicConfigFile|peerType|(secure)?[cC]lientPortAddress)$/;
 
@@ -56,7 +71,12 @@ export interface ResolvedSettings {
 
 /**
  * Combines a user's own zoo.cfg, or else our settings for tests, with single settings. Throws InputError for
- * a time that ZooKeeper would refuse.
+ * a time that ZooKeeper would refuse. Each of these layers wins over those above it:
+ *
+ *     forSmallFiles   always
+ *     defaults        our settings for tests, only without a `zooCfg`
+ *     kept            `zooCfg` and then `single`, without `ofOtherHosts`
+ *     forced          what zabcheck cannot work without
  */
 export function ensembleSettings(
   zooCfg: Settings | undefined,
@@ -65,19 +85,20 @@ export function ensembleSettings(
 ): ResolvedSettings {
   const requested = { ...zooCfg, ...single };
   validateTimes(requested);
-  const forced = {
-    ...requiredSettings,
-    ...("secureClientPort" in requested ? forClientTls : {}),
-    ...(String(requested["sslQuorum"]) === "true" ? forQuorumTls : {}),
-  };
+  const forced = forcedSettings(requested);
   const testDefaults = holdsMessages ? { ...forTests, ...forHeldMessages } : forTests;
   const defaults = zooCfg === undefined ? testDefaults : {};
   const kept = Object.fromEntries(Object.entries(requested).filter(([name]) => !ofOtherHosts.test(name)));
   return {
-    // Later sources win. Files are preallocated by only 64 KiB, so that a run's data can be kept.
-    inForce: { preAllocSize: 64, ...defaults, ...kept, ...forced },
+    inForce: { ...forSmallFiles, ...defaults, ...kept, ...forced },
     overridden: describeOverrides(requested, forced),
   };
+}
+
+function forcedSettings(requested: Settings): Settings {
+  const clientTls = "secureClientPort" in requested ? forClientTls : {};
+  const quorumTls = String(requested["sslQuorum"]) === "true" ? forQuorumTls : {};
+  return { ...requiredSettings, ...clientTls, ...quorumTls };
 }
 
 /** A time is a positive Java int, or -1 for ZooKeeper's default. */
@@ -91,6 +112,7 @@ function validateTimes(settings: Settings): void {
 function describeOverrides(requested: Settings, forced: Settings): readonly string[] {
   return Object.entries(requested).flatMap(([name, value]) => {
     if (ofOtherHosts.test(name)) return [`without ${name}`];
+    // If the user has set ssl.clientAuth, the general case below reports it.
     if (name === "secureClientPort" && !("ssl.clientAuth" in requested))
       return ["ssl.clientAuth=none, because its clients have no certificates"];
     const isOverridden = name in forced && String(forced[name]) !== String(value);
@@ -121,23 +143,12 @@ export function parseSettings(text: string, where: string): Settings {
     if (/^\s*([#!].*)?$/.test(line)) return [];
     const [, name, value] = /^\s*([\w.-]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
     // A backslash at the end would continue the value on the next line, which this reader does not support.
-    if (name === undefined || value!.endsWith("\\"))
+    if (name === undefined || value === undefined || value.endsWith("\\"))
       throw new InputError(`${where}:${index + 1}: expected name=value on one line`, "is this a zoo.cfg?");
-    return [[name, value!] as const];
+    return [[name, value] as const];
   });
   return Object.fromEntries(entries);
 }
-
-/**
- * Servers that wait for a message that a fault holds must not give up on each other: 30 s. A follower tries
- * five times to reach its new leader. On a busy machine the leader may listen only after the usual half a
- * second, and would then have no followers until `initLimit`.
- */
-const forHeldMessages: Settings = {
-  initLimit: 150,
-  syncLimit: 150,
-  leaderConnectDelayDuringRetryMs: 500,
-};
 
 export type PeerType = "participant" | "observer";
 

@@ -2,13 +2,22 @@ import type { ContainerCreateOptions, HostConfig, MountSettings, VolumeCreateOpt
 import type { ServerName } from "../../model/server-names.ts";
 import { jvmFlagsWith } from "./configuration.ts";
 
-/** The parts of a member. */
+/*
+ * The names and options with which the Engine creates the containers of one *member*, a server or a spare:
+ *
+ *     side container     owns the network namespace, and runs tools such as iptables
+ *     server container   runs the server, in the side container's network namespace
+ *     trace containers   run strace, in the server's process-id namespace; they exist only on demand
+ */
+
+/** Everything that is needed to create the containers of a member. */
 export interface MemberPlan {
   readonly name: ServerName;
   /** Its position, from 1. */
   readonly number: number;
   /** The number in myid and zoo.cfg. */
   readonly id: number;
+  /** The id of the run. */
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly network: string;
@@ -140,7 +149,10 @@ export function traceContainerOf({ run, number }: MemberPlan, thread: string): s
   return `zabcheck-${run}-trace-${number}-${thread}`;
 }
 
-/** A container in the server's process-id namespace. It ends with the server. */
+/**
+ * A container in the server's process-id namespace. It runs a shell script with `words` as its arguments,
+ * and ends with the server.
+ */
 export function traceOptions(
   plan: MemberPlan,
   name: string,
@@ -151,6 +163,7 @@ export function traceOptions(
     name,
     Image: plan.toolsImage,
     Entrypoint: ["sh", "-c"],
+    // `sh -c` takes the first word after the script as $0.
     Cmd: [script, "trace", ...words],
     User: "0",
     Labels: { ...plan.labels, "zabcheck.role": "trace", "zabcheck.server": plan.name },

@@ -116,20 +116,27 @@ export class DockerCluster implements Cluster {
   readonly #quorumView: QuorumView;
   readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
-  readonly #preparations = new Set<Preparation>();
   readonly #probes = new FaultProbes(() => this.#createProbeEnvironment());
-  /** The servers, then the spares. */
-  #members: readonly DockerServer[] = [];
-  #failpoints: DockerFailpoints | undefined;
-  #disks: Disks | undefined;
+  /** The release of each image, if known: from the image's name or label, or from a server. */
+  readonly #releases = new Map<string, string>();
+  #state: "made" | "started" | "stopped" = "made";
+
+  // What the caller chooses before `start`.
+  /** The features that the faults given to `prepare` need. */
+  readonly #preparations = new Set<Preparation>();
   /** The path that `recordDisks` has got. */
   #diskRecord: string | undefined;
   /** Exists if messages are recorded, watched or held. */
   #interposer: Interposer | undefined;
+
+  // What `start` creates. Each field is set as early as possible, so that `stop` can undo half a start.
+  /** Exists if the options ask for failpoints. */
+  #failpoints: DockerFailpoints | undefined;
   #network: string | undefined;
-  /** The release of each image, if known: from the image's name or label, or from a server. */
-  readonly #releases = new Map<string, string>();
-  #state: "made" | "started" | "stopped" = "made";
+  /** Exists if "disks" is among the preparations. */
+  #disks: Disks | undefined;
+  /** The servers, then the spares. */
+  #members: readonly DockerServer[] = [];
 
   static async create(options: DockerClusterOptions): Promise<DockerCluster> {
     validate(options);
@@ -183,6 +190,7 @@ export class DockerCluster implements Cluster {
     return this.kind === "system" ? undefined : buildOf(this.#options, this.#settings(), this.#images.ids);
   }
 
+  /** Undefined if the servers have only our settings for tests. */
   get timing(): ServerTiming | undefined {
     const { configuration, settings } = this.#options;
     if (configuration === undefined && settings === undefined) return undefined;
@@ -280,12 +288,13 @@ export class DockerCluster implements Cluster {
     const seconds = (): string => ((performance.now() - from) / 1000).toFixed(1);
     try {
       await this.#openFailpoints();
-      await this.#create();
+      await this.#createContainers();
       this.#progress(`${this.#members.length} servers' containers made after ${seconds()} s`);
       await this.#startServers();
       this.#progress(`servers started after ${seconds()} s`);
-      const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
-      await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, { isStarting: true });
+      const { system, startTimeoutMs } = this.#options;
+      const timeoutMs = startTimeoutMs ?? system?.startTimeoutMs ?? startTimeoutDefaultMs;
+      await this.#awaitQuorumAndLearnReleases(timeoutMs, { isStarting: true });
       // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310), so an early power cut would lose it. The
       // operating system would write it only after half a minute, so the disks are flushed now.
       for (const server of this.servers) await this.#disks?.flush(server);
@@ -316,7 +325,8 @@ export class DockerCluster implements Cluster {
     });
     // A connection that is made before the interposer exists would bypass it.
     await this.#interposer?.start(this.#interposedServers());
-    if (this.#preparations.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
+    const holdsMessages = this.#preparations.has("messages");
+    if (holdsMessages) await this.#startLastVoterFirst();
     const waitingServers = this.servers
       .map((name) => this.#member(name))
       .filter(({ wasStarted }) => !wasStarted);
@@ -327,7 +337,8 @@ export class DockerCluster implements Cluster {
    * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
    * first leader must be the last voter, even on a busy machine.
    */
-  async #startFirst(member: DockerServer): Promise<void> {
+  async #startLastVoterFirst(): Promise<void> {
+    const member = this.#member(this.voters.at(-1)!);
     await member.startServer();
     const deadline = performance.now() + startTimeoutDefaultMs;
     const isStarting = async (): Promise<boolean> =>
@@ -336,13 +347,10 @@ export class DockerCluster implements Cluster {
   }
 
   /** Creates the network and the disks, and then the containers that use them. No server runs yet. */
-  async #create(): Promise<void> {
+  async #createContainers(): Promise<void> {
     const environment = await this.#createProbeEnvironment();
     const labels = environment.labels;
-    for (const [i, image] of environment.images.entries()) {
-      const release = environment.releases[i];
-      if (release !== undefined) this.#releases.set(image, release);
-    }
+    for (const [i, image] of environment.images.entries()) this.#learnRelease(image, environment.releases[i]);
 
     const name = `zabcheck-${this.run}`;
     // Set before the network exists, so that `stop` removes it even if a later part of this step fails.
@@ -445,17 +453,24 @@ export class DockerCluster implements Cluster {
 
   async awaitQuorum(timeoutMs: number): Promise<void> {
     try {
-      await this.#awaitQuorum(timeoutMs, { isStarting: false });
+      await this.#awaitQuorumAndLearnReleases(timeoutMs, { isStarting: false });
     } catch (error) {
       // If the machine or a leftover of a fault has hindered the servers, that is the better error to report.
       throw (await hindranceIn(this.servers, this.#faultView)) ?? error;
     }
   }
 
-  async #awaitQuorum(timeoutMs: number, { isStarting }: { readonly isStarting: boolean }): Promise<void> {
+  async #awaitQuorumAndLearnReleases(
+    timeoutMs: number,
+    { isStarting }: { readonly isStarting: boolean },
+  ): Promise<void> {
     for (const [server, status] of await awaitQuorum(this.#quorumView, timeoutMs, isStarting)) {
-      if (status?.release !== undefined) this.#releases.set(this.#member(server).image, status.release);
+      this.#learnRelease(this.#member(server).image, status?.release);
     }
+  }
+
+  #learnRelease(image: string, release: string | undefined): void {
+    if (release !== undefined) this.#releases.set(image, release);
   }
 
   async hindrance(): Promise<string | undefined> {
@@ -565,7 +580,7 @@ export class DockerCluster implements Cluster {
     for (;;) {
       const status = await this.#entrance.statusOf(member.name);
       if (status !== undefined && status.role !== "none") {
-        if (status.release !== undefined) this.#releases.set(member.image, status.release);
+        this.#learnRelease(member.image, status.release);
         return "serves";
       }
       if (!(await member.state()).running) return "ended";

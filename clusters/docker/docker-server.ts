@@ -19,16 +19,10 @@ import {
 } from "./containers.ts";
 import { membersFile } from "./configuration.ts";
 import { type Engine, engineFailure, isConflict } from "./engine.ts";
-import {
-  findPacketFilter,
-  openFilter,
-  type PacketFilter,
-  setPacketFilter,
-  tableOf,
-} from "./packet-filter.ts";
+import { findPacketFilter, openFilter, type PacketFilter, tableOf } from "./packet-filter.ts";
 import type { DiskWatch } from "./disk-watch.ts";
-import { redirection } from "../interposer/redirection.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
+import { ServerFilter } from "./server-filter.ts";
 import { Shell } from "./shell.ts";
 import { Tracers } from "./tracers.ts";
 import { tryOut } from "./try-out.ts";
@@ -44,7 +38,11 @@ export interface ContainerState {
   readonly isLimited: boolean;
 }
 
-const logTailLines = 20;
+const stopGraceSeconds = 5;
+
+/** How much of a server's log is read for an error message, and how much of that is quoted. */
+const logTail = { linesRead: 20, linesQuoted: 5, charsMax: 1000 };
+const exceptionSearch = { linesRead: 400, charsMax: 500 };
 
 /**
  * One server. It has a side container, which owns the network namespace, and the server's container inside
@@ -60,23 +58,27 @@ export class DockerServer {
   readonly #engine: Engine;
   /** Every image that the server has used, the current one last. */
   readonly images: string[];
-  #side: Container | undefined;
+  /** The server's current container. It exists from `create` on. */
   #server: Container | undefined;
   /** Earlier containers of the server, with other images. Their logs belong to the server, too. */
   readonly #formerContainers: Container[] = [];
+  /** The side container's shell. It is open from `openSide` until `remove`. */
   #shell: Shell | undefined;
-  /** The variant of iptables-restore that works in the side container, if any. */
-  #filterProgram: string | undefined;
-  /** The filter's rules that are in force. */
-  #filterTable: string;
+  readonly #filter: ServerFilter;
   readonly #tracers: Tracers;
   /** The files with which it was created. */
   #initialFiles: FilesByPath = {};
-  /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
+  /**
+   * True if the server is down on purpose: zabcheck has killed or stopped it, or has not started it yet.
+   * False while it runs, and after it has exited by itself.
+   */
   isKilled = true;
   /** True if it was ever started. */
   wasStarted = false;
-  /** A thread can have only one tracer, so this pauses while a fault traces the server. */
+  /**
+   * The cluster sets it before `startServer` if disks are recorded. It uses strace too, and a thread can have
+   * only one strace. So it pauses while the server has tracers.
+   */
   diskWatch: DiskWatch | undefined;
 
   constructor(engine: Engine, plan: MemberPlan) {
@@ -85,7 +87,7 @@ export class DockerServer {
     this.files = new ContainerFiles(engine, plan, () => this.#existingServer());
     this.images = [plan.image];
     this.#tracers = new Tracers(engine, plan);
-    this.#filterTable = tableOf(openFilter, plan.slowLinks);
+    this.#filter = new ServerFilter(plan, () => this.side);
   }
 
   get name(): ServerName {
@@ -124,9 +126,9 @@ export class DockerServer {
     this.#initialFiles = files;
     try {
       await inParallel(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
-      this.#side = await this.#engine.createContainer(sideOptions(plan));
-      await this.#side.putArchive(tools, { path: "/" });
-      await this.#side.start();
+      const side = await this.#engine.createContainer(sideOptions(plan));
+      await side.putArchive(tools, { path: "/" });
+      await side.start();
       this.#server = await this.#engine.createContainer(serverOptions(plan, this.image));
       await this.files.write(files);
     } catch (error) {
@@ -141,6 +143,7 @@ export class DockerServer {
     await this.#watchDisk();
   }
 
+  /** Begins the disk watch again, unless a tracer is attached. */
   async #watchDisk(): Promise<void> {
     if (this.diskWatch === undefined || this.#tracers.size > 0) return;
     await this.diskWatch.begin().catch(async (error: unknown) => {
@@ -164,7 +167,7 @@ export class DockerServer {
 
   /** Stops the server like an operator: with SIGTERM, and with SIGKILL if it does not react. */
   async stopServer(): Promise<void> {
-    await this.#changeState("stop", (server) => server.stop({ t: 5 }));
+    await this.#changeState("stop", (server) => server.stop({ t: stopGraceSeconds }));
     this.isKilled = true;
   }
 
@@ -183,7 +186,7 @@ export class DockerServer {
   async replaceServer(image: string): Promise<void> {
     const former = this.#existingServer();
     try {
-      const files = await filesOf(await former.getArchive({ path: "/conf" }), isConfiguration);
+      const files = await filesOf(await former.getArchive({ path: "/conf" }), isConfiguration, "/conf");
       await former.rename({ name: `${this.serverContainer}-before-${this.#formerContainers.length + 1}` });
       this.#formerContainers.push(former);
       this.images.push(image);
@@ -232,43 +235,20 @@ export class DockerServer {
   /** Opens the side container's shell and determines which packet filter works there. */
   async openSide(): Promise<void> {
     this.#shell = await Shell.open(this.#engine, this.sideContainer);
-    this.#filterProgram = await findPacketFilter(this.#shell);
+    await this.#filter.findProgram();
   }
 
-  /** Redirects connections to the server's quorum ports to the interposer's relay. */
-  async redirectMessages(): Promise<void> {
-    let failed = "no packet filter works there";
-    if (this.#filterProgram !== undefined) {
-      const { code, output } = await this.side.run(`${this.#filterProgram} --noflush`, redirection);
-      if (code === 0) return;
-      failed = output.trim();
-    }
-    throw new OperationError(
-      "messages",
-      `the messages to ${this.name} cannot be watched: ${failed}`,
-      "leave them out with --no-messages",
-    );
+  /** See `ServerFilter` for this method and the next two. */
+  redirectMessages(): Promise<void> {
+    return this.#filter.redirectMessages();
   }
 
-  async setFilter(filter: PacketFilter): Promise<void> {
-    const table = tableOf(filter, this.plan.slowLinks);
-    if (table === this.#filterTable) return;
-    if (this.#filterProgram === undefined) {
-      throw new OperationError(
-        "packet-filter",
-        `there is no packet filter beside ${this.name}`,
-        "ask `supports` first",
-      );
-    }
-    await setPacketFilter(this.side, this.#filterProgram, table);
-    this.#filterTable = table;
+  setFilter(filter: PacketFilter): Promise<void> {
+    return this.#filter.set(filter);
   }
 
-  /** True if the kernel drops, resets or marks any packets to or from the server. */
-  async isFiltered(): Promise<boolean> {
-    if (this.#filterProgram === undefined) return false;
-    const { output } = await this.side.run(this.#filterProgram.replace("restore", "save"));
-    return /^-A .* -j (DROP|REJECT|MARK)\b/m.test(output);
+  isFiltered(): Promise<boolean> {
+    return this.#filter.isFiltering();
   }
 
   /** The share of a processor that a busy process gets beside the server; 1 if it cannot be measured. */
@@ -350,9 +330,9 @@ export class DockerServer {
 
   /** The end of the log without stack frames, as one line for an error message. */
   async lastLogLines(): Promise<string> {
-    const log = await this.log(logTailLines).catch(() => "");
+    const log = await this.log(logTail.linesRead).catch(() => "");
     const lines = log.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
-    return lines.slice(-5).join(" | ").slice(-1000);
+    return lines.slice(-logTail.linesQuoted).join(" | ").slice(-logTail.charsMax);
   }
 
   /**
@@ -360,15 +340,15 @@ export class DockerServer {
    * its log.
    */
   async startFailure(): Promise<string> {
-    const lines = (await this.log(20 * logTailLines).catch(() => "")).split("\n");
-    // Every server fails to reach the others while they start.
+    const lines = (await this.log(exceptionSearch.linesRead).catch(() => "")).split("\n");
+    // Exceptions of connections are no reason: every server fails to reach the others while they start.
     const isReason = (line: string): boolean =>
       /^(Caused by: )?[\w.$]+(Exception|Error)\b/.test(line) &&
       !/\b(Connect|Socket|EOF|Interrupted)Exception\b/.test(line);
     const reason = lines
       .findLast(isReason)
       ?.replace(/^Caused by: /, "")
-      .slice(0, 500);
+      .slice(0, exceptionSearch.charsMax);
     return reason === undefined ? `its log ends: ${await this.lastLogLines()}` : `it logged: ${reason}`;
   }
 
@@ -409,7 +389,7 @@ export class DockerServer {
 
 /**
  * Keeps the processor busy until it has used a quarter of a second of processor time, or three seconds have
- * passed.
+ * passed. This Perl program then prints the share of a processor that it got.
  */
 const measureProcessor = `sub now { open(my $f, "<", "/proc/uptime"); (split / /, <$f>)[0] }
   my ($from, $used) = (now(), 0);

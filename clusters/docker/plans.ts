@@ -52,6 +52,10 @@ export interface PlannedMembers {
   create(): Promise<void>;
 }
 
+/**
+ * Plans the servers and the spares. Creating their containers is a second step, so that the caller already
+ * has the members, and can remove them, if that step fails halfway.
+ */
 export async function planMembers(request: MembersRequest): Promise<PlannedMembers> {
   const { engine, names, options, environment, preparations } = request;
   // A rootless Engine may have no memory controller. Podman then refuses a limit.
@@ -59,7 +63,7 @@ export async function planMembers(request: MembersRequest): Promise<PlannedMembe
   const memoryBytes = MemoryLimit === false ? noMemoryLimit : (options.memoryBytes ?? memoryBytesDefault);
 
   const sideTools = await packSideTools(request);
-  const needsServerTools = preparations.has("false-clock") || options.bytemanRules !== undefined;
+  const needsServerTools = preparations.has("false-clock") || loadsByteman(options);
   const toolFiles = needsServerTools ? await serverTools(engine, environment.toolsImage) : {};
 
   const peers = names.map((name, index) => ({ name, address: request.addressOf(index) }));
@@ -105,6 +109,11 @@ function planMember(request: MembersRequest, index: number): Omit<MemberPlan, "m
   };
 }
 
+/** `withAllSettings` sets `bytemanRules` if the servers load the agent. With only failpoints, it is "". */
+function loadsByteman({ bytemanRules }: DockerClusterOptions): boolean {
+  return bytemanRules !== undefined;
+}
+
 function myidOf(index: number, { firstId = 1 }: DockerClusterOptions): number {
   return firstId + index;
 }
@@ -131,8 +140,7 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
     ? dynamicConfigurationOf(peers, settings, type)
     : { "conf/zoo.cfg": configurationOf(peers, settings, type) };
   if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
-  if (options.bytemanRules !== undefined)
-    // With failpoints, `bytemanRules` is at least "", so the server's own rules are always written.
+  if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
   return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
 }

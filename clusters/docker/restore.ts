@@ -25,6 +25,9 @@ export interface RestoringBuild {
   readonly mutantRules?: string | undefined;
 }
 
+/** Where restore.btm writes its results in the container. */
+const resultsFolder = "/opt/zabcheck/restored";
+
 const startMsMax = 60_000;
 const restoreMsMax = 1000;
 
@@ -53,16 +56,14 @@ export async function restoreSnapshots(
       ...(await serverTools(engine, toolsImage)),
       [bytemanRulesFile]: `${mutantRules}\n${toolText("restore.btm")}`,
       "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
-      "opt/zabcheck/restored/": "",
+      [`${resultsFolder.slice(1)}/`]: "",
       ...dataDirectories(plans),
     },
     timeoutMs: startMsMax + plans.length * restoreMsMax,
     afterwards: async (container) => {
       mutantLines = (await logOf(container)).match(/^MUTANT .*\n/gm) ?? [];
-      const results = await filesOf(
-        await container.getArchive({ path: "/opt/zabcheck/restored" }),
-        () => true,
-      );
+      const archive = await container.getArchive({ path: resultsFolder });
+      const results = await filesOf(archive, () => true, resultsFolder);
       storeResults(results, plans, folder);
     },
   });
