@@ -31,7 +31,10 @@ type Standing =
   | "seemingly-not-owner"
   | "unknown";
 
-/** Checks that every guarded write comes from the owner. A guard that nobody writes is not tested. */
+/**
+ * Checks that every guarded write comes from the owner. A *guard* is a znode in `options.guards`, which
+ * stands for its whole subtree.
+ */
 export function checkGuardedWrites(
   history: ZookeeperHistory,
   { writes, candidacies }: Ownership,
@@ -61,6 +64,7 @@ export function checkGuardedWrites(
   }
 
   const verdict = guarantee.verdict(`only the owner of ${election} writes`, "writes");
+  // A guard without any write turns `holds` into `unknown`, even if the writes of other guards were right.
   const unwritten = guards.find((root) => !writes.some(({ path }) => isWithin(path, root)));
   if (verdict.verdict !== "holds" || unwritten === undefined) return verdict;
   return {
@@ -71,7 +75,15 @@ export function checkGuardedWrites(
   };
 }
 
-/** Returns a function that gives the standing of a write's session at the zxid of that write. */
+/**
+ * Returns a function that gives the standing of a write's session at the zxid of that write. The first case
+ * that fits decides:
+ *
+ *     the writer has the lowest known candidate   owner; unknown if an unseen candidate may be before it
+ *     there is proof against the writer           not-owner
+ *     the owner may be the writer's session       unknown
+ *     otherwise                                   seemingly-not-owner
+ */
 function standingTest(
   history: ZookeeperHistory,
   candidacies: readonly SeenCandidacy[],
@@ -80,20 +92,22 @@ function standingTest(
   const knowsCandidates = candidatesKnown(history, options);
   const existsAt = existenceTest(history, options);
   const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
+
+  /** For a writer that is not known to have the lowest candidate. */
+  const isSurelyNotOwner = (write: GuardedWrite): boolean => {
+    const { step, lowest, writerCandidacy } = write;
+    // The lowest candidate blocks the writer only if it still existed.
+    const isBehind = lowest !== undefined && existsAt(lowest, step);
+    if (knowsCandidates(step)) return writerCandidacy === undefined || isBehind;
+    // The writer may have unseen candidates, so only two different session ids are proof.
+    return isBehind && ownerId(write) !== undefined && isSessionId(step.session);
+  };
+
   return (write) => {
     const { step, lowest, isLowestSurelyFirst, writerCandidacy } = write;
-    const hasCandidate = writerCandidacy !== undefined;
-    // `lowest` is only the lowest candidate that we saw. An unseen one may be before it.
-    if (hasCandidate && writerCandidacy === lowest) return isLowestSurelyFirst ? "owner" : "unknown";
-
-    // From here on, `lowest` is not known to be the writer's. It blocks the writer only if it still existed.
-    const isBehind = lowest !== undefined && existsAt(lowest, step);
-    if (knowsCandidates(step)) {
-      if (!hasCandidate || isBehind) return "not-owner";
-    } else if (isBehind && ownerId(write) !== undefined && isSessionId(step.session)) {
-      // The writer may have unseen candidates, so only two different session ids are proof.
-      return "not-owner";
-    }
+    const hasLowest = lowest !== undefined && writerCandidacy === lowest;
+    if (hasLowest) return isLowestSurelyFirst ? "owner" : "unknown";
+    if (isSurelyNotOwner(write)) return "not-owner";
 
     // If the owner's session or the writer's is unknown, they may be the same.
     const isOwnerUnknown = lowest?.sessions.size === 0;
@@ -115,7 +129,7 @@ function preparesLayout(
   if (op !== "create" || mode !== "persistent" || data) return false;
   const joinZxid = candidacies.find(({ sessions }) => sessions.has(session))?.czxid;
   // A session that is never seen to join gets no such excuse.
-  return zxid < (joinZxid ?? 0);
+  return joinZxid !== undefined && zxid < joinZxid;
 }
 
 function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
@@ -135,7 +149,10 @@ function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
   };
 }
 
-/** Whether a candidate that was not known to be gone at a write surely existed then. */
+/**
+ * Returns a test for whether a candidate surely existed at a write. The candidate must have been created
+ * before the write, and must not be known to be gone by then.
+ */
 function existenceTest(
   history: ZookeeperHistory,
   { hasAllRequests }: ElectionOptions,

@@ -20,6 +20,10 @@ import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
  *     setData: ok                         so this only raises `doubtfulZxid`
  *     getChildren: its znode is first     another grant: its belief is sure again
  *     delete of its znode                 the release: the tenure ends
+ *
+ * A *candidacy* is one life of the session's znode in the election. A *moment* is one thing that happens to a
+ * session: a response (`answered`, or `other` for pings and for reads that are not a `Step`), a request that
+ * never got one (`invoked`), a notification (`watch`), or a change of its connection (`sessionEvent`).
  */
 
 /** A response to a session that had every reason to act as the owner when it asked. */
@@ -91,8 +95,6 @@ function traceTenure(
     const step = answeredAt(moment);
     if (step !== undefined && grants.has(step)) belief = { kind: "granted", server: step.server };
     const isSure = isSureAt(moment, belief, options);
-    // The doubt begins with the next moment, so this does not change `isSure`.
-    if (raisesDoubt(moment, candidacy, options)) belief = { kind: "doubtful" };
 
     // The first moment is the grant itself. It can be a create of the znode, which `endsTenure` would take
     // for the beginning of the znode's next life.
@@ -103,9 +105,12 @@ function traceTenure(
     }
 
     const served = successAt(moment);
-    if (served === undefined) continue;
-    if (isSure) tenure.ownerResponses.push(served);
-    else tenure.doubtfulZxid = Math.max(tenure.doubtfulZxid, served.zxid);
+    if (served !== undefined) {
+      if (isSure) tenure.ownerResponses.push(served);
+      else tenure.doubtfulZxid = Math.max(tenure.doubtfulZxid, served.zxid);
+    }
+
+    if (raisesDoubt(moment, candidacy, options)) belief = { kind: "doubtful" };
   }
   return tenure;
 }
@@ -158,6 +163,7 @@ function answeredAt(moment: HistoryMoment): Step | undefined {
   return "answered" in moment ? moment.answered : undefined;
 }
 
+/** The successful response at this moment, if any. Of an `other` response, only the arrival is known. */
 function successAt(moment: HistoryMoment): OwnerResponse | undefined {
   const { index } = moment;
   if ("other" in moment)
