@@ -1,17 +1,24 @@
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { preventsStart } from "../server-logs/signatures.ts";
 import { endOfTime, startOfTime } from "../time-units.ts";
-import { Facts } from "./facts.ts";
+import type { Facts } from "./facts.ts";
 import type { Sighting } from "./symptoms.ts";
 
 /**
  * True if a finding is an *echo*: another check's report of the incident in which a known defect was sighted.
  * For example, a server logs that it cannot load its database (the `symptom`), and is later found to be down.
+ *
+ *     the finding                     is an echo of
+ *     the server does not serve       its repeated refusal to load its database, or a declaring symptom
+ *     it is down, or cannot start     its refusal to start, or a declaring symptom, if it never came back
+ *     a wrong digest after a repeat   its earlier record that was logged twice
+ *     any other                       a declaring symptom about the same event, watch or write
+ *
+ * A symptom is *declaring* if its defect's record lists the finding's kind in `echoes`.
  */
 export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts: Facts): boolean {
   const [server] = blamedServers(symptom.blame);
   const isSameServer = server !== undefined && blamedServers(finding.blame).includes(server);
-  // A defect's record can list the kinds of findings that accompany its symptom.
   const isDeclaredEcho = mechanism.echoes?.includes(finding.kind) === true;
 
   if (finding.kind === "not-serving") {
@@ -25,7 +32,8 @@ export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts
     return isDeclaredEcho || preventsStart(symptom.kind);
   }
 
-  // A wrong digest directly after a repeated record comes from applying that record twice.
+  // A wrong digest directly after a repeated record comes from applying that record twice. The check of the
+  // digests sets `followsRepeat` (transaction-logs/trees.ts).
   if (finding.details?.["followsRepeat"] === true) {
     if (!isSameServer || symptom.kind !== "logged-twice") return false;
     return symptom.zxid! < finding.zxid!;
@@ -43,7 +51,8 @@ function keepsRefusing(
   { kind, details, timeNs = startOfTime }: Finding,
   facts: Facts,
 ): boolean {
-  const isRepeatedRefusal = preventsStart(kind) && Number(details?.["count"]) > 1;
+  const timesLogged = Number(details?.["count"]);
+  const isRepeatedRefusal = preventsStart(kind) && timesLogged > 1;
   return isRepeatedRefusal && !facts.joinsAfter(server, timeNs);
 }
 

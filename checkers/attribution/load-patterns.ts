@@ -13,6 +13,9 @@ import { type ReplayPattern, differenceIn, isAboutAcl, isInSubtree } from "./rep
  * twice. Known defects can then leave two kinds of damage:
  * - orphans (`orphansOf`): the replay creates a parent again, and it loses children that the file had;
  * - ACLs (`AclReplay`): a znode refers to its ACL by an id, and is *harmed* if that ACL goes missing.
+ *
+ * This file returns *patterns*. Each names a trigger, the situation that a defect needs, and has a test for
+ * the findings that it explains. The server's log names each load, even if the snapshot's file is gone.
  */
 
 /** The changes that the logs hold without a gap. */
@@ -51,6 +54,7 @@ export function loadPatterns(
   return patterns;
 }
 
+/** The valid file that shows most closely what was loaded; undefined if there is none. */
 function fileOf(
   { zxid, isReceived }: LoadedSnapshot,
   snapshots: readonly SnapshotFile[],
@@ -82,26 +86,28 @@ function fuzzyEnd({ zxid, isReceived, finishedAt }: LoadedSnapshot, file: Snapsh
 }
 
 /**
- * The triggers by which a load may have lost an ACL. The more evidence is left, the fewer znodes they fit.
+ * The triggers by which a load may have lost an ACL. The more evidence is left, the fewer znodes they fit:
+ *
+ *     the replayed transactions   the snapshot's ACLs   the znodes that count as harmed
+ *     purged                      -                     all
+ *     in the logs                 unknown               an estimate (`pathsWithAclAtRisk`)
+ *     in the logs                 in the file           those that a simulated replay leaves without an ACL
  */
 function lostAclPatterns(
-  { zxid, finishedAt }: LoadedSnapshot,
+  load: LoadedSnapshot,
   acls: SnapshotAcls | undefined,
   committed: CommittedChanges,
 ): readonly ReplayPattern[] {
-  // The replayed transactions are no longer in the logs, so any ACL may be affected.
-  if (zxid < committed.after)
+  const isReplayPurged = load.zxid < committed.after;
+  if (isReplayPurged)
     return [
       { kind: "acl-replaced-in-replay", fits: isAboutAcl },
       { kind: "acl-released-in-replay", fits: isAboutAcl },
     ];
 
-  const replayed = committed.changes.filter((change) => change.zxid > zxid);
-  // With the file's ACLs, a simulated replay gives the exact znodes. Without them, we can only estimate.
+  const replayed = committed.changes.filter((change) => change.zxid > load.zxid);
   const harmed =
-    acls === undefined
-      ? pathsWithAclAtRisk(fuzzyChanges(committed, zxid, finishedAt ?? zxid + unseenMax))
-      : new AclReplay(acls, replayed).pathsWithoutAcl;
+    acls === undefined ? pathsWithAclAtRisk(load, committed) : new AclReplay(acls, replayed).pathsWithoutAcl;
   if (harmed.length === 0) return [];
   const concernsHarmed = concernsSubtrees(harmed);
   return [
@@ -110,8 +116,15 @@ function lostAclPatterns(
   ];
 }
 
-/** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
-function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[] {
+/**
+ * If the snapshot's fuzzy changes replace the ACL of a znode, any znode to which they give one can lose it.
+ */
+function pathsWithAclAtRisk(
+  { zxid, finishedAt }: LoadedSnapshot,
+  committed: CommittedChanges,
+): readonly string[] {
+  // Deletions and changes of ACLs leave no zxid in a snapshot, so `fuzzyEnd` may be too early for them.
+  const changes = fuzzyChanges(committed, zxid, finishedAt ?? zxid + unseenMax);
   const pathsWithAcl = changes.filter((change) => "acl" in change).map(({ path }) => path);
   const replacesAcl = ({ type, path }: LoggedChange, index: number): boolean => {
     if (type !== "delete") return type === "setACL";
@@ -129,7 +142,8 @@ function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[]
 function concernsSubtrees(roots: readonly string[]): (finding: Finding) => boolean {
   return (finding) => {
     const difference = differenceIn(finding);
-    if (difference !== undefined) return roots.some((root) => isInSubtree(difference.path ?? "", root));
+    // A difference in a session has no path. It counts only if the subtree is the whole tree.
+    if (difference !== undefined) return roots.some((root) => isInSubtree(difference.path ?? "/", root));
     const { path } = finding;
     return path === undefined || roots.some((root) => isInSubtree(path, root) || isInSubtree(root, path));
   };

@@ -14,7 +14,8 @@ import type { MetTrigger } from "./met-trigger.ts";
  * the disks and other findings.
  *
  * A trigger that is too wide would excuse a new bug. So each one is narrowed as far as the evidence allows:
- * to a span of time, a range of zxids, a session or a learner.
+ * to a span of time, a range of zxids, a session or a learner. A server's *term* is the time from one of its
+ * elections to the next.
  */
 
 /** Every trigger that the evidence shows. O(events) for each disk error. */
@@ -48,38 +49,39 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
   const timeNs = facts.clock(server, timeMs) ?? startOfTime;
   const untilNs = facts.clock(server, untilMs);
   const met = { kind, server, timeNs };
+  // Most kinds need no other evidence than the log's line.
+  const asLogged = withLoggedLimits({ kind, server, timeNs, untilNs }, trigger, facts);
 
   switch (kind) {
     case "disk-error":
     case "disk-error-in-sync":
       return [{ ...met, zxids: zxidsAtRisk(server, timeNs, facts) }];
     case "commit-outlives-term": {
-      // What is found on a disk has no time, so its zxid must show that it came later.
+      // A finding on a disk has no time. So its zxid must show that the finding came after the trigger.
       const { after } = zxidsAtRisk(server, timeNs, facts);
       const concerns = (finding: Finding): boolean =>
         finding.timeNs !== undefined || (finding.zxid ?? afterAllZxids) > after;
       return [{ ...met, untilNs, concerns }];
     }
     case "proposal-outlives-term":
-      // Any server may have received the proposal.
+      // Any server may have received the proposal, so each gets a trigger as its learner.
       return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
     case "open-log-deleted": {
-      // As after a disk error, the loss ends with the server's next start.
-      const to = Math.min(zxids!.to, zxidsAtRisk(server, timeNs, facts).to);
-      return [{ ...met, zxids: { after: zxids!.after, to } }];
+      // The log names the lost range. As after a disk error, the loss ends with the server's next start.
+      const { after, to } = zxids!;
+      const atRisk = zxidsAtRisk(server, timeNs, facts);
+      return [{ ...met, zxids: { after, to: Math.min(to, atRisk.to) } }];
     }
     case "leads-after-diff":
-      return [{ ...met, timeNs: facts.startOfTerm(server, timeNs), zxids }];
+      // This trigger counts from the election that began the server's term.
+      return [{ kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids }];
     case "snapshot-lost":
-      if (!followsPowerCut(server, timeNs, facts)) return [];
-      return withLoggedLimits({ ...met, untilNs }, trigger, facts);
+      return followsPowerCut(server, timeNs, facts) ? asLogged : [];
     case "session-relayed":
       // A leader can distinguish its own clients from those of its observers, so it is not affected.
-      return withLoggedLimits({ ...met, untilNs }, trigger, facts).filter(
-        ({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts),
-      );
+      return asLogged.filter(({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts));
     default:
-      return withLoggedLimits({ ...met, untilNs }, trigger, facts);
+      return asLogged;
   }
 }
 
@@ -135,8 +137,11 @@ function followsPowerCut(server: ServerName, timeNs: number, facts: Facts): bool
   return powerCuts(server, facts).some((cut) => termNs < cut.timeNs && cut.timeNs < timeNs);
 }
 
-/** The kinds of findings that trigger other symptoms than themselves. */
-const triggering: ReadonlySet<TriggerKind> = new Set(
+/**
+ * A defect's record may name a kind of finding, such as a logged error, as its trigger. This set has the
+ * triggers that explain other symptoms than themselves.
+ */
+const triggersWithOtherSymptoms: ReadonlySet<TriggerKind> = new Set(
   serverDefects
     .flatMap(({ mechanisms = [] }) => mechanisms)
     .filter(({ trigger, symptoms }) => symptoms.some((symptom) => symptom !== trigger))
@@ -149,12 +154,13 @@ const triggering: ReadonlySet<TriggerKind> = new Set(
  */
 function triggersInFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   return findings
-    .filter(({ kind }) => triggering.has(kind))
+    .filter(({ kind }) => triggersWithOtherSymptoms.has(kind))
     .flatMap(({ kind, blame, timeNs = startOfTime, zxid, lastZxid }) =>
       blamedServers(blame).map((server) => ({
         kind,
         server,
         timeNs: facts.startOfTerm(server, timeNs),
+        // A finding with a `lastZxid` is about the range from its `zxid` to that one.
         zxids: lastZxid === undefined ? undefined : { after: zxid! - 1, to: lastZxid },
       })),
     );
