@@ -1,5 +1,6 @@
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import { isLater, type ZabZxid } from "../../model/zab/index.ts";
+import { getOrCreate } from "../collections.ts";
 import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, lastSyncedZxid, collectLinks } from "./links.ts";
 import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
@@ -14,8 +15,9 @@ export function checkBroadcast(
   from: number,
   voters: number,
 ): { readonly checked: number; readonly deviations: readonly Deviation[] } {
-  // A reconfiguration may have removed a voter, so this is the quorum of `voters - 1`, less the leader, whose
-  // own ACK is not a message. With 4 voters, 3 may be left, and one follower suffices.
+  // A commit needs the ACKs of this many followers. The leader's own ACK completes the quorum, but is not a
+  // message. A reconfiguration may have removed one voter: of 4 voters, 3 may be left, and then one
+  // follower suffices.
   const followersMin = Math.floor((voters - 1) / 2);
   const links = collectLinks(events);
   const acksByEpoch = new Map<number, NewestAcks>();
@@ -25,13 +27,9 @@ export function checkBroadcast(
   for (const [at, event] of events.entries()) {
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
-    // This commits a reconfiguration, by the quorums of two configurations. We do not check it, and ignore
-    // the result. The call only records the commit, so that the next one does not seem to skip a transaction.
-    if (event.type === "COMMITANDACTIVATE") link.order.trackCommit(parseZxid(event.zxid ?? "0"));
-    const acks: NewestAcks = acksByEpoch.get(link.epoch) ?? new Map();
-    acksByEpoch.set(link.epoch, acks);
+    const acks = getOrCreate(acksByEpoch, link.epoch, (): NewestAcks => new Map());
     // Earlier messages are not reported, but they build the state for the later ones.
-    const problem = recordMessage(event, link, acks, followersMin);
+    const problem = trackMessage(event, link, acks, followersMin);
     if (at < from || !isBroadcast(event)) continue;
     checked++;
     if (problem !== undefined) deviations.push({ at, event, server: event.from, wrong: problem });
@@ -42,8 +40,11 @@ export function checkBroadcast(
 /** By follower: the newest transaction that it has acknowledged in one epoch. */
 type NewestAcks = Map<number, ZabZxid>;
 
-/** Records a message in `link` and `acks`, and returns what is wrong with it, if anything. */
-function recordMessage(
+/**
+ * Updates `link`, one follower's connection to its leader, and `acks` with the next message. Returns what is
+ * wrong with that message, if anything.
+ */
+function trackMessage(
   { type, zxid: hex = "0" }: MessageEvent,
   link: LearnerConnection,
   acks: NewestAcks,
@@ -58,15 +59,20 @@ function recordMessage(
       link.seen.upToDate = true;
       return undefined;
     case "ACK":
-      return recordAck(zxid, link, acks);
+      return trackAck(zxid, link, acks);
     case "COMMIT":
       return link.order.trackCommit(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
+    case "COMMITANDACTIVATE":
+      // This commits a reconfiguration, by the quorums of two configurations, and is not checked. It is only
+      // tracked, so that the next COMMIT does not seem to skip a transaction.
+      link.order.trackCommit(zxid);
+      return undefined;
     default:
       return undefined;
   }
 }
 
-function recordAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): WrongMessage | undefined {
+function trackAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): WrongMessage | undefined {
   // The ACK of NEWLEADER names only the epoch, and covers the whole synchronization.
   const isOfHandshake = isEpochStart(zxid);
   const newestZxid = isOfHandshake ? lastSyncedZxid(link) : zxid;
@@ -74,6 +80,7 @@ function recordAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): Wr
   return isOfHandshake ? undefined : link.order.trackAck(zxid);
 }
 
+/** Returns what is wrong if too few followers have acknowledged the zxid of a COMMIT. */
 function checkQuorum(
   zxid: ZabZxid,
   link: LearnerConnection,

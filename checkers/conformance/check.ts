@@ -1,4 +1,5 @@
 import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
+import { sumBy } from "../collections.ts";
 import { describeFinding, completeReport } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { nsPerMs } from "../time-units.ts";
@@ -22,6 +23,7 @@ export interface ConformanceOptions extends WalkOptions {
   readonly end?: RecordEnd;
 }
 
+/** The moment from which the recorded messages can no longer be compared with the model. */
 export interface RecordEnd {
   /** On the clock of the messages. */
   readonly timeMs: number;
@@ -41,22 +43,17 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
 
-  const { end, byModel, byRules } = checkInStages(sorted, options);
+  const stages = checkInStages(sorted, options);
+  const { end, byModel, byRules } = stages;
   const deviations = [byModel.deviation, ...(byRules?.deviations ?? [])].filter(
     (found) => found !== undefined,
   );
 
-  const steps = [...byModel.stepCounts.values()].reduce((sum, count) => sum + count, 0);
+  const steps = countSteps(stages);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
   const examined = byModel.checked + (byRules?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
-  const counts: Record<string, number> = {
-    messages: byModel.checked,
-    steps,
-    "choices of DIFF, TRUNC or SNAP": byModel.syncModes,
-  };
-  if (byRules !== undefined) counts["by the rules of the broadcast"] = byRules.checked;
-  counts["not checked"] = coverage.skipped;
+  const counts = countsOf(stages, coverage.skipped);
 
   const [deviation] = deviations;
   if (deviation !== undefined) {
@@ -72,6 +69,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     };
   }
 
+  // "90 steps of the model explain 40 messages between the servers. Not checked: 12 others, such as votes."
   const detail =
     `${steps} steps of the model explain ${byModel.checked} messages between the servers` +
     `${describeEnd(end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
@@ -84,7 +82,7 @@ interface Stages {
   /** Where the model had to stop even without a deviation. */
   readonly end: RecordEnd | undefined;
   readonly byModel: ReturnType<typeof walk>;
-  /** Undefined if the model has left no reliable message over. */
+  /** Undefined if the middle part of the picture at `checkInStages` is empty. */
   readonly byRules: ReturnType<typeof checkBroadcast> | undefined;
 }
 
@@ -108,6 +106,23 @@ function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOpti
   const reliable = eventsBefore(sorted, reliableEnd);
   const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
   return { end, byModel, byRules };
+}
+
+function countSteps({ byModel }: Stages): number {
+  return sumBy(byModel.stepCounts.values(), (count) => count);
+}
+
+/** The verdict's statistics, in the order in which reports show them. */
+function countsOf(stages: Stages, skipped: number): Record<string, number> {
+  const { byModel, byRules } = stages;
+  const counts: Record<string, number> = {
+    messages: byModel.checked,
+    steps: countSteps(stages),
+    "choices of DIFF, TRUNC or SNAP": byModel.syncModes,
+  };
+  if (byRules !== undefined) counts["by the rules of the broadcast"] = byRules.checked;
+  counts["not checked"] = skipped;
+  return counts;
 }
 
 function eventsBefore(events: readonly MessageEvent[], end: RecordEnd | undefined): readonly MessageEvent[] {
@@ -142,21 +157,21 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
       ? { oneOf: [serverName(event.from), serverName(event.to)] }
       : { all: [serverName(server)] },
     timeNs: timeMs * nsPerMs,
-    ...(isBroadcast(event) && { zxid: makeZxid(...parseZxid(event.zxid ?? "0")) }),
-    ...truncatedRange(wrong),
+    ...affectedZxids(event, wrong),
     events: [],
   };
 }
 
-/**
- * The transactions that a follower has lost by TRUNC, within the epoch of the last one. If it had 2:5 and
- * kept 2:3, these are 2:4 to 2:5. If it kept 1:9, they are 2:1 to 2:5. Empty for other deviations.
- */
-function truncatedRange({ details }: WrongMessage): Pick<Finding, "zxid" | "lastZxid"> {
-  if (!("kept" in details)) return {};
-  const [epoch, counter] = details.zxid;
-  const kept = Math.max(makeZxid(...details.kept), makeZxid(epoch, 0));
-  return { zxid: kept + 1, lastZxid: makeZxid(epoch, counter) };
+/** The transactions that a deviation is about; empty if it is only about the handshake. */
+function affectedZxids(event: MessageEvent, { details }: WrongMessage): Pick<Finding, "zxid" | "lastZxid"> {
+  if ("kept" in details) {
+    // A follower has lost transactions by TRUNC. The range has those in the epoch of the last one. If it had
+    // 2:5 and kept 2:3, these are 2:4 to 2:5. If it kept 1:9, they are 2:1 to 2:5.
+    const [epoch, counter] = details.zxid;
+    const kept = Math.max(makeZxid(...details.kept), makeZxid(epoch, 0));
+    return { zxid: kept + 1, lastZxid: makeZxid(epoch, counter) };
+  }
+  return isBroadcast(event) ? { zxid: makeZxid(...parseZxid(event.zxid ?? "0")) } : {};
 }
 
 /** The first event after which the record no longer shows what the servers received. */

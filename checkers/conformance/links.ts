@@ -9,6 +9,11 @@ import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
  *
  * The handshake is FOLLOWERINFO (the *greeting*), LEADERINFO, ACKEPOCH, then DIFF, TRUNC or SNAP with the
  * missing transactions, NEWLEADER, ACK and UPTODATE. The broadcast follows.
+ *
+ * The *record* is the list of all messages, and it is read twice. `collectLinks` reads it first, so the
+ * fields of `RecordedConnection` also show what comes later. Then a check reads it, and updates the fields of
+ * `CheckProgress`. Each check needs its own result of `collectLinks`. A zxid is `zeroZxid` until a message
+ * sets it.
  */
 export interface LearnerConnection extends RecordedConnection, CheckProgress {}
 
@@ -62,10 +67,14 @@ interface HandshakeProgress {
 interface Sync {
   /** Where the learner's log ended before. */
   peerLastZxid: ZabZxid;
-  /** The type, position and zxid of the leader's first packet. */
+  /**
+   * The type, position and zxid of the leader's first packet. `mode` and `begin` are both absent if the
+   * connection ended before that packet.
+   */
   mode?: "DIFF" | "TRUNC" | "SNAP";
   begin?: number;
   zxid: ZabZxid;
+  /** The transactions that the leader sent before NEWLEADER, in ascending order. */
   readonly proposals: ZabZxid[];
   /** The newest transaction that it names as committed. */
   committedZxid: ZabZxid;
@@ -75,7 +84,7 @@ interface Sync {
   isAcknowledged: boolean;
 }
 
-/** The recorded connections of followers, or those of observers. */
+/** The recorded connections of followers, or those of observers, by name and in the order of greetings. */
 export function collectLinks(
   events: readonly MessageEvent[],
   greeting: "FOLLOWERINFO" | "OBSERVERINFO" = "FOLLOWERINFO",
@@ -102,6 +111,7 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
   return {
     leader: to,
     learner: from,
+    // The name of a connection ends with a dot and its number.
     number: Number(link.split(".").at(-1)),
     begin,
     end: begin,
@@ -123,6 +133,7 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
   };
 }
 
+/** Fills in `link.epoch` and `link.sync` from the message at position `at`. */
 function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: MessageEvent, at: number): void {
   const { sync } = link;
   const zxid = parseZxid(hex);

@@ -2,6 +2,8 @@ import type { Finding } from "../../model/findings/index.ts";
 import { makeZxid } from "../../model/zxid.ts";
 import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
+import { appendTo } from "../collections.ts";
+import { groupBy } from "../group-by.ts";
 import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { nsPerMs } from "../time-units.ts";
@@ -32,42 +34,59 @@ export function checkSyncedAcks(
   disks: readonly RecordedDiskEvent[],
   zeroMs: number,
 ): Verdict {
-  const periodsByServer = new Map<number, ReadonlyMap<string, UnsyncedPeriod>>();
-  for (const server of new Set(disks.map((event) => event.server)))
-    periodsByServer.set(server, unsyncedPeriods(disks.filter((event) => event.server === server)));
-
   const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
-  const acks = sorted.flatMap((event, at) => {
-    if (!acknowledgesProposal(event)) return [];
-    const timing = timingOf(event, periodsByServer.get(event.from)?.get(event.zxid!));
-    return timing === "unknown" ? [] : [{ at, event, server: event.from, isEarly: timing === "early" }];
-  });
-
-  const early = acks.filter(({ isEarly }) => isEarly);
-  const skipped = sorted.filter(acknowledgesProposal).length - acks.length;
-  const rest = skipped === 0 ? "" : ` Not checked: ${skipped} more, whose write or sync was not recorded.`;
+  const acks = timeAcks(sorted, disks);
+  const earlyAcks = acks.filter(({ timing }) => timing === "early");
+  const skipped = acks.filter(({ timing }) => timing === "unknown").length;
+  const examined = acks.length - skipped;
   const common = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
-    findings: early.map(({ event }) => asFinding(event, zeroMs)),
-    coverage: { examined: acks.length, skipped },
-    counts: { checked: acks.length, violations: early.length, "not checked": skipped },
+    findings: earlyAcks.map(({ event }) => asFinding(event, zeroMs)),
+    coverage: { examined, skipped },
+    counts: { checked: examined, violations: earlyAcks.length, "not checked": skipped },
   };
 
-  const [first] = early;
-  if (first === undefined)
-    return {
-      ...common,
-      verdict: "holds",
-      detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.${rest}`,
-      ...(acks.length === 0 ? { vacuous: true } : {}),
-    };
-  const summary = `${describeFinding(common.findings[0]!)} (${early.length} of ${acks.length} acknowledgements)`;
-  return {
-    ...common,
-    ...violatedWith(summary),
-    messages: messagesAround(sorted, first, zeroMs),
-  };
+  const [first] = earlyAcks;
+  if (first !== undefined) {
+    const finding = describeFinding(asFinding(first.event, zeroMs));
+    const summary = `${finding} (${earlyAcks.length} of ${examined} acknowledgements)`;
+    return { ...common, ...violatedWith(summary), messages: messagesAround(sorted, first, zeroMs) };
+  }
+
+  const rest = skipped === 0 ? "" : ` Not checked: ${skipped} more, whose write or sync was not recorded.`;
+  const detail = `Each of ${examined} acknowledgements came after the sync of its transaction.${rest}`;
+  const verdict: Verdict = { ...common, verdict: "holds", detail };
+  return examined === 0 ? { ...verdict, vacuous: true } : verdict;
+}
+
+/** When an ACK was sent, compared with the sync of its transaction. */
+type AckTiming = "early" | "after sync" | "unknown";
+
+interface TimedAck {
+  /** The position among the messages. */
+  readonly at: number;
+  readonly event: MessageEvent;
+  readonly server: number;
+  readonly timing: AckTiming;
+}
+
+/** Compares each ACK of a proposal with the disk events of its sender. */
+function timeAcks(
+  messages: readonly MessageEvent[],
+  disks: readonly RecordedDiskEvent[],
+): readonly TimedAck[] {
+  const periodsByServer = new Map<number, ReadonlyMap<string, UnsyncedPeriod>>();
+  for (const [server, events] of groupBy(disks, (event) => event.server))
+    periodsByServer.set(server, unsyncedPeriods(events));
+
+  const acks: TimedAck[] = [];
+  for (const [at, event] of messages.entries()) {
+    if (!acknowledgesProposal(event)) continue;
+    const period = periodsByServer.get(event.from)?.get(event.zxid!);
+    acks.push({ at, event, server: event.from, timing: timingOf(event, period) });
+  }
+  return acks;
 }
 
 function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): Finding {
@@ -96,7 +115,7 @@ interface UnsyncedPeriod {
   readonly endsWith: "sync" | "end of recording";
 }
 
-function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): "early" | "after sync" | "unknown" {
+function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): AckTiming {
   if (period === undefined) return "unknown";
   // The transaction was unsynced for the whole period, however that ended. So an ACK within it is too early.
   if (ack.timeMs + toleranceMs < period.untilMs) return "early";
@@ -106,6 +125,7 @@ function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): "early
 
 /**
  * The period of each transaction in one server's events, by its zxid in hex. Only the first period counts.
+ * For example, "logged log.1 100000002" and then "synced log.1" at 7 ms give that zxid a period until 7 ms.
  */
 function unsyncedPeriods(events: readonly RecordedDiskEvent[]): ReadonlyMap<string, UnsyncedPeriod> {
   const periods = new Map<string, UnsyncedPeriod>();
@@ -122,10 +142,10 @@ function unsyncedPeriods(events: readonly RecordedDiskEvent[]): ReadonlyMap<stri
   };
 
   for (const { timeMs, what } of events) {
+    // Only "logged" has a zxid, and only "logged" and "synced" have a file.
     const [kind, file = "", zxid = ""] = what.split(" ");
     if (kind === "logged") {
-      if (!unsyncedByFile.has(file)) unsyncedByFile.set(file, []);
-      unsyncedByFile.get(file)!.push(zxid);
+      appendTo(unsyncedByFile, file, zxid);
     } else if (kind === "synced") {
       endPeriods(file, { untilMs: timeMs, endsWith: "sync" });
     } else if (kind === "unwatched") {

@@ -70,6 +70,7 @@ export class WalkState {
   }
 }
 
+/** Ends the walk with a deviation of this server. */
 export function reject(server: number, wrongMessage: WrongMessage): never {
   throw new DeviationError(server, wrongMessage);
 }
@@ -78,10 +79,12 @@ export function rejectIfWrong(server: number, wrongMessage: WrongMessage | undef
   if (wrongMessage !== undefined) reject(server, wrongMessage);
 }
 
+/** The model cannot take the step. Its parameters are servers, and the first one gets the blame. */
 export function rejectStep(action: StepName, ...parameters: readonly [number, ...number[]]): never {
   throw new DeviationError(parameters[0], { kind: "impossible-message", details: { action, parameters } });
 }
 
+/** The leader has sent a message of this type before it had the quorum for that. */
 export function rejectWithoutQuorum({ leader, learner }: LearnerConnection, type: string): never {
   throw new DeviationError(leader, { kind: "phase-without-quorum", details: { type, learner } });
 }
