@@ -137,7 +137,16 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
 /** The first leader begins epoch 1, and counts its transactions from 1. */
 const firstZxidOfEnsemble = makeZxid(1, 1);
 
-/** Applies the log to a snapshot, up to `end` or the first transaction that is missing. */
+/**
+ * Applies the logs to a snapshot, up to `end` or the first transaction that no log has. For example, if the
+ * first log ends at 1:5 and the second has the zxids below:
+ *
+ *     end of the first log   second log     applied
+ *     clean                  2:1            2:1, because a new epoch can follow any zxid
+ *     damaged                2:1            nothing, because the damage may hide a 1:6
+ *     damaged                1:5 2:1        2:1, because this log shows what follows 1:5
+ *     clean                  1:8 2:1        nothing, because 1:6 is missing
+ */
 function replay(
   disk: ServerDisk,
   snapshot: SnapshotFile | undefined,
@@ -148,9 +157,10 @@ function replay(
   const lacksBeginning = snapshot === undefined && firstLogged > firstZxidOfEnsemble;
   if (lacksBeginning || !isDecodedAfter(disk, zxid)) return { tree: undefined, zxid, files: [] };
 
+  // If the snapshot's tree cannot be read, the loop still finds the branch's zxid and files.
   const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
   const files = new Set(snapshot === undefined ? [] : [snapshot.path]);
-  // 1:6 always follows 1:5. But 2:1 follows it only if no damage or hole can have hidden a 1:6.
+  // True if damage or a hole may have hidden the transaction after `zxid`.
   let mayHaveMissedRecords = false;
   for (const log of disk.logs) {
     for (const { transaction } of log.records) {

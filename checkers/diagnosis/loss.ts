@@ -1,4 +1,5 @@
 import { type Zxid, formatLoggedZxid, type Finding } from "../../model/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { maxBy } from "../collections.ts";
 import { describeClaim } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -27,20 +28,21 @@ export function checkNothingForgotten(
   const claim = maxBy(claims, ({ zxid }) => zxid);
   if (claim === undefined || claim.zxid <= newest) return verdictFromFindings({ ...check, findings: [] });
 
-  const report = { kind: "transactions-forgotten", details: { claim, newest } } as const;
+  const isProven = isLossProven(claim, servers, voters);
   const loss: Finding = {
-    ...report,
-    severity: "violation",
-    blame: { oneOf: [] },
+    kind: "transactions-forgotten",
+    details: { claim, newest },
+    severity: isProven ? "violation" : "undecided",
+    blame: unknownBlame,
     events: [],
     zxid: claim.zxid,
   };
-  if (isLossProven(claim, servers, voters)) return verdictFromFindings({ ...check, findings: [loss] });
+  const verdict = verdictFromFindings({ ...check, findings: [loss] });
+  if (isProven) return verdict;
 
-  return {
-    ...verdictFromFindings({ ...check, findings: [{ ...loss, severity: "undecided" }] }),
-    detail: `${describeClaim(claim)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
-  };
+  // The verdict is unknown. The finding's own sentence would state the loss as a fact.
+  const detail = `${describeClaim(claim)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`;
+  return { ...verdict, detail };
 }
 
 /** The operator may have given only some servers. True if these are enough to call the claimed zxid lost. */

@@ -34,14 +34,20 @@ function hasFoundLeader({ log }: GivenServer): boolean {
   return last !== undefined && last.kind !== "looks for a leader";
 }
 
-/** `isOfRun`: the logs may end in the middle of a fault, so only a lasting failure counts. */
+/**
+ * Checks that every server serves. `isOfRun` is true if faults were injected. The logs may then end in the
+ * middle of a fault, so undecided findings are left out.
+ */
 export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): Verdict {
   const serving = servers.filter(isServing);
-  // A server that knows why it is away comes before one that only misses its peers.
-  const rankOfExplanation = (server: GivenServer): number =>
-    warningKinds.indexOf(explanationFor(server, servers)?.kind ?? "notice");
-  const findings = bestFirst(servers, (server) => [rankOfExplanation(server)])
-    .filter((server) => !isServing(server))
+  const absent = servers.filter((server) => !isServing(server));
+  // A server that knows why it is away comes before one that only misses its peers. Later kinds of warning
+  // say more, and a server without an explanation comes last.
+  const rankOfExplanation = (server: GivenServer): number => {
+    const explanation = explanationFor(server, servers);
+    return explanation === undefined ? -1 : warningKinds.indexOf(explanation.kind);
+  };
+  const findings = bestFirst(absent, (server) => [rankOfExplanation(server)])
     .flatMap((server) => whyNotServing(server, servers) ?? [])
     .filter(({ severity }) => !isOfRun || severity === "violation");
   return verdictFromFindings({
@@ -53,7 +59,18 @@ export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): 
   });
 }
 
-/** The finding for a server that shows no sign of serving; undefined if nothing speaks against it either. */
+/**
+ * The finding for a server that shows no sign of serving. The first case that fits decides, so a finding has
+ * the most specific reason:
+ *
+ *     its log ends with a failure                       violation
+ *     it joins, but fails too often or takes too long   violation
+ *     it joins, repeats an error, and nobody serves     violation
+ *     its status says that it does not serve            violation
+ *     there is no log                                   no finding
+ *     its log shows no state, and another one serves    no finding
+ *     otherwise                                         undecided
+ */
 function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServer[]): Finding | undefined {
   const { name: server, log, status } = givenServer;
   const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
@@ -65,6 +82,7 @@ function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServe
   if (last?.state === "has failed") return violationOn([givenServer], { kind: "server-down", details });
 
   if (last?.state === "joins") {
+    // If the log has no times, this is 0.
     const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
     if (failedJoins > joining.failuresMax)
       return violationOn([givenServer], { kind, details: { ...details, case: "cannot-join", failedJoins } });
@@ -80,7 +98,6 @@ function whyNotServing(givenServer: GivenServer, allServers: readonly GivenServe
 
   if (status?.role === "none") return violationOn([givenServer], { kind, details });
   if (last === undefined) return undefined;
-  // A log that shows no state is no cause for doubt, as long as another server shows that the ensemble works.
   if (last.state === "unknown" && allServers.some(isServing)) return undefined;
   return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
 }

@@ -9,6 +9,13 @@ import { isServing } from "./service.ts";
  * Chooses the one sentence with which `diagnose` begins. It takes the checks with the worst verdict, picks
  * the most important of them, and then that check's main finding. An *outage* is a server that does not
  * serve, which the check "serves" reports.
+ *
+ * The sentence is a prefix (`prefixOf`) and the check's own text, or else a statement of health:
+ *
+ *     violated       3 transactions are missing: <text>.
+ *     known-defect   A server showed a known defect: <text>.
+ *     unknown        Inconclusive: <text>.
+ *     holds          Nothing was found wrong in the 80 transactions on the disks. Every server served ...
  */
 
 /** The properties that matter most, in this order: the first violated one gives the summary. */
@@ -32,10 +39,13 @@ const columnsMax = 100;
  */
 export function summaryOf(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
+  if (outcome === "holds") return describeHealth(checks, servers);
+
   const worstChecks = checks.filter(({ verdict }) => verdict === outcome);
   const mainCheck = outcome === "unknown" ? mainDoubtOf(worstChecks) : mainProblemOf(worstChecks);
-  if (mainCheck === undefined || outcome === "holds") return describeHealth(checks, servers);
-  return describeProblem(mainCheck, servers.length);
+  return mainCheck === undefined
+    ? describeHealth(checks, servers)
+    : describeProblem(mainCheck, servers.length);
 }
 
 function mainProblemOf(checks: readonly Verdict[]): Verdict | undefined {
@@ -73,21 +83,24 @@ function hasReason({ details }: Finding): boolean {
   return details?.["reason"] !== undefined;
 }
 
+/** The check's full text, or a brief one about its main finding if the full text is too long or omits it. */
 function describeProblem(check: Verdict, serverCount: number): string {
   const allFindings = check.findings ?? [];
   // Only the findings that are as grave as the verdict have caused it.
-  const findings = allFindings.filter(({ severity }) => outcomeOfSeverity[severity] === check.verdict);
-  const isAboutAll = serverCount > 1 && findings.length === serverCount;
+  const decisiveFindings = allFindings.filter(
+    ({ severity }) => outcomeOfSeverity[severity] === check.verdict,
+  );
+  const isAboutAll = serverCount > 1 && decisiveFindings.length === serverCount;
   const prefix = prefixOf(check, isAboutAll);
-  const full = withFullStop(prefix + (check.violation?.summary ?? check.detail));
+  const fullText = withFullStop(prefix + (check.violation?.summary ?? check.detail));
 
   // The server that knows the reason for an outage need not be the one that proves it.
-  const withReason = check.name === "serves" ? allFindings.find(hasReason) : undefined;
-  const mainFinding = withReason ?? findings[0];
-  if (mainFinding === undefined) return inTwoLines(full);
+  const findingWithReason = check.name === "serves" ? allFindings.find(hasReason) : undefined;
+  const mainFinding = findingWithReason ?? decisiveFindings[0];
+  if (mainFinding === undefined) return inTwoLines(fullText);
 
-  // The verdict's full text is better, if it includes the main finding and fits.
-  if (findings.includes(mainFinding) && inTwoLines(full) === full) return full;
+  const fitsUncut = inTwoLines(fullText) === fullText;
+  if (fitsUncut && decisiveFindings.includes(mainFinding)) return fullText;
   return inTwoLines(withFullStop(prefix + describeBriefly(mainFinding)));
 }
 
