@@ -22,8 +22,11 @@ const advanceShare = 0.01;
 const processorMaxMs = 60_000;
 
 /**
- * Repeats a complete search, and audits every state. The number of states is known by now, so the first few
- * show whether that is too much work. Then it gives up, and returns undefined. Throws what the audit throws.
+ * Repeats a complete search, and audits every state: it compares the engine's results with those of running
+ * the model on plain objects. Returns the second search. Throws what the audit throws.
+ *
+ * The number of states is known from the first search. So if 10 % of the states have taken more than 11 % of
+ * `workMax`, the rest would be too much. The function then gives up, and returns undefined.
  */
 export async function auditAllIfCheap(
   firstSearch: ExploredSpace,
@@ -55,13 +58,16 @@ export async function auditAllIfCheap(
   const stopWatching = watch(search, memory, afterSpending(options, firstSearch.elapsedMs));
   await search.run(giveUpIfCostly).finally(stopWatching);
 
-  // Under a view, the first search may have kept other values of the ghosts.
-  const [finding] = view ? [] : search.findings;
+  // The first search was complete, so the second one must find nothing new. A view is the exception: it
+  // merges states that differ only in ghost variables, and each search may keep another of those states.
+  const finding = view ? undefined : search.findings[0];
   if (finding !== undefined)
     throw new ModelError(
       `${finding.property} is broken only in a second search, so the model ${dependsOnMore}`,
     );
   if (!search.control.isStopped) return search;
+
+  // The caller finishes the audit of a search that it gets. It does not get this one, so we finish it here.
   program.auditor.finish();
   return undefined;
 }

@@ -2,8 +2,8 @@ import { Random } from "../../../model/random.ts";
 import { fixedLists, type Identity, type Model, type Value } from "../../../model/specification/index.ts";
 import { Constants } from "./constants.ts";
 import type { Variation } from "./copier.ts";
-import { PlainRun } from "./plain-run.ts";
-import { nthPermutation, makeRename, tablesOf, type Fields, type Tables } from "./plain-values.ts";
+import { PlainRun, type PlainRunSettings } from "./plain-run.ts";
+import { nthPermutation, makeRename, tablesOf, type Fields } from "./plain-values.ts";
 import type { AuditQuestion } from "./questions.ts";
 
 /** Why the answers to a question differ. */
@@ -79,7 +79,7 @@ const errorAnswer = "an error";
 export class Audit {
   /** The sum of `PlainRun.work`. */
   work = 0;
-  readonly #tables: Tables;
+  readonly #runSettings: PlainRunSettings;
   /** The kinds of record whose order of fields is known to matter. Their order is not varied any more. */
   readonly #orderSensitiveKinds: Set<string> = new Set();
   /** The sets of identities that are symmetric in this exploration. */
@@ -94,7 +94,7 @@ export class Audit {
     symmetry: boolean,
     tableDepths: Readonly<Record<string, number>>,
   ) {
-    this.#tables = tablesOf(initial[0] as Fields, (variable) => tableDepths[variable] ?? Infinity);
+    const tables = tablesOf(initial[0] as Fields, (variable) => tableDepths[variable] ?? Infinity);
     this.#constants = new Constants([
       ...initial.flatMap((state) => Object.values(state as Fields)),
       ...actions.flatMap(fixedLists).flat(),
@@ -102,6 +102,7 @@ export class Audit {
     this.#symmetric = identities
       .filter((set) => symmetry && set.symmetric && set.members.length > 1)
       .map(({ members }) => members);
+    this.#runSettings = { tables, namesParameters: this.#symmetric.length === 0 };
   }
 
   /**
@@ -120,7 +121,8 @@ export class Audit {
     if (rotation.permutation !== undefined) trials.push({ ...rotation, reorders: () => false });
     trials.push(this.#numberedTrial(this.#random.below(trialNumbers)));
 
-    const check = yield* this.#compare(state, questions, trials);
+    const check = this.#makeCheck(state, questions);
+    yield* this.#compare(check, trials);
     // Few constants are known early in a search, so the first checks wait for `finish`. Later ones use the
     // constants that are known by now, which bounds the memory.
     if (this.#checksToRepeat.length < keptMax) this.#checksToRepeat.push(check);
@@ -130,7 +132,7 @@ export class Audit {
   /** Like `check`, but tries every order of fields and every permutation, up to `widthMax`. */
   *checkWidely(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
     // This run only measures the work of one trial, and finds the kinds of record.
-    const run = this.#run(state, { isShared: false, order: 0 });
+    const run = this.#runOnCopy(state, { isShared: false, order: 0 });
     const orders = run.kinds.map((kind) => factorial((JSON.parse(kind) as string[]).length));
     const permutations = this.#symmetric.reduce((product, { length }) => product * factorial(length), 1);
     for (const question of questions) tryAnswer(question, run);
@@ -142,7 +144,14 @@ export class Audit {
     if (width <= 2) return;
     // Trial 0 would keep the original order.
     const trials = Array.from({ length: width - 1 }, (_, i) => this.#numberedTrial(i + 1));
-    yield* this.#compare(state, questions, trials);
+    yield* this.#compare(this.#makeCheck(state, questions), trials);
+  }
+
+  /** Expects the engine's claims. Where it claims nothing, the copies must agree with the original state. */
+  #makeCheck(state: unknown, questions: readonly AuditQuestion[]): Check {
+    const run = this.#runOnOriginal(state);
+    const expected = questions.map((question) => tryAnswer(question, run, question.claim ?? question.answer));
+    return { state, questions, expected };
   }
 
   /**
@@ -150,49 +159,37 @@ export class Audit {
    * harmless, and could hide another difference. So the trial is repeated with those records left in order.
    * That ends, because each repetition adds to `#orderSensitiveKinds`. Any other finding ends the comparison.
    */
-  *#compare(
-    state: unknown,
-    questions: readonly AuditQuestion[],
-    trials: readonly Trial[],
-  ): Generator<AuditFinding, Check> {
-    const originalRun = this.#run(state);
-    // Where the engine claims nothing, the copies must agree with the original state.
-    const expected = questions.map((question) => tryAnswer(question, originalRun, question.claim));
-    const check = { state, questions, expected };
-
-    const runs: PlainRun[] = [];
-    for (const trial of trials) {
-      let finding = this.#runTrial(check, trial, runs);
-      while (finding?.cause.kind === "order") {
-        for (const keys of finding.cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
-        yield finding;
-        finding = this.#runTrial(check, trial, runs);
-      }
-
-      if (finding !== undefined) {
-        yield finding;
-        break;
-      }
-    }
-    return check;
-  }
-
-  /** Asks the questions on one copy, and explains the first difference. It appends its run to `runs`. */
-  #runTrial(check: Check, trial: Trial, runs: PlainRun[]): AuditFinding | undefined {
+  *#compare(check: Check, trials: readonly Trial[]): Generator<AuditFinding> {
     const { state, questions } = check;
-    const run = this.#run(state, trial);
-    const question = findDifferingQuestion(check, run);
-    this.work += run.work + questions.length;
-    if (!run.isIntact) return this.#findMutation(state, questions);
+    const pendingTrials = [...trials];
+    let previousRun: PlainRun | undefined;
+    while (pendingTrials.length > 0) {
+      const trial = pendingTrials.shift()!;
+      const run = this.#runOnCopy(state, trial);
+      const question = findDifferingQuestion(check, run);
+      this.work += run.work + questions.length;
+      if (!run.isIntact) {
+        yield this.#findMutation(state, questions);
+        return;
+      }
 
-    // Two runs have separate copies of the state. An object in the results of both must belong to the model.
-    const previousRun = runs.at(-1);
-    if (previousRun !== undefined) this.#constants.learn(previousRun.describedObjects, run.describedObjects);
-    runs.push(run);
+      // Two runs have separate copies of the state. An object in the results of both belongs to the model.
+      if (previousRun !== undefined)
+        this.#constants.learn(previousRun.describedObjects, run.describedObjects);
+      previousRun = run;
 
-    if (question === undefined) return undefined;
-    const cause = this.#findCause(state, question, trial);
-    return cause === undefined ? undefined : { question, cause };
+      if (question === undefined) continue;
+      const cause = this.#findCause(state, question, trial);
+      if (cause === undefined) continue;
+      if (cause.kind !== "order") {
+        yield { question, cause };
+        return;
+      }
+
+      for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
+      yield { question, cause };
+      pendingTrials.unshift(trial);
+    }
   }
 
   /**
@@ -207,16 +204,18 @@ export class Audit {
   *#checkConstants({ state, questions, expected }: Check): Generator<AuditFinding> {
     const other = this.#constants.substituteInto(state as Fields);
     if (other === state) return;
-    const run = this.#run(other);
     // One constant may now stand in several places.
-    run.isShared = true;
+    const run = new PlainRun(other as Fields, this.#runSettings, { kind: "original", isShared: true });
     const question = questions.find((question, i) => tryAnswer(question, run) !== expected[i]);
     if (question !== undefined) yield { question, cause: { kind: "identity" } };
   }
 
-  #run(state: unknown, variation?: Variation): PlainRun {
-    const namesParameters = this.#symmetric.length === 0;
-    return new PlainRun(state as Fields, this.#tables, namesParameters, variation);
+  #runOnOriginal(state: unknown): PlainRun {
+    return new PlainRun(state as Fields, this.#runSettings, { kind: "original", isShared: false });
+  }
+
+  #runOnCopy(state: unknown, variation: Variation): PlainRun {
+    return new PlainRun(state as Fields, this.#runSettings, { kind: "copy", variation });
   }
 
   /** The trial whose field orders and permutation have this number (see `nthPermutation`). */
@@ -256,7 +255,7 @@ export class Audit {
   #findMutation(state: unknown, questions: readonly AuditQuestion[]): AuditFinding {
     for (const question of questions) {
       let error: Error | undefined;
-      const run = this.#run(state, {
+      const run = this.#runOnCopy(state, {
         isShared: false,
         onChange: () => {
           error ??= new Error();
@@ -271,10 +270,12 @@ export class Audit {
 
   /**
    * Varies one thing at a time until the answer changes. Returns undefined if the difference does not matter.
+   * Each test relies on those before it: a changed answer shows its cause only if the answers repeat, and the
+   * engine can be compared with plain execution only if that gives one answer on all unrenamed copies.
    */
   #findCause(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
-    const ask = (variation?: Variation): string => tryAnswer(question, this.#run(state, variation));
-    const originalRun = this.#run(state);
+    const ask = (variation: Variation): string => tryAnswer(question, this.#runOnCopy(state, variation));
+    const originalRun = this.#runOnOriginal(state);
     let plain: string;
     try {
       plain = question.answer(originalRun);
@@ -284,7 +285,9 @@ export class Audit {
     const claimed = question.claim && tryAnswer(question, originalRun, question.claim);
 
     // Is the model to blame?
-    for (let i = 0; i < repetitions; i++) if (ask() !== plain) return { kind: "chance" };
+    for (let i = 0; i < repetitions; i++) {
+      if (tryAnswer(question, this.#runOnOriginal(state)) !== plain) return { kind: "chance" };
+    }
     if (ask({ isShared: true }) !== plain || ask({ isShared: false }) !== plain) return { kind: "identity" };
     const { permutation, renames, ...unrenamed } = trial;
     if (ask(unrenamed) !== plain) return this.#findOrderCause(state, question, unrenamed, plain);
@@ -314,7 +317,7 @@ export class Audit {
 
   /** Reorders one kind of record at a time. If none changes the answer by itself, all are blamed. */
   #findOrderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
-    const run = this.#run(state, variation);
+    const run = this.#runOnCopy(state, variation);
     tryAnswer(question, run);
     const variedKinds = run.kinds.filter((kind) => !this.#orderSensitiveKinds.has(kind));
     // With nothing left to vary, the cause must be the objects that the copies share.
@@ -322,7 +325,7 @@ export class Audit {
 
     const decisiveKinds = variedKinds.filter((kind) => {
       const onlyThisKind: Variation = { ...variation, reorders: (each) => each === kind };
-      return tryAnswer(question, this.#run(state, onlyThisKind)) !== plain;
+      return tryAnswer(question, this.#runOnCopy(state, onlyThisKind)) !== plain;
     });
     const blamedKinds = decisiveKinds.length > 0 ? decisiveKinds : variedKinds;
     return { kind: "order", kinds: blamedKinds.map((kind) => JSON.parse(kind) as string[]) };
@@ -337,6 +340,7 @@ function findDifferingQuestion({ questions, expected }: Check, run: PlainRun): A
   });
 }
 
+/** The answer to a question in a run, or `errorAnswer` if it throws. */
 function tryAnswer(
   question: AuditQuestion,
   run: PlainRun,

@@ -14,13 +14,33 @@ export interface PlainStep {
   readonly after: Now<unknown>;
 }
 
-/** Runs a model's functions on one state that consists of plain objects. */
+/** What all runs of one audit have in common. */
+export interface PlainRunSettings {
+  readonly tables: Tables;
+  /**
+   * Whether `describe` writes the parameters of a step. It is false under symmetry: a parameter may stand for
+   * an identity in a way that no renaming can follow, such as its position.
+   */
+  readonly namesParameters: boolean;
+}
+
+/** Which objects the model's functions get. */
+export type PlainInput =
+  /** The given state's own values. `isShared` says that the audit has made equal parts of it one object. */
+  | { readonly kind: "original"; readonly isShared: boolean }
+  | { readonly kind: "copy"; readonly variation: Variation };
+
+/**
+ * Runs a model's functions on one state that consists of plain objects, without the engine. The audit
+ * compares the results with the engine's, and with those of runs on other copies of the same state.
+ */
 export class PlainRun {
-  /** True if the audit has made equal parts of the state one object. */
-  isShared: boolean;
   readonly now: Now<unknown>;
+  /** True if the audit has made equal parts of the state one object. */
+  readonly #isShared: boolean;
   readonly #tables: Tables;
   readonly #texts: ValueTexts;
+  /** Undefined if the run uses the original state. */
   readonly #copier: Copier | undefined;
   readonly #namesParameters: boolean;
   readonly #steps: Map<Action<unknown>, readonly PlainStep[]> = new Map();
@@ -28,19 +48,22 @@ export class PlainRun {
   #makeDraft: (() => Fields) | undefined;
   #calls = 0;
 
-  /**
-   * Without a variation, the functions get the state's own, frozen values. `namesParameters` is false under
-   * symmetry: a parameter may stand for an identity in a way that no renaming can follow, such as its
-   * position.
-   */
-  constructor(state: Fields, tables: Tables, namesParameters: boolean, variation?: Variation) {
+  constructor(state: Fields, { tables, namesParameters }: PlainRunSettings, input: PlainInput) {
     this.#tables = tables;
-    this.isShared = variation?.isShared === true;
     this.#namesParameters = namesParameters;
-    // The texts undo the renaming, so they can be compared with those of the original state.
-    this.#texts = new ValueTexts(variation?.renames?.inverse);
-    this.#copier = variation === undefined ? undefined : new Copier(variation);
-    this.now = this.#copier?.copyState(state) ?? state;
+    if (input.kind === "original") {
+      this.#isShared = input.isShared;
+      this.#texts = new ValueTexts();
+      this.#copier = undefined;
+      this.now = state;
+    } else {
+      const { variation } = input;
+      this.#isShared = variation.isShared;
+      // The texts undo the renaming, so they can be compared with those of the original state.
+      this.#texts = new ValueTexts(variation.renames?.inverse);
+      this.#copier = new Copier(variation);
+      this.now = this.#copier.copyState(state);
+    }
   }
 
   /**
@@ -67,12 +90,14 @@ export class PlainRun {
   }
 
   /**
-   * Runs a function of the model. `structuredClone` keeps shared parts shared. If a model clones a matrix and
-   * changes one row, it does not mean the equal rows that only this run has made one object. So here the
-   * clone shares nothing.
+   * Runs a function of the model. If the state has shared parts, the global `structuredClone` is replaced
+   * meanwhile by one whose result shares nothing.
+   *
+   * For example, the audit has made the equal rows of `[[0], [0]]` one object. The real `structuredClone`
+   * would keep them one. A model that clones the matrix and changes one row would then change both.
    */
   call<T>(run: () => T): T {
-    if (!this.isShared) return run();
+    if (!this.#isShared) return run();
     const clone = structuredClone;
     globalThis.structuredClone = <V>(value: V): V =>
       new Copier({ isShared: false }).copy(clone(value) as Value, unchanged) as V;
@@ -103,7 +128,7 @@ export class PlainRun {
 
   /**
    * Steps as a text that does not depend on their order or on the variation: one line each, with what the
-   * step changes.
+   * step changes. For example: `Vote("<s1>") sets epoch[<s1>]=2, voted[<s1>]=true`.
    */
   describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
     const lines = steps.map(({ parameters, after }) => {
