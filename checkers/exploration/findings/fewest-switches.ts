@@ -2,7 +2,7 @@ import type { Model } from "../../../model/index.ts";
 import { actorOf } from "./counterexample.ts";
 import type { Path } from "../search/paths.ts";
 import type { Instance } from "../steps/transitions.ts";
-import { Stepper, type Goal } from "./stepper.ts";
+import { Stepper, type ViolatedProperty } from "./stepper.ts";
 import type { Row } from "../states/packing.ts";
 
 /** A path to a state, and how often the actor changes on it. `actor` is who took the last step. */
@@ -37,11 +37,17 @@ export const statesMax = 100_000;
  * `length` counts the states of a shortest path. Undefined if there are too many states, or if there is no
  * such path, as can happen with an unsound symmetry.
  */
-export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number): Path | undefined {
-  const search = new Levels(new Stepper(model), goal);
+export function fewestSwitches(
+  model: Model<unknown>,
+  violated: ViolatedProperty,
+  length: number,
+): Path | undefined {
+  const search = new Levels(new Stepper(model), violated);
+  // The initial states are level 1. Each round takes one step from `level` to the next level.
   for (let level = 1; level < length && search.size <= statesMax; level++) {
-    // A deadlock shows only in the moves of the last state, so it needs the last level, too.
-    if (level === length - 1 && goal.kind !== "deadlock") search.collectViolations();
+    const isLastStep = level === length - 1;
+    // Other violations show while the last step is taken. A deadlock shows only in the state after it.
+    if (isLastStep && violated.kind !== "deadlock") search.collectViolations();
     else search.expand();
   }
   return search.size > statesMax ? undefined : search.best();
@@ -50,7 +56,7 @@ export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number
 /** A breadth-first search. A level has the states at one distance from the initial ones. */
 class Levels {
   readonly #stepper: Stepper;
-  readonly #goal: Goal;
+  readonly #violated: ViolatedProperty;
   /** The keys of the states in all levels so far. */
   readonly #seenKeys: Set<number> = new Set();
   /** The results of `#actorOf`, by instance (an action with its parameters). */
@@ -60,8 +66,8 @@ class Levels {
   /** Paths of the right length to a violation. */
   readonly #violatingPaths: PartialPath[] = [];
 
-  constructor(stepper: Stepper, goal: Goal) {
-    this.#goal = goal;
+  constructor(stepper: Stepper, violated: ViolatedProperty) {
+    this.#violated = violated;
     this.#stepper = stepper;
     const { program } = stepper;
     for (const [index, state] of program.model.initial.entries()) {
@@ -79,7 +85,7 @@ class Levels {
   }
 
   best(): Path | undefined {
-    const candidates = this.#goal.kind === "deadlock" ? this.#deadlockedPaths() : this.#violatingPaths;
+    const candidates = this.#violated.kind === "deadlock" ? this.#deadlockedPaths() : this.#violatingPaths;
     const [best] = candidates.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
 
@@ -95,7 +101,7 @@ class Levels {
     const stepper = this.#stepper;
     for (const { row, paths } of this.#level.values()) {
       for (const move of stepper.moves(row)) {
-        if (!stepper.breaks(this.#goal, row, move, stepper.after(row, move))) continue;
+        if (!stepper.breaks(this.#violated, row, move, stepper.after(row, move))) continue;
         for (const path of paths) this.#violatingPaths.push(this.#extend(path, move.instance));
       }
     }

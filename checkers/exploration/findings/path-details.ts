@@ -9,6 +9,7 @@ import {
   type Now,
   type Taken,
 } from "../../../model/specification/index.ts";
+import { omitUndefined } from "../../omit-undefined.ts";
 import { guardsOf } from "../conditions/guards.ts";
 import { whyFalse, type FalsePart } from "../conditions/why-false.ts";
 import { showValue } from "../states/show-value.ts";
@@ -82,72 +83,70 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
     };
   });
   const finding = findingOf(model, path);
-  return {
-    ...(picture === undefined
-      ? {}
-      : { pictures: states.map((now, step) => picture(now, states.slice(0, step))) }),
-    ...(finding === undefined ? {} : { finding }),
-    ...(departure === undefined ? {} : { departure }),
-    steps: stepDetails,
-    properties: checkProperties(model, states, taken),
-  };
+  // A picture gets its state, and all states before it.
+  const pictures = picture && states.map((now, step) => picture(now, states.slice(0, step)));
+  const properties = checkProperties(model, states, taken);
+  return omitUndefined({ pictures, finding, departure, steps: stepDetails, properties });
 }
 
-/** Evaluates each property of the model in each state of a path. */
+/**
+ * Evaluates each property of the model in each state of a path. `states[0]` is the initial state, and step n
+ * is `taken[n - 1]`, which leads to `states[n]`.
+ */
 function checkProperties(
   model: Model<unknown>,
   states: readonly Now<unknown>[],
   taken: readonly Taken[],
 ): readonly CheckedProperty[] {
-  const evaluateOnPath = (
-    { name, meaning }: { readonly name: string; readonly meaning?: string },
-    kind: CheckedProperty["kind"],
-    evaluate: (step: number) => Evaluation,
-  ): CheckedProperty => {
-    const broken: { [step: number]: BrokenFor } = {};
-    const values = states.map((_, step) => {
-      const evaluation = unlessFailing(() => evaluate(step));
-      if (evaluation === vacuous) return null;
-      if (evaluation.broken !== undefined) broken[step] = evaluation.broken;
-      return evaluation.value;
-    });
-    return { name, ...(meaning === undefined ? {} : { meaning }), kind, values, broken };
-  };
+  const checked: CheckedProperty[] = [];
+  for (const invariant of model.invariants ?? []) {
+    const { holds, parameters } = invariant;
+    const evaluate = (step: number): Evaluation =>
+      evaluateForAllLists(holds as Condition, parameters, [states[step]], []);
+    checked.push(evaluateOnPath(invariant, "invariant", states, evaluate));
+  }
+  for (const property of model.stepProperties ?? []) {
+    const { holds, parameters } = property;
+    const evaluate = (step: number): Evaluation => {
+      // No step leads to the initial state.
+      if (step === 0) return vacuousEvaluation;
+      const beforeAndAfter = [states[step - 1], states[step]];
+      return evaluateForAllLists(holds as Condition, parameters, beforeAndAfter, [taken[step - 1]]);
+    };
+    checked.push(evaluateOnPath(property, "step", states, evaluate));
+  }
+  for (const goal of model.recoverable ?? []) {
+    const evaluate = (step: number): Evaluation => evaluationOf(goal.to(states[step]!));
+    checked.push(evaluateOnPath(goal, "goal", states, evaluate));
+  }
+  for (const goal of model.temporalProperties ?? []) {
+    const evaluate = (step: number): Evaluation =>
+      evaluationOf(goal.parameters.every((list) => goal.to(states[step]!, ...list)));
+    checked.push(evaluateOnPath(goal, "goal", states, evaluate));
+  }
+  for (const witness of model.witnesses ?? []) {
+    const evaluate = (step: number): Evaluation => evaluationOf(witness.seen(states[step]!));
+    checked.push(evaluateOnPath(witness, "witness", states, evaluate));
+  }
+  return checked;
+}
 
-  const {
-    invariants = [],
-    stepProperties = [],
-    witnesses = [],
-    recoverable = [],
-    temporalProperties = [],
-  } = model;
-  return [
-    ...invariants.map((invariant) =>
-      evaluateOnPath(invariant, "invariant", (step) =>
-        evaluateForAllLists(invariant.holds as Condition, invariant.parameters, [states[step]], []),
-      ),
-    ),
-    ...stepProperties.map((property) =>
-      evaluateOnPath(property, "step", (step) => {
-        if (step === 0) return vacuousEvaluation;
-        const beforeAndAfter = [states[step - 1], states[step]];
-        return evaluateForAllLists(property.holds as Condition, property.parameters, beforeAndAfter, [
-          taken[step - 1],
-        ]);
-      }),
-    ),
-    ...recoverable.map((goal) =>
-      evaluateOnPath(goal, "goal", (step) => evaluationOf(goal.to(states[step]!))),
-    ),
-    ...temporalProperties.map((goal) =>
-      evaluateOnPath(goal, "goal", (step) =>
-        evaluationOf(goal.parameters.every((list) => goal.to(states[step]!, ...list))),
-      ),
-    ),
-    ...witnesses.map((witness) =>
-      evaluateOnPath(witness, "witness", (step) => evaluationOf(witness.seen(states[step]!))),
-    ),
-  ];
+/** Collects what one property says of each state. Where `evaluate` throws, the property counts as vacuous. */
+function evaluateOnPath(
+  { name, meaning }: { readonly name: string; readonly meaning?: string },
+  kind: CheckedProperty["kind"],
+  states: readonly unknown[],
+  evaluate: (step: number) => Evaluation,
+): CheckedProperty {
+  const values: (boolean | null)[] = [];
+  const broken: { [step: number]: BrokenFor } = {};
+  for (const step of states.keys()) {
+    const result = unlessFailing(() => evaluate(step));
+    const evaluation = result === vacuous ? vacuousEvaluation : result;
+    values.push(evaluation.value);
+    if (evaluation.broken !== undefined) broken[step] = evaluation.broken;
+  }
+  return omitUndefined({ name, meaning, kind, values, broken });
 }
 
 /** The evaluation of a goal or a witness. A result that is not a boolean counts as vacuous. */

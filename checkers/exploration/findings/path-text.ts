@@ -12,6 +12,17 @@ import type { Departure } from "./departures.ts";
  *   `length` states, and any further steps only show why.
  * - A *loop* is a final part of the path that repeats forever.
  * - A *departure* is a step at which a variant differs from the original model.
+ *
+ * A path with a loop, with the kind of each row on the right:
+ *
+ *       0. at first                           step
+ *            now.x = 0                        value (watched)
+ *       1. Start(c1)                          step
+ *            x  0  ->  1                      value (changed)
+ *            now.x = 1                        value (watched)
+ *          the next steps repeat forever:     remark
+ *       2. ...
+ *          back to the state after step 1     remark
  */
 
 /** What is watched in a state: "now.log[s1].length = 2". */
@@ -52,43 +63,54 @@ export function pathLines(...path: Parameters<typeof pathRows>): readonly string
 }
 
 /**
- * The steps of a path, with what is watched in each state. `words`: the steps in the words of the model's
- * users.
+ * The steps of a path, with what is watched in each state. `words` has the model's own description of each
+ * step, or null if there is none.
  */
 export function pathRows(
-  { initial, length, steps, trap, loop, property }: Counterexample,
+  path: Counterexample,
   words: readonly (string | null)[],
   { watch, ...details }: StepDetails & { readonly watch: ShownExpressions },
   departure?: Departure,
 ): readonly PathRow[] {
-  const watched = (state: Counterexample["initial"]): readonly PathRow[] => watch(state).map(valueRow);
+  const { initial, steps, trap, loop } = path;
   // If the model describes its steps in words, raw values are shown only on request.
   const hasWords = (words[0] ?? null) !== null;
   const showsValues = details.changes || !hasWords;
-  const showsStart = details.hasSeveralStarts === true && showsValues;
-  const initialRows = [...(showsStart ? variableRows(initial, details.hidden) : []), ...watched(initial)];
+  const initialRows: PathRow[] = [];
+  if (details.hasSeveralStarts === true && showsValues) {
+    initialRows.push(...variableRows(initial, details.hidden));
+  }
+  initialRows.push(...watch(initial).map(valueRow));
 
   const rows: PathRow[] = [];
-  /** Says so if the trap or the loop begins after this many steps. */
-  const announce = (stepsTaken: number): void => {
-    const hasMoreSteps = stepsTaken < steps.length;
-    const entersTrap = trap !== undefined && stepsTaken === length - 1;
-    if (entersTrap && (hasMoreSteps || stepsTaken === 0))
-      rows.push(remark(`from here on, ${property} cannot be reached; the next steps show why:`));
-    if (loop?.at === stepsTaken && hasMoreSteps) rows.push(remark("the next steps repeat forever:"));
-  };
-
   if (initialRows.length > 0) rows.push({ kind: "step", number: 0, text: "at first" }, ...initialRows);
-  announce(0);
+  rows.push(...announcementsAfter(0, path));
+
   for (const [index, step] of steps.entries()) {
+    const stepNumber = index + 1;
     rows.push(...stepRows(step, index, words[index] ?? null, details));
-    if (departure?.step === index + 1) rows.push(remark(`^ ${departure.sentence}`));
-    rows.push(...watched(step.state));
-    announce(index + 1);
+    if (departure?.step === stepNumber) rows.push(remark(`^ ${departure.sentence}`));
+    rows.push(...watch(step.state).map(valueRow));
+    rows.push(...announcementsAfter(stepNumber, path));
   }
+
   if (trap !== undefined) rows.push(remark(trapEndings[trap]));
   if (loop !== undefined) rows.push(...loopLines(loop, steps.length).map(remark));
   return rows;
+}
+
+/** The remarks which say that the trap or the loop begins after this many steps. */
+function announcementsAfter(
+  stepsTaken: number,
+  { length, steps, trap, loop, property }: Counterexample,
+): readonly PathRow[] {
+  const hasMoreSteps = stepsTaken < steps.length;
+  const entersTrap = trap !== undefined && stepsTaken === length - 1;
+  const remarks: PathRow[] = [];
+  if (entersTrap && (hasMoreSteps || stepsTaken === 0))
+    remarks.push(remark(`from here on, ${property} cannot be reached; the next steps show why:`));
+  if (loop?.at === stepsTaken && hasMoreSteps) remarks.push(remark("the next steps repeat forever:"));
+  return remarks;
 }
 
 function variableRows(state: EncodedValue, hidden: readonly string[]): readonly PathRow[] {
@@ -98,13 +120,12 @@ function variableRows(state: EncodedValue, hidden: readonly string[]): readonly 
 }
 
 function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {
-  const line = (what: string, calls: readonly string[]): readonly string[] =>
-    calls.length === 0 ? [] : [`${what}: ${calls.join(", ")}`];
-  return [
-    describeReturn(loop, steps),
-    ...line("always enabled and never taken", loop.enabledAlways),
-    ...line("enabled infinitely often and never taken", loop.enabledSometimes),
-  ];
+  const { enabledAlways, enabledSometimes } = loop;
+  const lines = [describeReturn(loop, steps)];
+  if (enabledAlways.length > 0) lines.push(`always enabled and never taken: ${enabledAlways.join(", ")}`);
+  if (enabledSometimes.length > 0)
+    lines.push(`enabled infinitely often and never taken: ${enabledSometimes.join(", ")}`);
+  return lines;
 }
 
 const trapEndings: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
@@ -125,13 +146,12 @@ function stepRows(
   { changes, hidden, isCompact }: StepDetails,
 ): readonly PathRow[] {
   const shown = changes || words === null ? changeLines(step.changes, hidden) : [];
-  const firstRow = {
-    kind: "step",
-    number: index + 1,
-    text: words ?? showCall(step.action, step.parameters),
-  } as const;
-  // The changes are padded into columns. In a single line, that padding is removed again.
-  if (isCompact === true && shown.length > 0)
-    return [{ ...firstRow, text: `${firstRow.text}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}` }];
-  return [firstRow, ...shown.map(valueRow)];
+  const number = index + 1;
+  const title = words ?? showCall(step.action, step.parameters);
+  if (isCompact === true && shown.length > 0) {
+    // The changes are padded into columns. In a single line, that padding is removed again.
+    const inOneLine = shown.join("; ").replaceAll(/ {2,}/g, " ");
+    return [{ kind: "step", number, text: `${title}: ${inOneLine}` }];
+  }
+  return [{ kind: "step", number, text: title }, ...shown.map(valueRow)];
 }

@@ -4,7 +4,7 @@ import { makeYielder } from "../search/yielding.ts";
 import type { Path } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
 import type { Row } from "../states/packing.ts";
-import { Stepper, type Goal } from "./stepper.ts";
+import { Stepper, type ViolatedProperty } from "./stepper.ts";
 
 /** A search near the path visits at most this many states. */
 const statesMax = 30_000;
@@ -18,7 +18,7 @@ const mutation = { editsMax: 3, removedMax: 4, insertedMax: 3, appended: 8 };
 const stepsMax = 1_500_000;
 
 /** A violation, and the instances on a path to it. */
-interface FailingPath extends Goal {
+interface FailingPath extends ViolatedProperty {
   readonly instances: readonly number[];
 }
 
@@ -36,7 +36,7 @@ interface SearchNode {
 /** An instance to take, or a step that is drawn at random. */
 type PlannedStep = number | "random";
 
-const deadlock: Goal = { kind: "deadlock", property: deadlockName };
+const deadlock: ViolatedProperty = { kind: "deadlock", property: deadlockName };
 
 /**
  * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
@@ -49,9 +49,9 @@ const deadlock: Goal = { kind: "deadlock", property: deadlockName };
  */
 export async function shortenPath(
   model: Model<unknown>,
-  violation: Goal & { readonly path: Path },
+  violation: ViolatedProperty & { readonly path: Path },
   signal?: AbortSignal,
-): Promise<Goal & { readonly path: Path }> {
+): Promise<ViolatedProperty & { readonly path: Path }> {
   const stepper = new Stepper(model);
   const { transitions } = stepper.program;
   const { kind, property, path } = violation;
@@ -71,9 +71,9 @@ export async function shortenPath(
     // The model may fail in a state that the walk did not reach. The counterexample must not be lost.
     if (!(error instanceof ModelError)) throw error;
   }
-  const { instances: shortest, ...goal } = shortening.best;
+  const { instances: shortest, ...violated } = shortening.best;
   return {
-    ...goal,
+    ...violated,
     path: { initial: path.initial, instances: shortest.map((instance) => transitions.instances[instance]!) },
   };
 }
@@ -107,7 +107,7 @@ class Shortening {
 
   async run(): Promise<void> {
     const { program } = this.#stepper;
-    // `Stepper.findViolatedGoal` requires that the state before a step has been checked.
+    // `Stepper.findViolation` requires that the state before a step has been checked.
     program.predicates.check(program.idsOf(this.#start));
 
     let path: FailingPath | undefined = this.best;
@@ -226,7 +226,7 @@ class Shortening {
       if (move === undefined) continue;
 
       const successor = stepper.after(row, move);
-      const violation = stepper.findViolatedGoal(row, move, successor);
+      const violation = stepper.findViolation(row, move, successor);
       if (violation !== undefined) return { ...violation, instances: [...takenSteps, move.instance] };
       // As in the search, a state outside the bounds is checked, but no step is taken from it.
       if (!stepper.isWithinBounds(successor)) continue;
@@ -268,7 +268,7 @@ class Shortening {
 
         const row = stepper.after(from.row, move);
         const successor = { row, length, detours, lastStep: { from, instance: move.instance } };
-        const violation = stepper.findViolatedGoal(from.row, move, row);
+        const violation = stepper.findViolation(from.row, move, row);
         if (violation !== undefined) return { ...violation, instances: instancesTo(successor) };
 
         const key = stepper.key(row);

@@ -33,6 +33,9 @@ interface Cut {
   readonly to: string;
 }
 
+/** The lane of the steps that have no actor. */
+const laneOfNobody = "";
+
 interface InFlight {
   readonly sent: number;
   readonly text: string;
@@ -55,8 +58,9 @@ export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexampl
  */
 function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample): readonly MessageArrow[] {
   const channel = model.presentation?.channel;
+  if (channel === undefined) return [];
   const arrows: MessageArrow[] = [];
-  /** By entry, oldest first. */
+  /** The messages in each entry, such as "msgs[s1][s2]", oldest first. */
   const inFlight = new Map<string, InFlight[]>();
   const send = (entry: string, messages: readonly EncodedValue[], stepNumber: number): void => {
     const queue = inFlight.get(entry) ?? [];
@@ -92,6 +96,7 @@ function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample)
     }
   }
 
+  // What is left was never received.
   for (const [entry, queue] of inFlight) {
     const ends = parseChannelEnds(entry, channel);
     if (ends === undefined) continue;
@@ -100,15 +105,15 @@ function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample)
   return arrows;
 }
 
-/** The messages and cuts that the model describes itself. */
+/** The messages and cuts that the model describes itself, in `presentation.traffic`. */
 function trafficOf(
   { presentation }: Model<unknown>,
   { initial, steps }: Counterexample,
 ): { arrows: MessageArrow[]; cuts: Cut[] } {
   const arrows: MessageArrow[] = [];
   const cuts: Cut[] = [];
-  const stateAt = (step: number): Now<unknown> =>
-    decodeValue(steps[step - 1]?.state ?? initial) as Now<unknown>;
+  const states = [initial, ...steps.map(({ state }) => state)];
+  const stateAt = (step: number): Now<unknown> => decodeValue(states[step]!) as Now<unknown>;
   for (const [index, { action, parameters }] of steps.entries()) {
     const step = index + 1;
     const taken = { action, parameters: parameters.map(decodeValue) };
@@ -151,17 +156,14 @@ function isLost(step: CounterexampleStep, to: string, removed: number): boolean 
 }
 
 /** The ends of an entry such as "msgs[s1][s2]", if `channel` is "msgs". */
-function parseChannelEnds(
-  entry: string,
-  channel: string | undefined,
-): { from: string; to: string } | undefined {
+function parseChannelEnds(entry: string, channel: string): { from: string; to: string } | undefined {
   const [, name, from, to] = /^(\w+)\[([^\]]+)\]\[([^\]]+)\]$/.exec(entry) ?? [];
   if (from === undefined || to === undefined) return undefined;
   return name === channel ? { from, to } : undefined;
 }
 
-function initialChannels(initial: EncodedValue, channel: string | undefined): [string, EncodedValue[]][] {
-  if (channel === undefined) return [];
+/** Each entry of the channel, such as "msgs[s1][s2]", with the messages that it has at first. */
+function initialChannels(initial: EncodedValue, channel: string): [string, EncodedValue[]][] {
   const channels: [string, EncodedValue[]][] = [];
   for (const [from, row] of tableEntries((initial as Record<string, EncodedValue>)[channel])) {
     for (const [to, messages] of tableEntries(row))
@@ -183,18 +185,16 @@ function lanesOf(
   { steps, kind }: Counterexample,
   links: readonly Pick<Cut, "from" | "to">[],
 ): string[] {
-  const used = new Set<string>([
-    ...steps.flatMap(({ actor }) => (actor === null ? [] : [actor])),
-    ...links.flatMap(({ from, to }) => [from, to]),
-  ]);
+  const used = new Set<string>();
+  for (const { actor } of steps) if (actor !== null) used.add(actor);
+  for (const { from, to } of links) used.add(from).add(to);
   // In a walk, the reader chooses the steps one by one. So all members of the first set of identities get
   // their lanes at once. Otherwise the diagram would shift whenever another one acts for the first time.
   if (kind === "walk") for (const member of model.identities[0]?.members ?? []) used.add(nameOf(member));
-  const known = model.identities.flatMap(({ members }) => members.map(nameOf));
-  const ordered = [
-    ...known.filter((name) => used.has(name)),
-    ...[...used].filter((name) => !known.includes(name)),
-  ];
-  // Steps without an actor get a lane without a name.
-  return steps.some(({ actor }) => actor === null) ? [...ordered, ""] : ordered;
+
+  const identities = model.identities.flatMap(({ members }) => members.map(nameOf));
+  const lanes = identities.filter((name) => used.has(name));
+  for (const name of used) if (!identities.includes(name)) lanes.push(name);
+  if (steps.some(({ actor }) => actor === null)) lanes.push(laneOfNobody);
+  return lanes;
 }

@@ -6,8 +6,8 @@ import type { Row } from "../states/packing.ts";
 import { makeValueLog } from "../states/value-log.ts";
 import { oneRow, StepFinder } from "../steps/step-finder.ts";
 
-/** What is violated. */
-export type Goal = Pick<ViolatingStep, "kind" | "property">;
+/** A property that is violated: an invariant, a step property, or the absence of deadlocks. */
+export type ViolatedProperty = Pick<ViolatingStep, "kind" | "property">;
 
 /** An enabled step. It is valid until steps are looked for again. */
 export interface EnabledStep {
@@ -19,7 +19,8 @@ export interface EnabledStep {
 
 /**
  * Takes single steps, without symmetry or a view, for searches that improve a counterexample. It audits
- * nothing, because the counterexample is replayed in the end.
+ * nothing, because the counterexample is replayed in the end. A *row* is a packed state, and a *move* is a
+ * step that is enabled in a row.
  */
 export class Stepper {
   readonly program: Program;
@@ -71,7 +72,7 @@ export class Stepper {
   }
 
   /** True if a step, or the state after it, breaks this property. */
-  breaks({ kind, property }: Goal, row: Row, { record }: EnabledStep, after: Row): boolean {
+  breaks({ kind, property }: ViolatedProperty, row: Row, { record }: EnabledStep, after: Row): boolean {
     const { predicates, stepProperties } = this.program;
     if (kind === "step") return stepProperties.breaks(property, record, row);
     return predicates.breaks(property, this.program.idsOf(after));
@@ -80,7 +81,7 @@ export class Stepper {
   /**
    * The first property that a step, or the state after it, breaks. The state before must have been checked.
    */
-  findViolatedGoal(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
+  findViolation(row: Row, { record }: EnabledStep, after: Row): ViolatedProperty | undefined {
     const { program } = this;
     program.catchUp();
     const step = program.stepProperties.check(record, row);

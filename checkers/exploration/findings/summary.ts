@@ -6,6 +6,7 @@ import {
   type Model,
   type Now,
 } from "../../../model/index.ts";
+import { omitUndefined } from "../../omit-undefined.ts";
 import { witnessFlag } from "../properties/property-flags.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
@@ -45,7 +46,7 @@ export function summarise(endedExploration: EndedExploration): ExplorationResult
   const actions = actionCoverage(endedExploration, actionsOfInstances);
   const generated = model.initial.length + actions.reduce((sum, action) => sum + action.generated, 0);
   const distinct = control.distinctStates.value;
-  const partial = {
+  const withoutVerdicts = {
     model: model.name,
     parameters: model.parameters,
     variant: model.variant ?? null,
@@ -68,9 +69,9 @@ export function summarise(endedExploration: EndedExploration): ExplorationResult
     // Any two values of a variable could collide, too.
     collisionProbability: (distinct * Math.max(1, generated - distinct) + valuePairs) / 2 ** 64,
     memory: { visitedBytes: endedExploration.visitedBytes, frontierBytes: endedExploration.frontierBytes },
-    ...(endedExploration.walks === undefined ? {} : { walks: endedExploration.walks }),
+    ...omitUndefined({ walks: endedExploration.walks }),
   };
-  return { ...partial, ...verdictsOf(endedExploration, partial) };
+  return { ...withoutVerdicts, ...verdictsOf(endedExploration, withoutVerdicts) };
 }
 
 function endingOf({ stopReason }: ControlBlock): Ending {
@@ -99,16 +100,15 @@ function actionCoverage(
 
 function witnessCoverage(endedExploration: EndedExploration): WitnessCoverage[] {
   const { model, knowledge } = endedExploration.program;
-  return (model.witnesses ?? []).map(({ name, meaning }, index) => ({
-    name,
-    ...(meaning === undefined ? {} : { meaning }),
-    seen: knowledge.flag(witnessFlag(model, index)),
-  }));
+  return (model.witnesses ?? []).map(({ name, meaning }, index) => {
+    const seen = knowledge.flag(witnessFlag(model, index));
+    return omitUndefined({ name, meaning, seen });
+  });
 }
 
 /**
- * Picks the violation to report. A deadlock comes first: it is in a state that was being expanded, while the
- * other violations are in successors, one step further. Then the order of the model's properties decides.
+ * Picks the violation to report among those that the workers have found, and finds a path to it.
+ * `unexpanded` counts the states that were found but not expanded.
  */
 export function chosenViolation(
   program: Program,
@@ -116,14 +116,7 @@ export function chosenViolation(
   findings: readonly ViolatingStep[],
   unexpanded: number,
 ): ViolatingPath | undefined {
-  const { invariants = [], stepProperties = [] } = program.model;
-  const order = [...invariants, ...stepProperties].map(({ name }) => name);
-  const rank = ({ kind, property }: ViolatingStep): number => {
-    if (kind === "deadlock") return -1;
-    const position = order.indexOf(property);
-    return position < 0 ? order.length : position;
-  };
-  const [finding] = findings.toSorted((a, b) => rank(a) - rank(b));
+  const finding = firstToReport(program.model, findings);
   if (finding === undefined) return undefined;
 
   const originalPath = pathToViolation(program, parentLinksIn(memory.parents), finding);
@@ -134,6 +127,23 @@ export function chosenViolation(
   const isSmall = expandedStates <= fewestSwitchesStatesMax;
   const simplerPath = isSmall ? fewestSwitches(program.model, finding, stateCount) : undefined;
   return { kind: finding.kind, property: finding.property, path: simplerPath ?? originalPath };
+}
+
+/**
+ * A deadlock comes first: it is in a state that was being expanded, while the other violations are in
+ * successors, one step further. Then the order of the model's properties decides.
+ */
+function firstToReport(
+  { invariants = [], stepProperties = [] }: Model<unknown>,
+  findings: readonly ViolatingStep[],
+): ViolatingStep | undefined {
+  const deadlock = findings.find(({ kind }) => kind === "deadlock");
+  if (deadlock !== undefined) return deadlock;
+  for (const { name } of [...invariants, ...stepProperties]) {
+    const finding = findings.find(({ property }) => property === name);
+    if (finding !== undefined) return finding;
+  }
+  return findings[0];
 }
 
 function pathToViolation(program: Program, parents: ParentLinks, { pathEnd }: ViolatingStep): Path {
@@ -231,6 +241,7 @@ function confirmBroken(
   const isNamed = ({ name }: { readonly name: string }): boolean => name === property;
   const invariant = model.invariants?.find(isNamed);
   const step = model.stepProperties?.find(isNamed);
+  // `attempt` turns an error of the model's function into a ModelError that names the property.
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
     if (invariant !== undefined) return evaluateInvariant(invariant, after) === false;

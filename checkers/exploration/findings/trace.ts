@@ -19,6 +19,9 @@ import { layoutOf } from "../states/layout.ts";
 
 const formatVersion = 1;
 
+/** A trace that the results page has made of a walk has this signature. */
+const unknownSignature = "";
+
 /** A counterexample with everything that is needed to repeat it. */
 export interface Trace {
   readonly format: "zabcheck-trace";
@@ -74,7 +77,7 @@ export interface TraceReplay {
 export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   const model = definition.build(trace.parameters, trace.variant ?? undefined);
   // Changed code is only reported. The trace may still be possible, which the steps below decide.
-  const differs = trace.signature !== "" && signatureOf(model) !== trace.signature;
+  const differs = trace.signature !== unknownSignature && signatureOf(model) !== trace.signature;
   const layout = layoutOf(model);
   const { counterexample } = trace;
   const steps: ReplayedStep[] = [];
@@ -164,6 +167,7 @@ function isSameState(state: unknown, encoded: EncodedValue): boolean {
   return stateKey(state) === stateKey(decodeValue(encoded));
 }
 
+/** Whether the path still shows what it claims. `before` and `after` are the states around its last step. */
 function isBroken(
   model: Model<unknown>,
   counterexample: Counterexample,
@@ -176,6 +180,7 @@ function isBroken(
       return isTemporalPropertyBroken(model, counterexample);
     case "step": {
       const brokenProperty = model.stepProperties?.find(({ name }) => name === property);
+      // The engine gives such a trace at least one step. The defaults serve a file that was edited by hand.
       const { action = "", parameters = [] } = steps.at(-1) ?? {};
       const taken = { action, parameters: parameters.map(decodeValue) };
       return (

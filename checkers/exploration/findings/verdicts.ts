@@ -1,4 +1,5 @@
 import { plural, type Model, type Property } from "../../../model/index.ts";
+import { omitUndefined } from "../../omit-undefined.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import { deadlockName } from "../input/check-model.ts";
@@ -29,42 +30,48 @@ const deadlock: Property = { name: deadlockName, meaning: "Every state has a suc
 /** The name of the verdict that stands in for an empty list, which would look like a pass. */
 export const noProperty = "(no property)";
 
-/** Gives each property of the model exactly one verdict, or else lists it as switched off. */
+/**
+ * Gives each property of the model exactly one verdict, or else lists it as switched off. Each verdict is
+ * worded twice, with long and with short *bounds*, which say what was examined:
+ *
+ *     detail   holds in all 20 states, up to 6 steps deep; servers 3; audited 20 of 20 states
+ *     brief    holds in all 20 states
+ */
 export function verdictsOf(
   endedExploration: EndedExploration,
-  counted: ExplorationCounts,
+  counts: ExplorationCounts,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
-  const { distinct, depth, audited } = counted;
+  const { distinct, depth, audited } = counts;
   const states = `${formatCount(distinct)} states`;
   const deep = `up to ${plural(Math.max(0, depth - 1), "step")} deep`;
-  const bounds = `${states}, ${deep}; ${describeBounds(counted)}; audited ${formatCount(audited)} of ${states}`;
+  const shortBounds = states;
+  const longBounds = `${states}, ${deep}; ${describeBounds(counts)}; audited ${formatCount(audited)} of ${states}`;
 
-  const { verdicts, notChecked } = checkProperties(endedExploration, counted, bounds);
-  // The brief form of a verdict is the same text with shorter bounds.
-  const brief = checkProperties(endedExploration, counted, states).verdicts;
-  return {
-    verdicts: verdicts.map((verdict, index) => ({
-      ...verdict,
-      brief: verdict.brief ?? brief[index]!.detail,
-    })),
-    notChecked,
-  };
+  // The bounds change only the wording, so both calls give the same properties in the same order.
+  const long = checkProperties(endedExploration, counts, longBounds);
+  const short = checkProperties(endedExploration, counts, shortBounds);
+  const verdicts = long.verdicts.map((verdict, index) => ({
+    ...verdict,
+    // A violation has a brief form of its own (see `violated`).
+    brief: verdict.brief ?? short.verdicts[index]!.detail,
+  }));
+  return { verdicts, notChecked: long.notChecked };
 }
 
 /** `bounds` says in the verdicts what was examined. */
 function checkProperties(
   endedExploration: EndedExploration,
-  counted: ExplorationCounts,
+  counts: ExplorationCounts,
   bounds: string,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { model, knowledge, predicates } = endedExploration.program;
   const { invariants = [], stepProperties = [], recoverable = [], temporalProperties = [] } = model;
-  const rules = new VerdictRules(endedExploration, counted, bounds);
+  const rules = new VerdictRules(endedExploration, counts, bounds);
 
   const verdicts: Verdict[] = [];
   const notChecked: { name: string; reason: string }[] = [];
   const add = ({ name, meaning }: Property, outcome: Outcome): void => {
-    verdicts.push({ name, ...rules.unlessEmpty(outcome), ...(meaning === undefined ? {} : { meaning }) });
+    verdicts.push({ name, ...rules.unlessEmpty(outcome), ...omitUndefined({ meaning }) });
   };
   const addSafety = (property: Property, exercisedFlag: number): void => {
     const isExercised = knowledge.flag(exercisedFlag);
@@ -82,6 +89,8 @@ function checkProperties(
     addSafety(property, stepPropertyFlags(model, index).exercised);
   if (endedExploration.deadlock)
     add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
+
+  // These two kinds need the graph of all states. A result with a `why` says why there was none.
   for (const [index, property] of recoverable.entries()) {
     const result = endedExploration.recoveries[index]!;
     if ("why" in result) addUnchecked(property, result);
@@ -117,9 +126,9 @@ class VerdictRules {
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
   readonly #bounds: string;
 
-  constructor(endedExploration: EndedExploration, counted: ExplorationCounts, bounds: string) {
+  constructor(endedExploration: EndedExploration, counts: ExplorationCounts, bounds: string) {
     this.#exploration = endedExploration;
-    this.#counts = counted;
+    this.#counts = counts;
     this.#bounds = bounds;
   }
 
@@ -149,17 +158,20 @@ class VerdictRules {
     const { ending, walks } = this.#counts;
     // The state that broke another property may break this one, too.
     if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);
-    if (walks === undefined) {
-      const reason = endings[ending as keyof typeof endings];
-      return wasEvaluated
-        ? unknown(`not broken in ${this.#bounds}, but ${reason}`)
-        : unknown(`not checked in ${this.#bounds}, because ${reason}`);
+
+    if (walks !== undefined) {
+      if (!wasEvaluated)
+        return unknown("not checked: random walks do not show what never happens; leave out --simulate");
+      return unknown(
+        `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
+      );
     }
-    if (!wasEvaluated)
-      return unknown("not checked: random walks do not show what never happens; leave out --simulate");
-    return unknown(
-      `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
-    );
+
+    // The search has left states out, so its ending is not "complete".
+    const reason = endings[ending as keyof typeof endings];
+    return wasEvaluated
+      ? unknown(`not broken in ${this.#bounds}, but ${reason}`)
+      : unknown(`not checked in ${this.#bounds}, because ${reason}`);
   }
 
   /**
@@ -167,6 +179,7 @@ class VerdictRules {
    * only be reached through states that the model's constraint excludes.
    */
   forRecoverable({ name, requiredStates, cutOff, reads, trap }: Recovery): Outcome {
+    // This comes first: under a view, even a trap may not be real if the property has read a ghost.
     const hidden = this.#unknownIfHidden(reads);
     if (hidden !== undefined) return hidden;
     if (trap !== undefined) {
@@ -201,13 +214,11 @@ class VerdictRules {
     if (broken !== undefined) {
       // Several properties can be broken, but only the one counterexample that is shown has a described loop.
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
-      const instance = withParameters(name, broken.parameters.map(encodeValue));
       const how = `broken: ${describeLoop(broken.loopAt, broken.path.instances.length, loop)}`;
-      return violated(
-        `broken within ${where}`,
-        `${instance} is ${how}`,
-        broken.parameters.length === 0 ? how : undefined,
-      );
+      const summary = `${withParameters(name, broken.parameters.map(encodeValue))} is ${how}`;
+      // The brief form stands beside the property's name. It repeats the name only to show the parameters.
+      const brief = broken.parameters.length === 0 ? how : summary;
+      return violated(`broken within ${where}`, summary, brief);
     }
 
     if (triggeredStates === 0) return this.#vacuous("its premise is false", where);
@@ -232,8 +243,8 @@ class VerdictRules {
 
   /** Turns `holds` into `unknown` if there was nothing to explore. */
   unlessEmpty(outcome: Outcome): Outcome {
-    const reason =
-      outcome.verdict === "holds" ? whyEmpty(this.#exploration.program.model, this.#counts) : undefined;
+    if (outcome.verdict !== "holds") return outcome;
+    const reason = whyEmpty(this.#exploration.program.model, this.#counts);
     return reason === undefined ? outcome : unknown(`nothing was tested: ${reason}`);
   }
 
@@ -242,15 +253,14 @@ class VerdictRules {
   }
 
   /**
-   * A view keeps only the first value that a ghost has in each state, so it says nothing about the others.
+   * `unknown` if a property has read a ghost that the view hides. Of the states that differ only in ghosts,
+   * the view keeps the first, so the property was never evaluated in the others.
    */
   #unknownIfHidden(reads: readonly number[]): Outcome | undefined {
     const { components } = this.#exploration.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
-    return (
-      ghost &&
-      unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`)
-    );
+    if (ghost === undefined) return undefined;
+    return unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`);
   }
 }
 

@@ -12,6 +12,9 @@ import { buildCounterexample, type Counterexample, type PathStep } from "./count
 /** For each walk that is kept, this many are drawn. */
 const drawnEach = 20;
 
+/** Stands for the action before a walk's first one. So a new first action counts as a new pair. */
+const noAction = "";
+
 /**
  * Different random walks through a model, as a starting point for tests of an implementation. It draws many,
  * and greedily keeps those that cover the most new pairs of consecutive actions.
@@ -21,36 +24,35 @@ export function walksOf(
   { count, seed, depthMax }: { readonly count: number; readonly seed: number; readonly depthMax: number },
 ): readonly Counterexample[] {
   const random = new Random(seed);
-  const drawn = new Map<string, Walk>();
+  const distinctWalks = new Map<string, Walk>();
   for (let i = 0; i < drawnEach * count; i++) {
     const walk = drawWalk(model, random, depthMax);
-    drawn.set(
-      walk.steps.map(({ action, parameters }) => canonical([action.name, ...parameters])).join(),
-      walk,
-    );
+    const key = walk.steps.map(({ action, parameters }) => canonical([action.name, ...parameters])).join();
+    distinctWalks.set(key, walk);
   }
 
-  const candidates = new Set(drawn.values());
+  const candidates = new Set(distinctWalks.values());
   const covered = new Set<string>();
   const layout = layoutOf(model);
-  const keptCounterexamples: Counterexample[] = [];
-  while (keptCounterexamples.length < count && candidates.size > 0) {
+  const keptWalks: Counterexample[] = [];
+  while (keptWalks.length < count && candidates.size > 0) {
     const countNewPairs = ({ pairs }: Walk): number => pairs.filter((pair) => !covered.has(pair)).length;
     const best = [...candidates].reduce((a, b) => (countNewPairs(b) > countNewPairs(a) ? b : a));
     candidates.delete(best);
     for (const pair of best.pairs) covered.add(pair);
-    keptCounterexamples.push(buildCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
+    keptWalks.push(buildCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
   }
-  return keptCounterexamples;
+  return keptWalks;
 }
 
 interface Walk {
   readonly initial: unknown;
   readonly steps: readonly PathStep[];
-  /** Each two actions that follow each other. */
+  /** Each two actions that follow each other, without duplicates: "Crash Restart". */
   readonly pairs: readonly string[];
 }
 
+/** Takes random steps within the model's constraint, until there is none or the walk has `depthMax`. */
 function drawWalk(model: Model<unknown>, random: Random, depthMax: number): Walk {
   const initial = model.initial[random.below(model.initial.length)];
   const steps: PathStep[] = [];
@@ -62,7 +64,8 @@ function drawWalk(model: Model<unknown>, random: Random, depthMax: number): Walk
     );
     if (next.length === 0) break;
     const { action: name, parameters, state: after } = next[random.below(next.length)]!;
-    pairs.add(`${steps.at(-1)?.action.name ?? ""} ${name}`);
+    const previousAction = steps.at(-1)?.action.name ?? noAction;
+    pairs.add(`${previousAction} ${name}`);
     steps.push({
       action: model.actions.find((action) => action.name === name)!,
       parameters: parameters as Value[],
