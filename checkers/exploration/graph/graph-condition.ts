@@ -44,7 +44,7 @@ export function conditionOn(
 
     // The first evaluation of its kind is more urgent for the audit than one that resembles earlier ones.
     const urgency = firsts.note(recorder, resultNumber(result));
-    auditor.condition(condition, ids, urgency, recorder.reads);
+    auditor.auditCondition(condition, ids, urgency, recorder.reads);
     return result === outcome.true;
   };
   return { holdsIn, reads };

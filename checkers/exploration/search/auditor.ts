@@ -67,12 +67,18 @@ const rowsPerWork = 200;
  * - Suspects: single calls in which a function has done something new. Their urgency names their account.
  * - Revisits, under symmetry: an earlier call, in a state that differs in table entries that it did not read.
  *
- * Urgencies and accounts share their names: "first" if a function did something for the first time, "near" if
- * it read new values soon after that, and "new" if it did so later. A "wide" check repeats an audit with
- * other orders of fields and other permutations of identities.
+ * A *wide check* repeats an audit with other orders of fields and other permutations of identities. It has an
+ * account of its own. The other accounts are:
+ *
+ *     account  pays for                                                a wide check follows
+ *     first    a call that did something for the first time            yes
+ *     near     a call with new values soon after that; revisits        yes
+ *     new      a later call with new values                            only with the scope "all"
+ *     caught   a call of a function that may have caught an error      no
+ *     state    whole states                                            no
  */
 export class Auditor {
-  /** The position of the row that is being audited. */
+  /** The position of the row that is being audited. If an audit throws, this tells the caller where. */
   row = 0;
   /** The work (see `PlainRun.work`) that whole states have taken. */
   stateWork = 0;
@@ -113,15 +119,15 @@ export class Auditor {
 
   #auditSuspects(rows: Rows, steps: () => Steps): void {
     const { model, transitions } = this.#program;
-    const done = new Set<number>();
+    const auditedPairs = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
       const action = model.actions[index]!;
       if (urgency === "first") this.#revisits?.add(action, reads, this.#idsOfRow(rows, row));
       // One audit covers all instances of the action in this row.
       const rowAndAction = row * model.actions.length + index;
-      if (done.has(rowAndAction)) continue;
+      if (auditedPairs.has(rowAndAction)) continue;
       const wasAudited = this.#tryAudit(urgency, () => this.#auditRow(rows, row, steps, action));
-      if (wasAudited) done.add(rowAndAction);
+      if (wasAudited) auditedPairs.add(rowAndAction);
     }
   }
 
@@ -143,7 +149,7 @@ export class Auditor {
   }
 
   /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
-  condition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
+  auditCondition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
     if (urgency === "first") this.#revisits?.add(condition, reads, ids);
     // A call that did nothing new has no account of its own. It is audited only if everything must be.
     if (urgency === "none" && this.#scope !== "all") return;
@@ -152,8 +158,8 @@ export class Auditor {
   }
 
   /**
-   * Audits earlier calls in those of these rows that `Revisits` finds. Without steps it audits only
-   * conditions.
+   * Looks through the rows for states in which `Revisits` wants an earlier call audited again, and audits the
+   * call there. An action can be audited only with its steps, so without `steps` only conditions are.
    */
   revisit(rows: Rows, steps?: () => Steps): void {
     const visit = (target: Action<unknown> | Condition, row: number): void => {
@@ -162,12 +168,9 @@ export class Auditor {
       if (isCondition) this.#checkCondition(target, this.#idsOfRow(rows, row));
       else if (steps !== undefined) this.#auditRow(rows, row, steps, target);
     };
-    this.#revisits?.search(
-      rows,
-      this.#program.packing,
-      (search) => this.#tryAudit("near", search, rows.count / rowsPerWork),
-      visit,
-    );
+    const searchWork = rows.count / rowsPerWork;
+    const tryWithinBudget = (search: () => void): boolean => this.#tryAudit("near", search, searchWork);
+    this.#revisits?.search(rows, this.#program.packing, tryWithinBudget, visit);
   }
 
   /** Notes that the engine has merged values in which these fields have different orders. */
@@ -177,11 +180,14 @@ export class Auditor {
 
   /** The last checks, when the search has ended. */
   finish(): void {
-    this.#report(this.#audit.finish());
+    this.#throwOrNote(this.#audit.finish());
     this.#fieldOrders.checkAllPairs();
   }
 
-  /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
+  /**
+   * Runs an audit, and perhaps its wide check. Returns false if the scope or the budget does not allow the
+   * audit. `work` is what it costs besides plain execution.
+   */
   #tryAudit(account: Exclude<AuditReason, "wide">, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
     // If everything must be audited, the account "first" pays, because it has no limit.
@@ -192,7 +198,7 @@ export class Auditor {
     const checks = this.#recentChecks.splice(0);
     if (!this.#deservesWideCheck(account)) return true;
     for (const { state, questions } of checks) {
-      this.#charge("wide", () => this.#report(this.#audit.checkWidely(state, questions)));
+      this.#charge("wide", () => this.#throwOrNote(this.#audit.checkWidely(state, questions)));
     }
     return true;
   }
@@ -285,12 +291,17 @@ export class Auditor {
     return ids;
   }
 
+  /** Puts questions to the audit, and remembers them for a wide check. */
   #ask(state: unknown, questions: readonly AuditQuestion[]): void {
-    this.#report(this.#audit.check(state, questions));
+    this.#throwOrNote(this.#audit.check(state, questions));
     this.#recentChecks.push({ state, questions });
   }
 
-  #report(differences: Iterable<AuditFinding>): void {
+  /**
+   * Throws the error for a difference that the audit has found. A difference that comes from the order of
+   * fields is only noted, unless that order is also known to vary (see `FieldOrderCheck`).
+   */
+  #throwOrNote(differences: Iterable<AuditFinding>): void {
     for (const { question, cause } of differences) {
       if (cause.kind !== "order") throw toError(this.#program.model, question, cause);
       this.#fieldOrders.noteMatters(cause.kinds.flatMap(pairsOf), question);

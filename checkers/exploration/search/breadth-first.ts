@@ -1,3 +1,4 @@
+import { assert } from "../../../model/errors.ts";
 import { awaitBarrier } from "./barrier.ts";
 import { makeYielder } from "./yielding.ts";
 import { Coverage } from "../storage/coverage.ts";
@@ -263,6 +264,9 @@ export class BreadthFirst {
 
   #spillState(): SpillState {
     const { program, control, visited, frontier, coverage } = this;
+    const folder = this.#options.spill;
+    // Without a folder, the table is never spilled, and a checkpoint with spilled states is refused.
+    assert(folder !== null, "a folder for spilled states");
     return {
       control,
       visited,
@@ -271,7 +275,7 @@ export class BreadthFirst {
       parents: parentLinksIn(this.#memory.parents),
       strides: program.allStrides(),
       width: program.fingerprints.width,
-      folder: this.#options.spill ?? "",
+      folder,
     };
   }
 

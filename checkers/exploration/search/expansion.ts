@@ -1,5 +1,6 @@
+import { deadlockName } from "../input/check-model.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
-import { PackingOutgrown, type Row } from "../states/packing.ts";
+import { PackingOutgrown, type Ids, type Row } from "../states/packing.ts";
 import { StepFinder, type Steps } from "../steps/step-finder.ts";
 import { SuccessorBatch, type NewStates } from "../steps/step-loops.ts";
 import type { ControlBlock } from "../storage/control.ts";
@@ -186,7 +187,7 @@ export class Expansion {
     const offsetsWithSteps = new Set(steps.offsets.subarray(0, steps.count));
     for (let row = 0; row < source.count; row++) {
       if (offsetsWithSteps.has(source.firstOffset + row * source.stride)) continue;
-      this.#report("deadlock", "Deadlock", { kind: "state", state: source.firstNumber + row });
+      this.#report("deadlock", deadlockName, { kind: "state", state: source.firstNumber + row });
     }
   }
 
@@ -199,6 +200,7 @@ export class Expansion {
 
       const offset = steps.offsets[step]!;
       this.currentState = stateAt(source, offset);
+      // `check` may ask for an audit of this step, and the auditor must know the step's row.
       transitions.suspects.row = this.currentState - source.firstNumber;
       const violated = stepProperties.check(record, source.rows, offset);
       if (violated !== undefined) this.#report("step", violated, this.#stepFromCurrentState(record));
@@ -211,54 +213,59 @@ export class Expansion {
       const auditedStates = auditor.auditExpanded(source, () => steps, { areNew: true });
       this.#search.control.auditedStates.add(auditedStates);
     } finally {
+      // If the audit throws, the error belongs to the row that it was working on.
       this.currentState = source.firstNumber + auditor.row;
     }
   }
 
   /**
    * Adds the successors of the steps from `begin` up to `end` to the table. Returns the steps to new ones.
+   * A successor outside the model's constraint is not added, but checked at once.
    */
   #markVisited(chunk: ChunkSteps, begin: number, end: number): Int32Array {
     const { visited } = this.#search;
+    const { predicates } = this.#program;
     const { lo, hi } = this.#successors;
     const newSteps = this.#stepsToNewStates;
     const batch = { lo, hi, begin, end };
     visited.prefetch(batch);
-    if (!this.#program.predicates.hasConstraint) return newSteps.subarray(0, visited.addAll(batch, newSteps));
+    if (!predicates.hasConstraint) return newSteps.subarray(0, visited.addAll(batch, newSteps));
 
-    // Only states within the constraint may enter the table. Checking that is costly, so known ones are
-    // skipped.
+    // Only states within the constraint may enter the table.
+    const { source, steps } = chunk;
     let newCount = 0;
     for (let step = begin; step < end; step++) {
+      // Evaluating the constraint is costly, so known states are skipped first.
       const isKnown = visited.slot(lo[step]!, hi[step]!) !== undefined;
-      if (isKnown || !this.#checkConstraint(chunk, step)) continue;
-      // Another worker may have added the state since the look-up. Only the one whose `add` succeeds stores
-      // it.
+      if (isKnown) continue;
+
+      const record = steps.effects[step]!;
+      const offset = steps.offsets[step]!;
+      this.currentState = stateAt(source, offset);
+      const ids = this.#idsOfSuccessor(source, offset, record);
+      if (!predicates.constraint(ids)) {
+        this.#checkStateOutOfBounds(record, ids);
+        continue;
+      }
+      // Another worker may have added the state meanwhile. Only the worker whose `add` succeeds stores it.
       if (visited.add(lo[step]!, hi[step]!)) newSteps[newCount++] = step;
     }
     return newSteps.subarray(0, newCount);
   }
 
-  /**
-   * True if a step's successor satisfies the constraint. One that does not will never be stored, so its
-   * invariants are checked here.
-   */
-  #checkConstraint({ source, steps }: ChunkSteps, step: number): boolean {
-    const { predicates, transitions } = this.#program;
-    const record = steps.effects[step]!;
-    const offset = steps.offsets[step]!;
-    this.currentState = stateAt(source, offset);
-
+  /** The ids of the components of the state to which an effect leads from the row at `offset`. */
+  #idsOfSuccessor(source: NumberedRows, offset: number, record: number): Ids {
     const successor = this.#successorRow;
     for (let i = 0; i < source.stride; i++) successor[i] = source.rows[offset + i]!;
-    transitions.effects.replay(record, successor);
-    const ids = this.#program.idsOf(successor);
-    if (predicates.constraint(ids)) return true;
+    this.#program.transitions.effects.replay(record, successor);
+    return this.#program.idsOf(successor);
+  }
 
-    const violatedPredicate = predicates.checkAfter(record, ids);
+  /** A successor outside the constraint is never stored, so `#checkInvariants` will not see it. */
+  #checkStateOutOfBounds(record: number, ids: Ids): void {
+    const violatedPredicate = this.#program.predicates.checkAfter(record, ids);
     if (violatedPredicate !== undefined)
       this.#report("invariant", violatedPredicate.name, this.#stepFromCurrentState(record));
-    return false;
   }
 
   #countNewStates(count: number): void {

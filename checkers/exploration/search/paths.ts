@@ -6,7 +6,7 @@ import type { Program } from "./program.ts";
 import type { Instance } from "../steps/transitions.ts";
 import type { ParentLinks } from "../storage/parent-links.ts";
 
-/** A path: the number of its initial state, and its steps. */
+/** A path: the number of its initial state, and its steps, each an action with its parameters. */
 export interface Path {
   readonly initial: number;
   readonly instances: readonly Instance[];
@@ -23,29 +23,42 @@ export function pathTo(program: Program, parents: ParentLinks, lastState: number
   return { initial: parents.initialIndexOf(state), instances: instances.reverse() };
 }
 
-/** Adds to a model's error the state in which it occurred, and the last steps of the path to it. */
-export function locateError(error: unknown, program: Program, path: () => Path): unknown {
+/** An error's message names this many of the last steps. */
+const namedStepsMax = 3;
+
+/**
+ * Adds to a model's error the state in which it occurred, and the last steps of the path to it. Any other
+ * error is returned as it is, and `findPath` is not called.
+ */
+export function locateError(error: unknown, program: Program, findPath: () => Path): unknown {
   if (!(error instanceof ModelError)) return error;
-  const { initial, instances } = path();
-  const last = instances
-    .slice(-3)
-    .map(({ action, parameters }) => showCall(action.name, parameters.map(encodeValue)));
-  const where =
-    instances.length === 0
-      ? "in an initial state"
-      : `after ${instances.length} step${instances.length === 1 ? "" : "s"}, the last being ${last.join(", ")}`;
+  const { initial, instances } = findPath();
+  const where = describeEnd(instances);
   const state = entryLines(program, stateAfter(program.model.initial[initial], instances));
   return new ModelError(`${error.message}, ${where}`, { cause: error, place: error.place, state });
+}
+
+/** "after 7 steps, the last being Crash(s1), Restart(s1), Elect(s2)" */
+function describeEnd(instances: readonly Instance[]): string {
+  if (instances.length === 0) return "in an initial state";
+  const lastCalls = instances
+    .slice(-namedStepsMax)
+    .map(({ action, parameters }) => showCall(action.name, parameters.map(encodeValue)));
+  const noun = instances.length === 1 ? "step" : "steps";
+  return `after ${instances.length} ${noun}, the last being ${lastCalls.join(", ")}`;
 }
 
 /** The state at the end of a path; undefined if it cannot be reached again. */
 function stateAfter(initial: unknown, instances: readonly Instance[]): unknown {
   try {
-    return instances.reduce<unknown>(
-      (state, { action, parameters }) => (state === undefined ? undefined : take(action, state, parameters)),
-      initial,
-    );
+    let state = initial;
+    for (const { action, parameters } of instances) {
+      if (state === undefined) break;
+      state = take(action, state, parameters);
+    }
+    return state;
   } catch {
+    // The model's first error is the one to report, with or without a state.
     return undefined;
   }
 }

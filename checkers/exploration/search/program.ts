@@ -88,6 +88,7 @@ export class Program {
   readonly #ids: Ids;
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
+    // 1. The layout: which components a state has.
     this.model = model;
     const layout = layoutOf(model, options.view);
     this.layout = layout;
@@ -97,26 +98,31 @@ export class Program {
     }
     this.#ids = new Int32Array(components);
 
+    // 2. The store of values, and the recorder, which notes what the model's functions read and write.
     this.#instanceKind = layout.variables.length;
     this.#packingKind = this.#instanceKind + 1;
     // These callbacks use parts that are created below. They first run in `#adoptFirstPacking`, which must
     // therefore come last.
     const onReordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
     const listener = { onAdded: this.#onValueAdded.bind(this), onReordered };
-    const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
+    const kindCount = this.#packingKind + 1;
+    const store = new ValueStore(values, kindCount, options.isShared === true, listener);
     this.store = store;
     const recorder = new Recorder(layout, store, onReordered);
     this.recorder = recorder;
-    // The recorder would notice this by itself, but not if the model catches the error.
+    // `structuredClone` throws for the recorder's proxies. The recorder cannot see that if the model catches
+    // the error, so it is told in advance.
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
 
+    // 3. The format of rows, and the cached effects of actions.
     this.fingerprints = new Fingerprints(layout, options.permutations);
     const isUnpacked = options.unpacked === true;
-    const packing = isUnpacked ? widestPacking(layout) : new Packing(layout, this.#firstBits());
+    const packing = isUnpacked ? widestPacking(layout) : narrowestPacking(layout);
     const effects = new Effects(this.fingerprints, packing);
     const transitions = new Transitions(model, { layout, store, recorder, effects, packing });
     this.transitions = transitions;
 
+    // 4. The predicates. `Knowledge` numbers them in this order: states, step properties, the constraint.
     const stateChecks = statePredicates(model);
     if (options.observe !== undefined) stateChecks.push(observerPredicate(options.observe));
     const stepChecks = stepPredicatesOf(model, stateChecks.length);
@@ -128,9 +134,10 @@ export class Program {
     const knowledge = new Knowledge(predicates.length + 1, components, flagCount, options.knowledge);
     this.knowledge = knowledge;
 
+    // 5. The auditor, and the checkers of properties, which offer their calls to it.
     const hasSymmetry = options.permutations.length > 0;
     this.auditor = new Auditor(this, { scope: options.audit, hasSymmetry, firstFlag: firstOrderFlag });
-    const audit = this.auditor.condition.bind(this.auditor);
+    const audit = this.auditor.auditCondition.bind(this.auditor);
     const context = { recorder, transitions, effects, knowledge, packing, audit };
     this.stepProperties = new StepProperties(stepChecks, context);
     this.predicates = new Predicates(predicates, model.constraint, context);
@@ -276,10 +283,7 @@ export class Program {
     }
   }
 
-  #firstBits(): number[] {
-    return firstPacking(this.layout.variables.map(() => 1));
-  }
-
+  /** The store calls this for each new value, whether this worker or another one has added it. */
   #onValueAdded(kind: number, id: number, hash: Hash): void {
     const value = (): Value => this.store.value(kind, id);
     if (kind === this.#packingKind) this.#queuePacking(value() as readonly number[]);
@@ -301,4 +305,10 @@ export class Program {
     this.#pendingPackings = [];
     this.transitions.repack(this.packing);
   }
+}
+
+/** The packing for variables that have one value each. `repack` widens it as values are found. */
+function narrowestPacking(layout: Layout): Packing {
+  const valueCounts = layout.variables.map(() => 1);
+  return new Packing(layout, firstPacking(valueCounts));
 }

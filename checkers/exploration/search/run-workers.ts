@@ -112,10 +112,11 @@ function errorOf(failure: WorkerFailure): Error {
 
 /** Worker threads need compiled code, because Node 20 cannot run TypeScript in them. */
 function workerFile(): URL {
-  const here = new URL("./worker.js", import.meta.url);
-  const file = import.meta.url.endsWith(".ts")
+  // Tests run this file from its source. Their workers come from the build in `dist/` at the package's root.
+  const isSource = import.meta.url.endsWith(".ts");
+  const file = isSource
     ? new URL("../../../dist/checkers/exploration/search/worker.js", import.meta.url)
-    : here;
+    : new URL("./worker.js", import.meta.url);
   if (!existsSync(fileURLToPath(file))) {
     throw new OperationError(
       "installation",

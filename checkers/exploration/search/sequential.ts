@@ -1,3 +1,4 @@
+import { deadlockName } from "../input/check-model.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { makeYielder } from "./yielding.ts";
 import type { ViolatingStep } from "./expansion.ts";
@@ -99,7 +100,7 @@ export abstract class Sequential {
   /** Reports a deadlock if no step at all is enabled in a node. */
   protected checkDeadlock(node: PathNode): void {
     const { count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
-    if (count === 0) this.#reportViolation("deadlock", "Deadlock", node);
+    if (count === 0) this.#reportViolation("deadlock", deadlockName, node);
   }
 
   /** Audits a node after its steps were taken. */
