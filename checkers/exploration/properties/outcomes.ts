@@ -9,6 +9,16 @@ import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { missing, type Trie } from "../steps/trie.ts";
 
+/*
+ * A *condition* is a function of the model that tests a state or a step, such as an invariant. Its results
+ * are cached in a trie. Each node asks for the *id* (the number of the value) of something that the condition
+ * has read, and each *leaf* is a result. For `now.x > 0 && now.y > 0`:
+ *
+ *     x? --0--> false
+ *        --1--> y? --0--> false
+ *                  --1--> true
+ */
+
 /** The results of a condition, as leaves of its trie. */
 export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
 
@@ -19,8 +29,10 @@ export function resultNumber(leaf: number): number {
 
 /** A condition becomes direct if at least this share of its lookups have a new combination of values. */
 const directShare = 1 / 3;
-/** The choice is made after this many evaluations, and again whenever their number has doubled. */
+/** A condition can become direct after this many evaluations, and whenever their number has doubled. */
 const firstChoice = 2000;
+/** `Novelty` can tell several functions apart by a number. Here it counts for only one. */
+const onlyOwner = 1;
 
 /**
  * The results of one condition, remembered for the values that it read. A type invariant reads the whole
@@ -58,8 +70,8 @@ export class Outcomes {
   }
 
   /**
-   * Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as
-   * `Trie.insert` does.
+   * Evaluates the condition in a state (see `Recorder.evaluate`), caches the result unless the condition is
+   * direct, and returns the leaf. Throws as `Trie.insert` does.
    */
   learn(
     recorder: Recorder,
@@ -71,12 +83,13 @@ export class Outcomes {
     let leaf: number = outcome.vacuous;
     if (evaluation !== vacuous) leaf = evaluation ? outcome.true : outcome.false;
     if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);
-    this.#noteReads(recorder.ids);
+    this.#countAndReconsider(recorder.ids);
     return leaf;
   }
 
-  #noteReads(ids: readonly number[]): void {
-    this.#novelty.noteReads(1, ids);
+  /** Counts an evaluation that has read these ids. Now and then, it chooses again whether to be direct. */
+  #countAndReconsider(ids: readonly number[]): void {
+    this.#novelty.noteReads(onlyOwner, ids);
     if (++this.#evaluations < this.#nextChoice) return;
     this.#isDirect = this.#novelty.takeNewCount() >= directShare * this.#lookups;
     this.#lookups = 0;

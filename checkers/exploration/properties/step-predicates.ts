@@ -36,7 +36,10 @@ export interface StepPredicate {
   readonly flags: StepPropertyFlags;
 }
 
-/** `firstIndex` is the first number of a predicate that belongs to step properties in `Knowledge`. */
+/**
+ * One predicate for each step property and parameter list. They are numbered from `firstIndex` in
+ * `Knowledge`, where workers share what each predicate has read and the flags of each property.
+ */
 export function stepPredicatesOf(model: Model<unknown>, firstIndex: number): StepPredicate[] {
   const { actions, stepProperties = [] } = model;
   const hasComputedParameters = actions.some((action) => parameterFunctions(action) !== undefined);
@@ -62,9 +65,12 @@ export function stepPredicatesOf(model: Model<unknown>, firstIndex: number): Ste
 
 /** True if a property takes one more argument than the two states and its parameters. */
 function takesActionArgument({ parameters, holds }: StepProperty<unknown>): boolean {
-  return holds.length > 2 + (parameters[0]?.length ?? 0);
+  const stateCount = 2;
+  const parameterCount = parameters[0]?.length ?? 0;
+  return holds.length > stateCount + parameterCount;
 }
 
+/** The stuttering predicate of each step predicate, in the same order. */
 export function stutteringPredicates(
   model: Model<unknown>,
   predicates: readonly StepPredicate[],
@@ -76,6 +82,7 @@ export function stutteringPredicates(
   return predicates.map((predicate) => ({
     name: predicate.name,
     kind: "stuttering",
+    // Without a list of the actions, stuttering cannot be tried. False then has all real steps checked.
     evaluate: predicate.needsAllSteps ? () => false : stutteringOf(predicate, allActions, recorder),
     author: predicate.author,
     trueFlag: predicate.flags.stutteringExercises,

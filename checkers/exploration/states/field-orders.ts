@@ -6,6 +6,12 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 
+/*
+ * The engine takes `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` for one value, but `Object.keys` can tell them
+ * apart. These functions find the pairs of fields, here ["a", "b"], whose order the engine loses when it
+ * merges two values. search/field-order-check.ts refuses a model that depends on such an order.
+ */
+
 /** Two fields of a record. */
 export type FieldPair = readonly [string, string];
 
@@ -15,17 +21,22 @@ export type FieldPair = readonly [string, string];
  */
 export const pairNumbers = 4096;
 
+/** A hash of the two names, in either order. */
 export function numberOfPair(pair: FieldPair): number {
   return hashText(pair.toSorted().join("\0")).lo & (pairNumbers - 1);
 }
 
+/** For a, b, c: [a, b], [a, c] and [b, c]. */
 export function pairsOf(keys: readonly string[]): FieldPair[] {
   return keys.flatMap((key, index) => keys.slice(index + 1).map((later): FieldPair => [key, later]));
 }
 
-/** The pairs of fields that come in different orders in two equal values. */
+/** The pairs of fields that come in different orders in two equal values, at any depth. */
 export function swappedFields(one: Value, other: Value): FieldPair[] {
-  if (typeof one !== "object" || one === null || fieldOrderOf(one) === fieldOrderOf(other)) return [];
+  if (typeof one !== "object" || one === null) return [];
+  if (fieldOrderOf(one) === fieldOrderOf(other)) return [];
+
+  // The values are equal, so `other` has the same type and the same parts. That justifies the casts below.
   if (Array.isArray(one) || one instanceof FiniteSet || one instanceof Map) {
     const others = partsOf(other as Value & object);
     return partsOf(one).flatMap((part, index) => swappedFields(part, others[index]!));

@@ -31,13 +31,16 @@ export class PermutedHashes {
   hashesOf(value: Value): readonly Hash[] {
     if (!(value instanceof FiniteSet))
       return this.#permutations.map((permutation) => hashOf(permute(value, permutation)));
-    const elements = Array.from(value, (element) => this.#ofElement(element));
-    return this.#permutations.map((_, p) => {
+
+    // The hash of a set depends only on its size and the sums of its elements' hashes (see `hashOfSet`). So
+    // the permuted set need not be built. `| 0` keeps each sum to 32 bits.
+    const hashesByElement = Array.from(value, (element) => this.#ofElement(element));
+    return this.#permutations.map((_, permutation) => {
       let lo = 0;
       let hi = 0;
-      for (const hashes of elements) {
-        lo = (lo + hashes[p]!.lo) | 0;
-        hi = (hi + hashes[p]!.hi) | 0;
+      for (const hashes of hashesByElement) {
+        lo = (lo + hashes[permutation]!.lo) | 0;
+        hi = (hi + hashes[permutation]!.hi) | 0;
       }
       return hashOfSet(value.size, lo, hi);
     });

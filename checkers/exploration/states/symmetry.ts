@@ -16,16 +16,28 @@ export function symmetriesOf({ identities }: Model<unknown>): readonly Permutati
       `its symmetric identities have ${count.toLocaleString("en")} permutations, and at most ${permutationsMax} are supported: explore it without symmetry, or with fewer identities`,
     );
   }
+
   let permutations: Permutation[] = [new Map()];
-  for (const members of sets) {
-    const images = ordersOf(members);
-    permutations = permutations.flatMap((before) =>
-      images.map(
-        (image) => new Map([...before, ...members.map((member, i) => [member, image[i]!] as const)]),
-      ),
-    );
+  for (const members of sets) permutations = combine(permutations, permutationsOf(members));
+  return permutations.filter(movesAnIdentity);
+}
+
+/** The permutations of one set. The order [s2, s1] of [s1, s2] renames s1 to s2, and s2 to s1. */
+function permutationsOf(members: readonly Identity[]): Permutation[] {
+  return ordersOf(members).map((order) => new Map(members.map((member, i) => [member, order[i]!] as const)));
+}
+
+/** Joins each permutation of some sets with each permutation of another set. */
+function combine(ofSome: readonly Permutation[], ofAnother: readonly Permutation[]): Permutation[] {
+  const combined: Permutation[] = [];
+  for (const first of ofSome) {
+    for (const second of ofAnother) combined.push(new Map([...first, ...second]));
   }
-  return permutations.filter((permutation) => [...permutation].some(([from, to]) => from !== to));
+  return combined;
+}
+
+function movesAnIdentity(permutation: Permutation): boolean {
+  return [...permutation].some(([from, to]) => from !== to);
 }
 
 function factorial(n: number): number {
@@ -36,11 +48,14 @@ function factorial(n: number): number {
  * All orders of some members. Each member is inserted at each place of every order of the members before it.
  */
 function ordersOf(members: readonly Identity[]): (readonly Identity[])[] {
-  return members.reduce<(readonly Identity[])[]>(
-    (orders, member) =>
-      orders.flatMap((order) =>
-        Array.from({ length: order.length + 1 }, (_, place) => order.toSpliced(place, 0, member)),
-      ),
-    [[]],
-  );
+  let orders: (readonly Identity[])[] = [[]];
+  for (const member of members) {
+    const longerOrders: (readonly Identity[])[] = [];
+    for (const order of orders) {
+      for (let place = 0; place <= order.length; place++)
+        longerOrders.push(order.toSpliced(place, 0, member));
+    }
+    orders = longerOrders;
+  }
+  return orders;
 }

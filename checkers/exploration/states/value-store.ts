@@ -22,8 +22,12 @@ interface KindTable {
 }
 
 /**
- * Gives equal values of one kind the same small id, and one object in each worker (hash-consing). A kind is a
- * variable, or the instances of actions. Like states, values count as equal if their 64-bit hashes are.
+ * Gives equal values of one kind the same small id, and one object in each worker (hash-consing).
+ * Like states, values count as equal if their 64-bit hashes are.
+ *
+ * A *kind* is a number that the caller chooses, such as that of a variable. Each kind has its own ids, from
+ * 0. Workers agree on the ids, because each appends its new values to one shared log, and numbers all values
+ * in the order of that log.
  */
 export class ValueStore {
   readonly #log: ValueLog;
@@ -33,7 +37,10 @@ export class ValueStore {
   readonly #listener: StoreListener;
   readonly #isShared: boolean;
 
-  /** A store that is not shared only reads the log. */
+  /**
+   * `isShared`: other workers or checkpoints need the new values, so they are written to the log. Otherwise
+   * the store only reads what is there, such as the values of a resumed checkpoint.
+   */
   constructor(log: SharedArrayBuffer, kinds: number, isShared: boolean, listener: StoreListener) {
     this.#isShared = isShared;
     this.#listener = listener;
@@ -73,7 +80,7 @@ export class ValueStore {
     const { values, bodyStarts } = this.#tables[kind]!;
     if (values[id] !== undefined) return values[id];
 
-    // Only values from the log wait to be decoded. So any other value really is `undefined`.
+    // Either the value is in the log and was not decoded yet, or the model's value is `undefined` itself.
     const position = bodyStarts[id];
     if (position === undefined) return undefined;
 
@@ -114,11 +121,13 @@ export class ValueStore {
 
     const { ids, bodyStarts } = this.#tables[kind]!;
     const bodyStart = this.#log.append(kind, hash, body, () => ids.find(hash) !== undefined);
+    // If another worker was faster, reading its entry has given the value an id.
     if (bodyStart === "known") return ids.find(hash)!;
     bodyStarts.push(bodyStart);
     return this.#assignId(kind, hash, value);
   }
 
+  /** `value` is omitted for an entry of the log, which `value()` decodes when it is needed. */
   #assignId(kind: number, hash: Hash, value?: Value): number {
     const { ids, values } = this.#tables[kind]!;
     const id = ids.add(hash);
