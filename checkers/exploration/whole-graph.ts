@@ -44,9 +44,12 @@ const statesMax = 1_000_000;
 const temporalBytesPerState = 64;
 
 /**
- * An estimate of the states without symmetry assumes at most this many in each orbit, as with three servers.
+ * An *orbit* is the states that symmetry merges into one. The estimate of the unmerged states assumes at most
+ * this many in each orbit, as with three servers.
  */
 const assumedOrbitMax = 6;
+/** By default, the search of the unmerged states is not even tried if their estimate is above this. */
+const estimatedStatesMax = 2 * statesMax;
 
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
@@ -80,7 +83,9 @@ export async function checkWholeGraph(
 }
 
 /**
- * `exploredGraph` returns the graph of the first search, which serves unless that search has merged states.
+ * Uses `exploredGraph`, the graph of the first search, unless that search has merged states. Symmetry and
+ * views merge states that differ only in which client waits, and would hide one that waits forever. A second
+ * search then explores the *unmerged* states.
  */
 async function checkTemporalProperties(
   explored: ExploredSpace,
@@ -88,40 +93,50 @@ async function checkTemporalProperties(
   exploredGraph: () => StateGraph,
   throwIfStopped: () => void,
 ): Promise<GraphResults["temporalResults"]> {
-  const { temporalProperties = [], fairness = [] } = explored.program.model;
+  const { temporalProperties = [] } = explored.program.model;
   if (temporalProperties.length === 0) return [];
+  const unchecked = whyUnchecked("liveness", explored, options);
+  if (unchecked !== undefined) return temporalProperties.map(() => unchecked);
 
-  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits
-  // forever.
   const isMerged = explored.program.fingerprints.permutations.length > 1 || options.view === true;
-  const unmerged =
-    whyUnchecked("liveness", explored, options) ??
-    (isMerged ? await exploreUnmerged(explored, options) : explored);
-  if ("why" in unmerged) return temporalProperties.map(() => unmerged);
+  if (!isMerged) return checkOnGraph(explored.program, exploredGraph, "first-search");
 
+  const unmerged = await exploreUnmerged(explored, options);
+  if ("why" in unmerged) return temporalProperties.map(() => unmerged);
   const { program, visited } = unmerged;
+  const unmergedGraph = (): StateGraph =>
+    new StateGraph(program, visited, memoryMax(options), throwIfStopped);
+  const results = checkOnGraph(program, unmergedGraph, "second-search");
+  // The second search has its own auditor. The caller finishes that of the first.
+  program.auditor.finish();
+  return results;
+}
+
+/** Checks each temporal property. The results of a second search also say how many states it has found. */
+function checkOnGraph(
+  program: Program,
+  buildGraph: () => StateGraph,
+  origin: "first-search" | "second-search",
+): GraphResults["temporalResults"] {
+  const { temporalProperties = [], fairness = [] } = program.model;
   const prepare = once(() => {
-    const graph = isMerged
-      ? new StateGraph(program, visited, memoryMax(options), throwIfStopped)
-      : exploredGraph();
+    const graph = buildGraph();
     graph.requireMemory(graph.bytes + temporalBytesPerState * graph.states);
     // Building the graph can find new instances, so the fairness conditions are collected after it.
     return { graph, conditions: conditionsOf(fairness, program.transitions.instances) };
   });
-  const results = temporalProperties.map((property) =>
+  return temporalProperties.map((property) =>
     unlessUncheckable((): TemporalResult => {
       const { graph, conditions } = prepare();
       return {
         ...checkTemporalProperty(graph, conditions, property),
-        statesUnmerged: isMerged ? graph.states : undefined,
+        statesUnmerged: origin === "second-search" ? graph.states : undefined,
       };
     }),
   );
-  // The second search has its own auditor. The caller finishes that of the first.
-  if (isMerged) program.auditor.finish();
-  return results;
 }
 
+/** The reason not to check a kind of property; undefined if it can be checked. */
 function whyUnchecked(
   option: Switch,
   { visited, isComplete, isInMemory }: ExploredSpace,
@@ -155,26 +170,13 @@ async function exploreUnmerged(
   options: ExplorationOptions,
 ): Promise<ExploredSpace | WhyUnchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
-  // An orbit is the states that symmetry merges into one. The search is not tried if the estimate is far
-  // above the limit.
   const orbit = Math.min(explored.program.fingerprints.permutations.length, assumedOrbitMax);
   const estimatedStates = explored.visited.distinct * orbit;
   const isForced = options.liveness === true;
-  if (!isForced && estimatedStates > 2 * statesMax) return tooMany("liveness", how);
+  if (!isForced && estimatedStates > estimatedStatesMax) return tooMany("liveness", how);
 
   const values = makeValueLog();
-  // The first search has checked these already.
-  const withoutSafety: Model<unknown> = {
-    ...explored.program.model,
-    invariants: [],
-    stepProperties: [],
-    witnesses: [],
-  };
-  const program = new Program(withoutSafety, values, {
-    view: false,
-    permutations: [],
-    audit: options.audit ?? "sample",
-  });
+  const program = unmergedProgram(explored.program.model, values, options);
   const memory = makeSharedMemory(values, program.knowledge.buffer);
   const isTooLarge = (): boolean => !isForced && search.visited.distinct > statesMax;
   const search: BreadthFirst = new BreadthFirst(program, memory, {
@@ -201,6 +203,16 @@ async function exploreUnmerged(
   if (!search.control.isStopped) return { ...explored, program, visited: search.visited };
   if (isTooLarge()) return tooMany("liveness", how);
   return { why: "impossible", reason: `not all states were explored${how}; raise --time or --memory` };
+}
+
+function unmergedProgram(
+  model: Model<unknown>,
+  values: SharedArrayBuffer,
+  { audit }: ExplorationOptions,
+): Program {
+  // The first search has checked these already.
+  const withoutSafety: Model<unknown> = { ...model, invariants: [], stepProperties: [], witnesses: [] };
+  return new Program(withoutSafety, values, { view: false, permutations: [], audit: audit ?? "sample" });
 }
 
 /** Computes a result when it is first needed. If that fails, it fails again without a second try. */
