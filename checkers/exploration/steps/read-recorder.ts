@@ -54,10 +54,13 @@ export class Recorder implements Tracker {
   /** For each variable: the call that last updated it. */
   readonly #updatedIn: Float64Array;
 
-  // The evidence for `#checkSharing`.
-  /** The tables of the state that is being made. */
+  // The evidence for `#checkSharing`. `noteTable` finds a table that is used twice, and `idOf` a row.
+  /** The tables of one state: the initial state in `idsOf`, or the successor in `evaluateEffect`. */
   readonly #tables: Value[] = [];
-  /** A variable or an entry in which some state has had one table or one row twice. It is never reset. */
+  /**
+   * The first variable or entry in which any state has had one table or one row twice. It is never reset,
+   * because the model may call `structuredClone` only in a later state.
+   */
   #nameWithSharedPart: string | undefined;
 
   /** `reordered`: see `Tracker`. */
@@ -141,7 +144,10 @@ export class Recorder implements Tracker {
     );
   }
 
-  /** One more state for the running call. Its ids begin at `offset`. */
+  /**
+   * A read-only state for the running call. A step property reads two states, whose ids follow each other.
+   * `offset` is the position of this state's first id.
+   */
   trackState(offset: number = 0): Now<unknown> {
     return new TrackedObject(this.#layout.shape, this, "read-only", offset).object;
   }

@@ -40,6 +40,9 @@ import { missing, Trie } from "./trie.ts";
  * `CallStatistics`, which chooses the direct actions, and the `suspects` for the audit.
  */
 
+/** Whether the results of an action are kept in tries, or computed again in every state. */
+type RunMode = "remembered" | "direct";
+
 /** An action with its parameters. */
 export interface Instance {
   readonly action: Action<unknown>;
@@ -68,15 +71,18 @@ interface ComputedLists {
 
 /** Where the instances of some actions come from. */
 interface Candidates {
+  /** The numbers of the fixed instances. */
   readonly fixed: readonly number[];
   readonly sources: readonly ParameterSource[];
 }
 
-/** What is tried in each state. The cursor follows the tries of the fixed instances that are remembered. */
+/** What is tried in each state. */
 interface Plan {
   readonly remembered: Candidates;
   readonly direct: Candidates;
+  /** Follows the tries of `remembered.fixed`, which it numbers by their positions in that list. */
   readonly cursor: Cursor;
+  /** `remembered.fixed`, grouped by the index of the action. */
   readonly fixedByAction: readonly (readonly number[])[];
 }
 
@@ -94,7 +100,14 @@ interface TransitionContext {
  */
 const firstChoice = 2000;
 
-/** Computes the steps that are possible in a state, mostly without running the model's code. */
+const none: readonly number[] = [];
+
+/**
+ * Computes the steps that are possible in a state, mostly without running the model's code. It has two uses:
+ *
+ * - For all steps of a state, `StepFinder` calls `forEachRememberedEffect` and `forEachDirectEffect`.
+ * - For single steps, as in a random walk, call `candidatesIn` and then `effectOf` for some candidates.
+ */
 export class Transitions {
   readonly instances: Instance[] = [];
   readonly effects: Effects;
@@ -115,10 +128,11 @@ export class Transitions {
   readonly #roots: number[] = [];
   readonly #sources: readonly ParameterSource[];
   /**
-   * The last result of each such function. Several actions often share one: `\E m \in msgs : A(m) \/ B(m)`.
+   * The last result of each source's function. Several actions often share one function, as in
+   * `\E m \in msgs : A(m) \/ B(m)`. It then runs once in a state, and not once for each action.
    */
   readonly #lastComputed: Map<ParameterSource["lists"], ComputedLists> = new Map();
-  /** The lists of instances that these functions returned. */
+  /** The lists of instances that remembered sources have returned. */
   readonly #lists: (readonly number[])[] = [];
 
   // How rows are expanded. It changes with `repack` and `setDirect`.
@@ -152,7 +166,10 @@ export class Transitions {
     this.effects = effects;
   }
 
-  /** Called by the store, which holds instances as values. So all workers number them in the same way. */
+  /**
+   * The store calls this for each new instance. It holds an instance as a value: the index of the action,
+   * followed by the parameters. That value's id is the instance's number, and is the same in all workers.
+   */
   addInstance(value: Value): void {
     const [actionIndex, ...parameters] = value as readonly [number, ...Value[]];
     this.instances.push({
@@ -243,7 +260,10 @@ export class Transitions {
     return byAction;
   }
 
-  /** The record of an instance's effect in the current state; undefined if it is not enabled. */
+  /**
+   * The record (see `Effects`) of an instance's effect in the row that `candidatesIn` has made current.
+   * Undefined if the instance is not enabled there.
+   */
   effectOf(instance: number): number | undefined {
     const leaf = this.#leafOf(instance);
     return leaf === disabledLeaf ? undefined : this.effects.recordOf(decodeLeaf(leaf));
@@ -274,8 +294,8 @@ export class Transitions {
   };
 
   #makePlan(): Plan {
-    const remembered = this.#candidatesOf({ isDirect: false });
-    const direct = this.#candidatesOf({ isDirect: true });
+    const remembered = this.#candidatesOf("remembered");
+    const direct = this.#candidatesOf("direct");
     const fixedByAction = this.#model.actions.map((action) =>
       remembered.fixed.filter((instance) => this.instances[instance]!.action === action),
     );
@@ -283,7 +303,8 @@ export class Transitions {
     return { remembered, direct, fixedByAction, cursor: new Cursor(this.#packing, roots) };
   }
 
-  #candidatesOf({ isDirect }: { isDirect: boolean }): Candidates {
+  #candidatesOf(mode: RunMode): Candidates {
+    const isDirect = mode === "direct";
     const fixed = this.#model.actions.flatMap((action, actionIndex) => {
       if (this.#isDirect[actionIndex] !== isDirect) return [];
       return attempt(`the parameters of ${action.name}`, action.effect, () =>
@@ -300,7 +321,7 @@ export class Transitions {
   }
 
   /** Runs an instance on the current state, and returns its leaf. */
-  #run(instance: number, mode: "remembered" | "direct"): number {
+  #run(instance: number, mode: RunMode): number {
     const { action, actionIndex, parameters } = this.instances[instance]!;
     const recorder = this.#recorder;
     enterCall(action.name);
@@ -326,7 +347,7 @@ export class Transitions {
     return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
   }
 
-  #runSource(source: ParameterSource, mode: "remembered" | "direct"): readonly number[] {
+  #runSource(source: ParameterSource, mode: RunMode): readonly number[] {
     const { name, actionIndex, lists } = source;
     return attempt(name, lists, () => {
       const computed = this.#computeLists(lists);
@@ -379,5 +400,3 @@ export class Transitions {
 function visitIfEnabled(leaf: number, visit: (effect: number) => void): void {
   if (leaf !== disabledLeaf) visit(decodeLeaf(leaf));
 }
-
-const none: readonly number[] = [];
