@@ -21,19 +21,25 @@ export const growingSet: SpecialisedAlgorithm = {
       : new GrowingSet(operations, initial as readonly Json[]).decide(),
 };
 
+/** How an element got into the set. An *adder* is the index of an `add` operation. */
+type ElementOrigin =
+  | { readonly kind: "initial" }
+  // No operation can have added it.
+  | { readonly kind: "none" }
+  // The first `add` that may have added it. Its response, if it has one, does not say so.
+  | { readonly kind: "possible"; readonly adder: number }
+  // An `add` that has reported that it added the element.
+  | { readonly kind: "certain"; readonly adder: number };
+
 /** What is known about one element. */
 interface Element {
-  /** True if the set began with it. */
-  readonly isInitial: boolean;
+  origin: ElementOrigin;
   /** The answered operations on only this element. */
   readonly operations: number[];
   /**
-   * The operation that added it; undefined if the set began with it, or if no operation can have added it.
+   * It was added between these two *ranks* (positions in the order of the events), inclusive. If its
+   * operations contradict each other, the interval is empty.
    */
-  adder: number | undefined;
-  /** True if that operation reported that it added the element. */
-  isAdderCertain: boolean;
-  /** It was added between these two *ranks* (positions in the order of the events), inclusive. */
   from: number;
   until: number;
 }
@@ -56,9 +62,11 @@ class GrowingSet {
   readonly #present: Set<string> = new Set();
   readonly #points: Point[] = [];
   #phase: number = 0;
-  /** The rank that the ordered operations have reached, and the operation that reached it. */
-  #currentRank: number = rankBeforeAll;
-  #latestOperation: number | undefined;
+  /** The highest rank so far, and the operation that was first placed there. A violation names it. */
+  #latest: { readonly rank: number; readonly operation: number | undefined } = {
+    rank: rankBeforeAll,
+    operation: undefined,
+  };
 
   constructor(operations: readonly TimedOperation[], initial: readonly Json[]) {
     this.#operations = operations;
@@ -104,21 +112,21 @@ class GrowingSet {
 
   /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
   #placeAdditions(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
-    // Each of these additions only has to follow what came before them all. So this rank is fixed, although
-    // the loop advances `#currentRank`.
-    const startRank = this.#currentRank;
-    const predecessor = this.#latestOperation;
+    // Each of these additions only has to follow what came before them all. So the predecessor is fixed,
+    // although the loop advances `#latest`.
+    const predecessor = this.#latest;
 
     for (const key of keys) {
       const element = this.#elements.get(key);
       // The read shows an element that no other operation names.
       if (element === undefined) return this.#violated(read);
 
-      const { adder, operations, from, until } = element;
+      const { origin, operations, from, until } = element;
+      const adder = adderOf(element);
       const call = adder === undefined ? rankBeforeAll : this.#operation(adder).call;
-      const rank = Math.max(startRank, from, call);
-      const wasNeverAdded = adder === undefined && !element.isInitial;
-      if (wasNeverAdded || rank > until) return this.#violated(...operations, adder, predecessor, read);
+      const rank = Math.max(predecessor.rank, from, call);
+      if (origin.kind === "none" || rank > until)
+        return this.#violated(...operations, adder, predecessor.operation, read);
 
       this.#present.add(key);
       this.#placeElement(element, rank);
@@ -128,17 +136,16 @@ class GrowingSet {
   }
 
   #advanceTo(rank: number, operation: number | undefined): void {
-    if (rank <= this.#currentRank) return;
-    this.#currentRank = rank;
-    this.#latestOperation = operation;
+    if (rank > this.#latest.rank) this.#latest = { rank, operation };
   }
 
   /** Places an element's addition at a rank, the lookups that missed it before, and the others after. */
-  #placeElement({ adder, operations }: Element, rank: number): void {
+  #placeElement(element: Element, rank: number): void {
+    const adder = adderOf(element);
     const phase = ++this.#phase;
     if (adder !== undefined) this.#points.push({ rank, phase, operation: adder });
 
-    for (const operation of operations) {
+    for (const operation of element.operations) {
       if (operation === adder) continue;
       const lookup = this.#operation(operation);
       if (isMiss(lookup))
@@ -155,9 +162,9 @@ class GrowingSet {
   #placeRead(read: number): SpecialisedDecision | undefined {
     const operation = this.#operation(read);
     this.#advanceTo(operation.call, read);
-    if (this.#currentRank > operation.return) return this.#violated(this.#latestOperation, read);
+    if (this.#latest.rank > operation.return) return this.#violated(this.#latest.operation, read);
 
-    this.#points.push({ rank: this.#currentRank, phase: ++this.#phase, operation: read });
+    this.#points.push({ rank: this.#latest.rank, phase: ++this.#phase, operation: read });
     return undefined;
   }
 
@@ -186,24 +193,28 @@ function collectElements(
   initial: ReadonlySet<string>,
 ): Map<string, Element> {
   const elements = new Map<string, Element>();
-  for (const key of initial) elements.set(key, newElement({ isInitial: true }));
+  for (const key of initial) elements.set(key, newElement("initial"));
 
   for (const [index, operation] of operations.entries()) {
     if (operation.f === "read") continue;
     const key = JSON.stringify(operation.argument);
-    const element = elements.get(key) ?? newElement({ isInitial: false });
+    const element = elements.get(key) ?? newElement("none");
     elements.set(key, element);
     recordOperation(element, operation, index);
   }
   return elements;
 }
 
-function newElement({ isInitial }: { isInitial: boolean }): Element {
-  const until = isInitial ? rankBeforeAll : Infinity;
-  return { isInitial, operations: [], adder: undefined, isAdderCertain: false, from: rankBeforeAll, until };
+function newElement(kind: "initial" | "none"): Element {
+  const until = kind === "initial" ? rankBeforeAll : Infinity;
+  return { origin: { kind }, operations: [], from: rankBeforeAll, until };
 }
 
-/** Narrows the interval in which an element was added, by one `add` or `contains`. */
+function adderOf({ origin }: Element): number | undefined {
+  return "adder" in origin ? origin.adder : undefined;
+}
+
+/** Updates what is known about an element by one `add` or `contains`: its interval, and its origin. */
 function recordOperation(element: Element, operation: TimedOperation, index: number): void {
   const { f, result, call } = operation;
   if (isAnswered(operation)) {
@@ -217,14 +228,13 @@ function recordOperation(element: Element, operation: TimedOperation, index: num
   if (f === "contains" || result === false) return;
 
   if (result === true && isAnswered(operation)) {
-    // It found the element missing. Two such additions contradict each other, and leave no possible rank.
-    if (element.isAdderCertain) element.until = rankBeforeAll;
-    element.isAdderCertain = true;
-    element.adder = index;
+    // This `add` found the element missing. Two such additions contradict each other, and leave no rank.
+    if (element.origin.kind === "certain") element.until = rankBeforeAll;
+    element.origin = { kind: "certain", adder: index };
     element.from = Math.max(element.from, call);
-  } else if (!element.isInitial) {
+  } else if (element.origin.kind === "none") {
     // Operations come in call order, so the first candidate allows the earliest rank.
-    element.adder ??= index;
+    element.origin = { kind: "possible", adder: index };
   }
 }
 

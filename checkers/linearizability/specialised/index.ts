@@ -28,8 +28,9 @@ export function decideSpecialised(
   specification: AnySpecification,
   operations: readonly TimedOperation[],
 ): { readonly algorithm: SpecialisedAlgorithm; readonly decision: SpecialisedDecision } | undefined {
+  if (specification.dataType === undefined) return undefined;
   const initial = specification.begins ?? (specification.initial as Json);
-  for (const algorithm of algorithms[specification.dataType ?? ""] ?? []) {
+  for (const algorithm of algorithms[specification.dataType] ?? []) {
     const decision = algorithm.decide(operations, initial);
     if (decision !== undefined) return { algorithm, decision };
   }

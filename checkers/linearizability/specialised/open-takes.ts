@@ -109,24 +109,36 @@ export function decideContainer(
   if (container === undefined) return undefined;
   if ("involved" in container) return { verdict: "violated", involved: container.involved };
 
-  // The first try assumes that no open take has removed a value.
+  // The first try assumes that no open take has removed a value. So its failure is final only if there is no
+  // open take.
   const firstTry = toDecision(kind.arrange(container.values, container.empties, operations));
   if (firstTry?.verdict === "holds" || container.openTakes.length === 0) return firstTry;
 
-  // If we check only a prefix of a history, a take may be open in it although we know what it returns later.
-  // We cannot simply give it that value, because another open take may have removed the value first. So we
-  // forget the later response and decide again. That permits more orders than the real history does:
-  // a violation is then a real one, but an order that we find may not be.
-  const isAnsweredLater = (operation: TimedOperation): boolean =>
-    operation.f === kind.take && !isAnswered(operation) && operation.result !== undefined;
-  if (operations.some(isAnsweredLater)) {
-    const relaxed = operations.map((operation) =>
-      isAnsweredLater(operation) ? { ...operation, result: undefined } : operation,
-    );
-    const decision = decideContainer(kind, relaxed, initial);
-    return decision?.verdict === "violated" ? decision : undefined;
-  }
+  if (operations.some((operation) => isAnsweredLater(operation, kind)))
+    return refuteWithoutLaterResponses(kind, operations, initial);
   return decideWithOpenTakes(kind, container, operations);
+}
+
+/** In a prefix of a history, a take may be open although we know what it returns later. */
+function isAnsweredLater(operation: TimedOperation, kind: ContainerKind): boolean {
+  return operation.f === kind.take && !isAnswered(operation) && operation.result !== undefined;
+}
+
+/**
+ * We cannot simply give a take the value that it returns later, because another open take may have removed
+ * that value first. So we forget the later responses and decide again. That permits more orders than the real
+ * history does: a violation is then a real one, but an order that we find may not be.
+ */
+function refuteWithoutLaterResponses(
+  kind: ContainerKind,
+  operations: readonly TimedOperation[],
+  initial: Json,
+): SpecialisedDecision | undefined {
+  const relaxed = operations.map((operation) =>
+    isAnsweredLater(operation, kind) ? { ...operation, result: undefined } : operation,
+  );
+  const decision = decideContainer(kind, relaxed, initial);
+  return decision?.verdict === "violated" ? decision : undefined;
 }
 
 function decideWithOpenTakes(
@@ -157,7 +169,8 @@ function decideWithOpenTakes(
 
 function toDecision(arranged: Arrangement): SpecialisedDecision | undefined {
   if (arranged === undefined) return undefined;
-  return "order" in arranged ? { verdict: "holds", ...arranged } : { verdict: "violated", ...arranged };
+  if ("order" in arranged) return { verdict: "holds", order: arranged.order };
+  return { verdict: "violated", involved: arranged.involved };
 }
 
 function calledBefore(rank: number, operations: readonly TimedOperation[]): number[] {
@@ -186,9 +199,9 @@ export function emptinessDeadlines(
   const returns = new SuffixMinimum(rankAfterAll(operations));
   for (const empty of empties) {
     const { call, return: returned } = operations[empty]!;
-    // The first argument decides whether the take counts as after a put. The second is the deadline that it
-    // sets.
-    returns.add(kind === "likely" ? returned : call, returned);
+    // The take sets a deadline for every value whose put has returned before this rank.
+    const affectsPutsBefore = kind === "likely" ? returned : call;
+    returns.add(affectsPutsBefore, returned);
   }
   // The deadline is the earliest return among the empty takes that come after the put.
   return ({ putUntil }) => (putUntil === Infinity ? Infinity : returns.minimumFrom(putUntil + 1));

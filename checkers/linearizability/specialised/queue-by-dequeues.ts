@@ -33,9 +33,11 @@ function valueOf({ f, argument, result }: TimedOperation): string {
   return JSON.stringify(f === "enqueue" ? argument : (result ?? null));
 }
 
+// `valueOf` gives "null" for two kinds of dequeue. They cannot be confused, because `DequeueOrder` keeps
+// answered and unanswered dequeues in separate pools.
 /** The value of an answered dequeue that found the queue empty. */
 const foundEmpty = "null";
-/** The value of an unanswered dequeue whose result is unknown. The two kinds are kept in separate pools. */
+/** The value of an unanswered dequeue whose result is unknown. */
 const unknownResult = "null";
 
 /** A dequeue and the enqueue of its value. */
@@ -71,8 +73,9 @@ interface Step extends Choice {
 export class DequeueOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
   readonly #enqueues: Remaining;
+  /** The answered dequeues, which must all be ordered. */
   readonly #dequeues: Remaining;
-  /** Unanswered dequeues. */
+  /** The unanswered dequeues, which a step may use to remove a value. */
   readonly #unanswered: Remaining;
   readonly #path: Step[] = [];
 
@@ -98,6 +101,7 @@ export class DequeueOrder implements Ordering<Choice> {
     });
   }
 
+  /** No further enqueue can take effect before this rank. `#dequeueRank` says the same of dequeues. */
   #enqueueRank(): number {
     return this.#path.at(-1)?.enqueueRank ?? rankBeforeAll;
   }
@@ -129,7 +133,8 @@ export class DequeueOrder implements Ordering<Choice> {
       if (this.#canFindEmptyNow(dequeue)) return [findingEmpty];
       steps.push(findingEmpty);
     }
-    return this.#addUnansweredDequeues(steps);
+    this.#addUnansweredDequeues(steps);
+    return steps;
   }
 
   /**
@@ -143,16 +148,15 @@ export class DequeueOrder implements Ordering<Choice> {
   }
 
   /** Adds the steps in which an unanswered dequeue removes the value whose enqueue returns first. */
-  #addUnansweredDequeues(steps: Choice[]): readonly Choice[] {
+  #addUnansweredDequeues(steps: Choice[]): void {
     const blocking = this.#enqueues.firstToReturn;
     // An unanswered enqueue need not have happened, so its value blocks nothing.
-    if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
+    if (blocking === undefined || this.#enqueues.deadline === Infinity) return;
     // The dequeue's result must be unknown, or be this very value.
     for (const value of [unknownResult, this.#enqueues.valueOf(blocking)]) {
       const [dequeue] = this.#unanswered.possibleWithValue(this.#dequeueRank(), value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
     }
-    return steps;
   }
 
   /** Returns false, and changes nothing, if a remaining operation would miss its deadline. */
@@ -190,7 +194,9 @@ export class DequeueOrder implements Ordering<Choice> {
   /** The order found, as indexes, followed by the enqueues of values that were never taken. */
   linearization(): number[] {
     // Phases order the points of one rank: an enqueue (even phase) comes before the dequeues (odd phase), but
-    // after an earlier dequeue that found the queue empty.
+    // after an earlier dequeue that found the queue empty. For example:
+    //
+    //     enqueue a: 0,  dequeue a: 1,  dequeue empty: 1,  enqueue b: 2,  dequeue b: 3
     const points: Point[] = [];
     let phase = 0;
     for (const { dequeue, enqueue, enqueueRank, dequeueRank } of this.#path) {

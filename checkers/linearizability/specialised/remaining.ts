@@ -6,14 +6,15 @@ interface Item extends Pick<TimedOperation, "call" | "return"> {
   readonly index: number;
   readonly value: string;
   readonly kind: "free" | "in-sequence";
-  isTaken: boolean;
+  isDone: boolean;
+  /** Set at the end of the constructor, when all items are known. */
   positionByReturn: number;
   /** For a free item: the call lists that contain it. */
   listings: readonly { readonly list: CallList; readonly position: number }[];
   nextInSequence: Item | undefined;
 }
 
-/** Items in call order. All those before `start` are taken. */
+/** Items in call order. All those before `start` are done. */
 interface CallList {
   readonly items: Item[];
   start: number;
@@ -28,20 +29,23 @@ export interface RemainingOptions {
 }
 
 /**
- * The operations of one kind that a search has yet to put in order. Taking one can be undone.
+ * The operations of one kind that a search has yet to put in order. One that it has ordered is *done*.
+ * `restore` undoes that when the search backtracks.
  *
  * Operations are given by their indexes. Each is either *free*, or in a sequence, of which only the head can
- * be taken. Real time allows an operation next only if it was called by the `deadline`, the earliest return
+ * be next. Real time allows an operation next only if it was called by the `deadline`, the earliest return
  * of those that remain. So they are listed in call order to find the candidates, and in return order to find
  * the deadline.
  */
 export class Remaining {
   readonly #itemsByIndex: Item[] = [];
   readonly #byReturn: readonly Item[];
-  /** The positions in `#byReturn` of the items that are taken. */
-  readonly #takenPositions = new TakenPlaces();
+  /** The positions in `#byReturn` of the items that are done. */
+  readonly #donePositions = new TakenPlaces();
+  // Each free item is in two call lists: that of all free items, and that of its value.
   readonly #freeItems: CallList = { items: [], start: 0 };
   readonly #freeItemsByValue: Map<string, CallList> = new Map();
+  /** For each sequence that has items left: the first of them. */
   readonly #sequenceHeads: Set<Item> = new Set();
 
   constructor(operations: readonly TimedOperation[], { wants, valueOf, sequenceOf }: RemainingOptions) {
@@ -50,12 +54,8 @@ export class Remaining {
     for (const [index, operation] of operations.entries()) {
       if (!wants(operation)) continue;
       const sequence = sequenceOf?.(operation);
-      const item = newItem(
-        index,
-        operation,
-        valueOf(operation),
-        sequence === undefined ? "free" : "in-sequence",
-      );
+      const kind = sequence === undefined ? "free" : "in-sequence";
+      const item = newItem(index, operation, valueOf(operation), kind);
       items.push(item);
       this.#itemsByIndex[index] = item;
 
@@ -84,17 +84,17 @@ export class Remaining {
 
   /** The operation that returns first; undefined when nothing is left. */
   get firstToReturn(): number | undefined {
-    return this.#byReturn[this.#takenPositions.firstFree]?.index;
+    return this.#byReturn[this.#donePositions.firstFree]?.index;
   }
 
-  /** When that one returns. */
+  /** The rank at which `firstToReturn` returns; Infinity if no answered operation is left. */
   get deadline(): number {
-    return this.#byReturn[this.#takenPositions.firstFree]?.return ?? Infinity;
+    return this.#byReturn[this.#donePositions.firstFree]?.return ?? Infinity;
   }
 
-  /** A key that is equal only for the same operations. */
+  /** A text that identifies the set of remaining operations. */
   get key(): string {
-    return this.#takenPositions.key;
+    return this.#donePositions.key;
   }
 
   valueOf(operation: number): string {
@@ -115,21 +115,21 @@ export class Remaining {
 
   /**
    * The items of a list that real time allows next. Items of one value are interchangeable. So one is
-   * left out if a rival is available as early and returns no later: taking the rival leaves more time.
+   * left out if a rival is available as early and returns no later: ordering the rival leaves more time.
    *
    * Of equal items with the intervals [0, 9] and [2, 5], only the second is tried from the time 2 on. Before
    * that both are, because the first can take effect sooner.
    */
   #candidatesIn(list: CallList, time: number): Item[] {
     const { deadline } = this;
-    while (list.items[list.start]?.isTaken === true) list.start++;
+    while (list.items[list.start]?.isDone === true) list.start++;
 
     const candidates: Item[] = [];
     const lastCandidateByValue = new Map<string, Item>();
     for (let position = list.start; position < list.items.length; position++) {
       const item = list.items[position]!;
       if (item.call > deadline) break;
-      if (item.isTaken) continue;
+      if (item.isDone) continue;
 
       const rival = lastCandidateByValue.get(item.value);
       if (rival !== undefined && rival.return <= item.return) continue;
@@ -145,19 +145,19 @@ export class Remaining {
 
   markDone(operation: number): void {
     const item = this.#itemsByIndex[operation]!;
-    item.isTaken = true;
-    this.#takenPositions.add(item.positionByReturn);
+    item.isDone = true;
+    this.#donePositions.add(item.positionByReturn);
 
     this.#sequenceHeads.delete(item);
     if (item.nextInSequence !== undefined) this.#sequenceHeads.add(item.nextInSequence);
   }
 
-  /** Puts back the operation that was taken last. */
+  /** Puts back the operation that was marked as done last. */
   restore(operation: number): void {
     const item = this.#itemsByIndex[operation]!;
-    item.isTaken = false;
-    this.#takenPositions.delete(item.positionByReturn);
-    // `#candidatesIn` may have moved the start of a list past this item while it was taken.
+    item.isDone = false;
+    this.#donePositions.delete(item.positionByReturn);
+    // `#candidatesIn` may have moved the start of a list past this item while it was done.
     for (const { list, position } of item.listings) list.start = Math.min(list.start, position);
 
     if (item.kind === "in-sequence") this.#sequenceHeads.add(item);
@@ -172,7 +172,7 @@ function newItem(index: number, operation: TimedOperation, value: string, kind: 
     kind,
     call: operation.call,
     return: operation.return,
-    isTaken: false,
+    isDone: false,
     positionByReturn: 0,
     listings: [],
     nextInSequence: undefined,

@@ -39,7 +39,10 @@ interface Contradiction {
   readonly involved: readonly number[];
 }
 
-/** Undefined if the specialised check does not apply, for example because values may not be distinct. */
+/**
+ * Undefined if the specialised check does not apply: an operation is neither a put nor a take, a value is
+ * null or is put twice, or two takes have the same result and one of them is unanswered.
+ */
 export type Contents = Container | Contradiction | undefined;
 
 /**
@@ -60,28 +63,34 @@ export function groupByValue(
   const openTakes: number[] = [];
 
   for (const [index, operation] of operations.entries()) {
-    const { f, argument, result } = operation;
-    if (f !== putName && f !== takeName) return undefined;
-    if (f === putName) {
-      const key = JSON.stringify(argument);
-      // A take of the value null would look like one that found the container empty.
-      if (key === "null" || puts.has(key)) return undefined;
-      puts.set(key, index);
-    } else if (result === undefined) {
-      openTakes.push(index);
-    } else if (result === null) {
-      // An unanswered take that finds nothing has no effect, and need not have happened.
-      if (isAnswered(operation)) empties.push(index);
-    } else {
-      const key = JSON.stringify(result);
-      // The result is not null, but JSON writes NaN and Infinity as null, too.
-      if (key === "null") return undefined;
-      const earlierTake = takes.get(key);
-      if (earlierTake !== undefined) {
-        if (!isDuplicateDelivery(operations[earlierTake]!, operation, operations, putName)) return undefined;
-        return { involved: [puts.get(key), earlierTake, index].filter((each) => each !== undefined) };
+    switch (roleOf(operation, putName, takeName)) {
+      case "unsupported":
+        return undefined;
+      case "put": {
+        const key = JSON.stringify(operation.argument);
+        if (key === nullKey || puts.has(key)) return undefined;
+        puts.set(key, index);
+        break;
       }
-      takes.set(key, index);
+      case "open-take":
+        openTakes.push(index);
+        break;
+      case "empty-take":
+        // An unanswered take that finds nothing has no effect, and need not have happened.
+        if (isAnswered(operation)) empties.push(index);
+        break;
+      case "take-of-value": {
+        const key = JSON.stringify(operation.result);
+        if (key === nullKey) return undefined;
+        const earlierTake = takes.get(key);
+        if (earlierTake !== undefined) {
+          if (!isDuplicateDelivery(operations[earlierTake]!, operation, operations, putName))
+            return undefined;
+          return { involved: [puts.get(key), earlierTake, index].filter((each) => each !== undefined) };
+        }
+        takes.set(key, index);
+        break;
+      }
     }
   }
 
@@ -89,7 +98,27 @@ export function groupByValue(
   return "involved" in values ? values : { values, empties, openTakes };
 }
 
-/** Two takes of one value prove nothing if one of them is unanswered, or if the value is also put twice. */
+/**
+ * The JSON of null, and also of NaN and Infinity. Such a value is not supported, because its take would look
+ * like one that found the container empty.
+ */
+const nullKey = "null";
+
+function roleOf(
+  { f, result }: TimedOperation,
+  putName: string,
+  takeName: string,
+): "put" | "open-take" | "empty-take" | "take-of-value" | "unsupported" {
+  if (f === putName) return "put";
+  if (f !== takeName) return "unsupported";
+  if (result === undefined) return "open-take";
+  return result === null ? "empty-take" : "take-of-value";
+}
+
+/**
+ * Two takes of one value prove nothing if one of them is unanswered, or if the value is also put twice. All
+ * operations are searched, because `groupByValue` may not have reached the second put yet.
+ */
 function isDuplicateDelivery(
   firstTake: TimedOperation,
   secondTake: TimedOperation,
