@@ -72,7 +72,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFindi
   const minimal = operationsAt(kept);
   const confirmed = confirmFrom(from, minimal, specification);
 
-  const states = from.map((state) => describeState(state as State, specification));
+  const states = from.map((state) => describeState(state, specification));
   const longestOrders = oracle.longest(prefix, earliest).map(operationsAt);
   const otherOperations = minimal.filter((other) => other !== unexplainedOperation);
   const overlaps = (other: TimedOperation): boolean =>
@@ -97,13 +97,13 @@ export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFindi
 
 /** Runs the independent verifier on every order, from each state. */
 function confirmFrom<State>(
-  states: readonly unknown[],
+  states: readonly State[],
   minimal: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
 ): "impossible" | "undecided" {
   const stepsMax = verifierStepsMax / states.length;
   const results = states.map((state) =>
-    confirmImpossible(minimal, startingAt(specification, state as State), stepsMax),
+    confirmImpossible(minimal, startingAt(specification, state), stepsMax),
   );
 
   // The search and the verifier disagree. That is a bug in zabcheck, and must not be shown as a violation.
@@ -146,7 +146,8 @@ const gallopFactor = 8;
 
 /**
  * The first position below `count` that fails; the last one is known to. The hint is usually right or a
- * little late, so this first steps back from it by 1, 8, 64 and so on, and bisects only the last step.
+ * little late, so this first steps back from it by 1, 8, 64 and so on, and bisects only the last step. If the
+ * hint does not fail, it bisects all positions after it. With the hint -1 ("not found"), those are all.
  */
 function findFirstFailing(count: number, hint: number, fails: (position: number) => boolean): number {
   // Invariant: `high` fails, and nothing below `low` does.

@@ -16,7 +16,8 @@ export interface LinearizabilityOptions {
   readonly algorithm?: "auto" | "search";
   /**
    * If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object.
-   * `true` demands that a read or a cas shows it.
+   * Plain values can be pairs too, so `true` splits only if a read or a cas proves that there are keys.
+   * "always" needs no proof, and makes it an InputError if a value is not such a tuple.
    */
   readonly independentKeys?: boolean | "always";
   /** How events are named in messages about bad input. */
@@ -90,45 +91,64 @@ export function splitIntoObjects<State>(
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
 ): readonly KeyedObject<State>[] {
-  const { independentKeys = false } = options;
+  const useSpecialised = options.algorithm !== "search";
+  const objects: KeyedObject<State>[] = [];
+  for (const [outerKey, outerOperations] of splitByOuterKey(operations, options)) {
+    refuseUnknownCalls(outerOperations, specification, options.locate);
+    const calls = specification.interpret?.(outerOperations) ?? outerOperations;
+    for (const [innerKey, innerOperations] of splitByInnerKey(calls, specification)) {
+      objects.push({
+        key: joinKeys(outerKey, innerKey),
+        isIndependent: outerKey !== notSplit,
+        check: new ObjectCheck(innerOperations, specification, useSpecialised),
+      });
+    }
+  }
+  return objects;
+}
+
+/** The key of the only part, if a history was not split. */
+const notSplit = undefined;
+
+type OperationsByKey = ReadonlyMap<string | typeof notSplit, readonly TimedOperation[]>;
+
+function asOnePart(operations: readonly TimedOperation[]): OperationsByKey {
+  return new Map([[notSplit, operations]]);
+}
+
+/** Splits by Jepsen's independent keys. Throws InputError if keys are declared but missing. */
+function splitByOuterKey(
+  operations: readonly TimedOperation[],
+  { independentKeys = false }: LinearizabilityOptions,
+): OperationsByKey {
+  if (independentKeys === false) return asOnePart(operations);
+
   const isDeclared = independentKeys === "always";
-  const independent = independentKeys === false ? undefined : splitByIndependentKey(operations, isDeclared);
-  if (independent === undefined && isDeclared)
+  const byKey = splitByIndependentKey(operations, isDeclared);
+  if (byKey === undefined && isDeclared)
     throw new InputError(
       "--independent-keys: expected [key value] in every invocation and completion",
       "leave it out",
     );
-  const useSpecialised = options.algorithm !== "search";
-  const byOuterKey = independent ?? new Map([[undefined, operations]]);
-  return [...byOuterKey].flatMap(([outer, whole]) => {
-    refuseUnknownCalls(whole, specification, options.locate);
-    const calls = specification.interpret?.(whole) ?? whole;
-    return [...partitionByKey(calls, specification)].map(([inner, keyOperations]) => ({
-      key: joinKeys(outer, inner),
-      isIndependent: outer !== undefined,
-      check: new ObjectCheck(keyOperations, specification, useSpecialised),
-    }));
-  });
+  return byKey ?? asOnePart(operations);
 }
 
-/** A key is undefined if the history was not split at that level. */
 function joinKeys(outer: string | undefined, inner: string | undefined): string | undefined {
-  if (outer === undefined) return inner;
-  return inner === undefined ? outer : `${outer} ${inner}`;
+  if (outer === notSplit) return inner;
+  return inner === notSplit ? outer : `${outer} ${inner}`;
 }
 
-/** The operations of each independent object; one object without a name when they can't be separated. */
-function partitionByKey<State>(
+/** Splits by the specification's `partition`, such as the elements of a set. */
+function splitByInnerKey<State>(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
-): ReadonlyMap<string | undefined, readonly TimedOperation[]> {
-  const whole = new Map([[undefined, operations]]);
-  if (specification.partition === undefined) return whole;
-  const byKey = new Map<string | undefined, TimedOperation[]>();
+): OperationsByKey {
+  if (specification.partition === undefined) return asOnePart(operations);
+  const byKey = new Map<string, TimedOperation[]>();
   for (const operation of operations) {
     const key = specification.partition(operation);
     // One operation that spans keys, such as a read of a whole set, ties all objects together.
-    if (key === undefined) return whole;
+    if (key === undefined) return asOnePart(operations);
     const keyOperations = byKey.get(key);
     if (keyOperations === undefined) byKey.set(key, [operation]);
     else keyOperations.push(operation);
@@ -161,7 +181,10 @@ function refuseUnknownCalls<State>(
  */
 const firstTurnMs = 100;
 
-/** Checks the objects in rounds of growing time slices. An object that got no turn has no finding. */
+/**
+ * Checks the objects in rounds of growing time slices, and returns the latest finding of each. Without
+ * `allKeys`, the first violation ends the check. An object that has had no turn by then has no finding.
+ */
 export function decideAll<State>(
   objects: readonly KeyedObject<State>[],
   deadline: number,

@@ -14,12 +14,13 @@ import type { Oracle } from "./oracle.ts";
  * resulting states matter (`minimiseRecent`). If no cut works, the trials run on the whole history.
  */
 
+/** Times are *ranks*, positions among all events. Nothing has returned by this one. */
 const noCut = rankBeforeAll;
 
 /** Whether the operations still fail if only these are kept. Undefined if the oracle gives up. */
 type Trial = (kept: readonly number[]) => boolean | undefined;
 
-export interface MinimalFailure {
+export interface MinimalFailure<State> {
   /** Indexes of the operations that are needed for the failure, ascending. */
   readonly kept: readonly number[];
   /** False if the oracle gave up on a smaller set, which may therefore fail too. */
@@ -28,10 +29,10 @@ export interface MinimalFailure {
    * They fail from each of these states: the initial one, and all that the object can be in before they
    * begin.
    */
-  readonly from: readonly unknown[];
+  readonly from: readonly State[];
   /**
-   * Operations that had returned by then are left out, because they led to one of `from`. -1 if none is left
-   * out.
+   * A rank. Operations that had returned by then are left out, because they led to one of `from`. It is
+   * `noCut` if none is left out.
    */
   readonly cut: number;
 }
@@ -42,26 +43,27 @@ export interface MinimalFailure {
  * call, with any response, or never. So a subset that still fails makes the whole history fail, and also
  * fails by itself.
  *
- * `earliest` is always kept. `involved` are the operations most likely to contain the failure; it may be
- * empty.
+ * `earliest` is always kept. `involved` are the operations that the check has named as the contradiction. The
+ * list is empty if the check has named none.
  */
 export function minimise<State>(
   operations: readonly TimedOperation[],
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): MinimalFailure {
+): MinimalFailure<State> {
   return (
     minimiseRecent(operations, earliest, oracle) ?? minimiseWhole(operations, earliest, involved, oracle)
   );
 }
 
+/** Minimises without a cut: it finds some operations that suffice for the failure, and reduces those. */
 function minimiseWhole<State>(
   operations: readonly TimedOperation[],
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): MinimalFailure {
+): MinimalFailure<State> {
   const candidates = [...operations.keys()].filter(
     (index) => index !== earliest && hasKnownResult(operations[index]!),
   );
@@ -69,13 +71,15 @@ function minimiseWhole<State>(
   const fails: Trial = (kept) => oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle));
   const from = [oracle.specification.initial];
 
-  const window = failingWindow(candidates, suspects, fails, oracle);
-  if (window === undefined) {
+  const doSuspectsSuffice = suspects.length > 0 && fails(suspects) === true;
+  const sufficient = doSuspectsSuffice ? suspects : failingWindow(candidates, fails, oracle);
+  if (sufficient === undefined) {
+    // No trial has shown the failure. So we keep what the check has named, or else all candidates.
     const unreduced = involved.length > 0 ? suspects : candidates;
     return { kept: withEarliest(unreduced, earliest), isMinimal: false, from, cut: noCut };
   }
 
-  const { kept, isMinimal } = quickXplain(window, fails);
+  const { kept, isMinimal } = quickXplain(sufficient, fails);
   return { kept: withEarliest(kept, earliest), isMinimal, from, cut: noCut };
 }
 
@@ -102,14 +106,14 @@ function minimiseRecent<State>(
   operations: readonly TimedOperation[],
   earliest: number,
   oracle: Oracle<State>,
-): MinimalFailure | undefined {
+): MinimalFailure<State> | undefined {
   const statesByLevel = oracle.statesByLevel(operations);
   if (statesByLevel === undefined) return undefined;
   const returns = operations.filter(isAnswered).map((operation) => operation.return);
   returns.sort((a, b) => a - b);
 
-  // A *level* is a number of completions, but a cut is a *rank*, a position among all events. Level n begins
-  // at the rank `returns[n - 1]`. Each round moves the cut twice as far back.
+  // A *level* is a number of completions. Level n begins at the rank `returns[n - 1]`, which is its cut. The
+  // cuts lie 1, 2, 4, ... levels before the last completion, and the final try has no cut.
   const lastLevel = returns.length - 1;
   for (let distance = 1; distance < lastLevel; distance *= 2) {
     const level = lastLevel - distance;
@@ -129,7 +133,7 @@ function minimiseAfterCut<State>(
   earliest: number,
   { cut, from }: { readonly cut: number; readonly from: readonly State[] },
   oracle: Oracle<State>,
-): MinimalFailure | undefined {
+): MinimalFailure<State> | undefined {
   // `earliest` must be kept, and only an operation that begins after the cut can be (see `mayBeKept`).
   if (from.length > statesMax || operations[earliest]!.call <= cut) return undefined;
 
@@ -156,18 +160,19 @@ function withInitialState<State>(states: Iterable<State>, { specification }: Ora
   return [...new Map(all.map((state) => [specification.key(state), state])).values()];
 }
 
+const firstWindowSize = 8;
+const windowGrowth = 4;
+
 /**
- * Finds a few operations that suffice for the failure: `involved`, or else a growing window of the last ones.
- * The cause of a violation is usually close to it.
+ * Tries more and more of the last candidates, because the cause of a violation is usually close to it.
+ * Returns the first such window that fails; undefined if the oracle has shown that for none.
  */
 function failingWindow(
   candidates: readonly number[],
-  involved: readonly number[],
   fails: Trial,
   oracle: Oracle<unknown>,
 ): readonly number[] | undefined {
-  if (involved.length > 0 && fails(involved) === true) return involved;
-  for (let size = 8; !oracle.isOutOfTime; size *= 4) {
+  for (let size = firstWindowSize; !oracle.isOutOfTime; size *= windowGrowth) {
     const window = candidates.slice(-size);
     if (fails(window) === true) return window;
     if (size >= candidates.length) return undefined;
@@ -183,7 +188,7 @@ function failingWindow(
 function quickXplain(
   candidates: readonly number[],
   fails: Trial,
-): Pick<MinimalFailure, "kept" | "isMinimal"> {
+): Pick<MinimalFailure<unknown>, "kept" | "isMinimal"> {
   let isMinimal = true;
 
   /** What `background` needs from `part` in order to fail. */

@@ -27,11 +27,15 @@ export type SearchResult = (SearchSuccess | SearchRefutation | SearchInterruptio
  * open operations. Uses Lowe's cache of visited configurations (Concurrency & Computation 29, 2017) and his
  * just-in-time rule: an operation is linearized only when the next completion needs it.
  *
- * If the first turn decides nothing, the search treats classes of equal unanswered operations as
- * inexhaustible, unless they can keep producing new states. If that does not explain the history, nothing
- * does. A linearization is valid if it uses no class more often than it was called. Otherwise the search
- * restarts and counts the overused classes, as in counterexample-guided abstraction refinement (Clarke et
- * al., CAV 2000).
+ * Equal unanswered operations form a *class*. To *count* a class is to track how many of its operations a
+ * path has used, which multiplies the configurations. So the search counts as few as it can, as in
+ * counterexample-guided abstraction refinement (Clarke et al., CAV 2000):
+ *
+ * 1. The first turn counts all classes.
+ * 2. If that decides nothing, the search restarts and lets paths use the inexhaustible classes (problem.ts)
+ *    any number of times. If even that does not explain the history, nothing does.
+ * 3. A linearization is valid if it uses no class more often than it was called. Otherwise the search counts
+ *    the overused classes again, and restarts.
  *
  * Two strategies take turns, because each one explodes on some inputs. Depth first finds linearizations;
  * breadth first by completions refutes them. Both drop dominated configurations and linearize reads as soon
@@ -39,12 +43,13 @@ export type SearchResult = (SearchSuccess | SearchRefutation | SearchInterruptio
  */
 export class Search {
   readonly #problem: Problem<unknown>;
-  /** The classes that the strategies may use any number of times. */
+  /** The classes that the strategies may use any number of times. It changes only before a restart. */
   readonly #uncountedClasses: Set<UnansweredClass> = new Set();
   #depthFirst: SearchStrategy<unknown>;
+  /** Made only when the depth-first strategy has had a turn without a result. */
   #breadthFirst: SearchStrategy<unknown> | undefined;
-  /** True until the search has stopped counting the inexhaustible classes. It does that at most once. */
-  #mayAbstract: boolean;
+  /** True if step 2 is still to come. It happens at most once, and never in an exact search. */
+  #mayStopCounting: boolean;
   /** The number of configurations that a strategy may expand in its next turn. */
   #turnBudget: number;
   /** The number of configurations that were visited before the last restart. */
@@ -53,7 +58,8 @@ export class Search {
   /** An `exact` search counts all classes, so its refutation describes only paths that really exist. */
   constructor(problem: Problem<unknown>, { exact }: { readonly exact: boolean }) {
     this.#problem = problem;
-    this.#mayAbstract = !exact && problem.unansweredClasses.some(({ isInexhaustible }) => isInexhaustible);
+    this.#mayStopCounting =
+      !exact && problem.unansweredClasses.some(({ isInexhaustible }) => isInexhaustible);
     this.#turnBudget = Math.max(firstTurn, 2 * problem.levels.length);
     this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#uncountedClasses);
   }
@@ -63,7 +69,7 @@ export class Search {
     for (;;) {
       const { strategy, result } = this.#takeTurns(budget);
       if (result.outcome === "turn-over") {
-        if (this.#mayAbstract) this.#restartWithoutCounting();
+        if (this.#mayStopCounting) this.#restartWithoutCounting();
         else this.#turnBudget *= 2;
         continue;
       }
@@ -97,7 +103,7 @@ export class Search {
     for (const unansweredClass of this.#problem.unansweredClasses) {
       if (unansweredClass.isInexhaustible) this.#uncountedClasses.add(unansweredClass);
     }
-    this.#mayAbstract = false;
+    this.#mayStopCounting = false;
     this.#restart();
   }
 
