@@ -5,6 +5,8 @@ import { ControlBlock } from "./storage/control.ts";
 import type { SharedMemory } from "./storage/shared-memory.ts";
 
 const progressMs = 250;
+/** Almost 25 days. Node fires a timer with a longer delay at once. */
+const timerMaxMs = 2 ** 31 - 1;
 
 /**
  * Ends the search when its time is up or the user interrupts it, and reports progress. Returns a function
@@ -16,7 +18,8 @@ export function watch(
   { timeMs, signal, onProgress }: ExplorationOptions,
 ): () => void {
   const control = new ControlBlock(memory.control);
-  const timer = timeMs === undefined ? undefined : setTimeout(() => search.stop("time"), timeMs);
+  const timer =
+    timeMs === undefined ? undefined : setTimeout(() => search.stop("time"), Math.min(timeMs, timerMaxMs));
   const abort = (): void => search.stop("interrupted");
   if (signal?.aborted === true) abort();
   signal?.addEventListener("abort", abort);
