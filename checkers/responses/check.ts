@@ -64,7 +64,8 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
   if (foreign.isRelayed !== true) return topicVerdicts(result);
 
   // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
-  const sent = withGrowingXids(collectExchanges(events));
+  // A relay's history is therefore read again, by the rules for our own clients, which keep those writes.
+  const sent = withGrowingXids(collectExchanges(events, { isForeign: false }));
   return [...topicVerdicts(result), checkRequestOrder(log, sent, events, oldest.localSessions)];
 }
 

@@ -61,6 +61,34 @@ interface OpenConnection {
   readonly events: Event[];
 }
 
+/** The steps in which the history of our own clients and a foreign one are read differently. */
+interface ReadingRules {
+  /** Returns the connection of an event, and adds it to `connections` if it begins there. */
+  trackConnection(connections: Map<string, OpenConnection>, event: Event): OpenConnection | undefined;
+  /** The connection of a request, given those that its invocation and its completion name. */
+  chooseConnection(ofInvocation: OpenConnection, ofCompletion: OpenConnection | undefined): OpenConnection;
+  /** Whether the request of this completion can be matched with the log. */
+  isMatchable(completion: Event): boolean;
+}
+
+const rulesForOwnClients: ReadingRules = {
+  trackConnection: trackOwnConnection,
+  chooseConnection: (ofInvocation) => ofInvocation,
+  isMatchable: () => true,
+};
+
+const rulesForForeignClients: ReadingRules = {
+  trackConnection: trackForeignConnection,
+  chooseConnection(ofInvocation, ofCompletion) {
+    // A request that was sent before the reply to its handshake does not name its session yet. So it belongs
+    // to the connection that its response names.
+    if (hasSessionId(ofInvocation.recorded)) return ofInvocation;
+    return ofCompletion !== undefined && hasSessionId(ofCompletion.recorded) ? ofCompletion : ofInvocation;
+  },
+  // Foreign requests are matched with the log by their zxids.
+  isMatchable: ({ zxid }) => zxid !== undefined && zxid > initialZxid,
+};
+
 /**
  * The requests that were sent, in the order in which they ended. Other people's clients count as allowed to
  * do everything.
@@ -69,41 +97,37 @@ export function collectExchanges(
   events: readonly Event[],
   { isForeign }: { readonly isForeign: boolean } = { isForeign: false },
 ): readonly Exchange[] {
+  const rules = isForeign ? rulesForForeignClients : rulesForOwnClients;
   const connections = new Map<string, OpenConnection>();
-  const trackConnection = isForeign ? trackForeignConnection : trackOwnConnection;
   const pending = new Map<Event["process"], { invocation: Event; connection: OpenConnection }>();
   const exchanges: Exchange[] = [];
   for (const event of events) {
-    const { process, type, session = "" } = event;
-    const connection = trackConnection(connections, event);
+    const { process, type } = event;
+    const eventConnection = rules.trackConnection(connections, event);
 
-    if (process === watchesProcess) connection?.events.push(event);
+    if (process === watchesProcess) eventConnection?.events.push(event);
     // Only numbered processes send requests.
     if (typeof process !== "number") continue;
     if (type === "invoke") {
-      if (connection !== undefined) pending.set(process, { invocation: event, connection });
+      if (eventConnection !== undefined)
+        pending.set(process, { invocation: event, connection: eventConnection });
       continue;
     }
 
+    // The event completes a request. Without a connection or an xid, that request counts as never sent.
     const sent = pending.get(process);
     pending.delete(process);
     if (sent === undefined || event.xid === undefined) continue;
 
-    // A request that was sent before the reply to its handshake does not name its session yet. So it belongs
-    // to the connection that its response names.
-    const precedesHandshake = !hasSessionId(sent.connection.recorded) && hasSessionId({ session });
-    const ownConnection = isForeign && precedesHandshake ? connection! : sent.connection;
-
+    const connection = rules.chooseConnection(sent.connection, eventConnection);
     const request = parseRequest(sent.invocation);
-    // A server answers addAuth at once, outside the order of the other requests, so it is no exchange.
     if (request.op === "addAuth") {
+      // A server answers addAuth at once, outside the order of the other requests, so it is no exchange.
       const identity = type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
-      if (identity !== undefined) addIdentity(ownConnection, { ...identity, id: request.id ?? identity.id });
-      continue;
+      if (identity !== undefined) addIdentity(connection, { ...identity, id: request.id ?? identity.id });
+    } else if (rules.isMatchable(event)) {
+      exchanges.push(completeExchange(connection, request, sent.invocation, event));
     }
-    // Foreign requests are matched with the log by their zxids, so one without a zxid is of no use.
-    if (isForeign && (event.zxid ?? initialZxid) <= initialZxid) continue;
-    exchanges.push(completeExchange(ownConnection, request, sent.invocation, event));
   }
   return exchanges;
 }

@@ -16,6 +16,9 @@ interface Quota {
   readonly limits: string;
 }
 
+/** Whether a hard limit refuses a write. "maybe" means that either response is right. */
+export type QuotaRefusal = "always" | "maybe" | "never";
+
 /** ZooKeeper's quotas: `DataTree.updateQuotaStat` and `ZooKeeperServer.checkQuota`. */
 export class Quotas {
   readonly #tree: ZnodeTree;
@@ -40,7 +43,7 @@ export class Quotas {
    * of the limit. For example, with a limit of 5 and counts between 4 and 5 so far, a create may get either
    * response. Limits of bytes are not followed.
    */
-  recordAndPredictRefusal({ op, path }: SubRequest): "always" | "maybe" | "never" {
+  recordAndPredictRefusal({ op, path }: SubRequest): QuotaRefusal {
     if (op !== "create" && op !== "setData") return "never";
     const quota = this.#nearestQuota(path);
     if (quota === undefined) return "never";

@@ -5,13 +5,12 @@ import {
   type ZnodeResponse,
   ZnodeServer,
   digestVersion,
-  parseWatchEvent,
 } from "../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction } from "../../model/server-disk.ts";
 import type { Zxid } from "../../model/zxid.ts";
 import { unknownBlame } from "../blame.ts";
 import { SortedCursor } from "../collections.ts";
-import { noticeOf, completeReport } from "../sentences/index.ts";
+import { completeReport } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { initialZxid } from "../zxids.ts";
 import {
@@ -23,17 +22,16 @@ import {
   writesByZxid,
   pathOf,
 } from "./exchanges.ts";
-import { type ForeignClients, RestrictedPaths } from "./foreign-clients.ts";
+import type { ForeignClients } from "./foreign-clients.ts";
 import type { ModelConnection } from "./model-connection.ts";
 import { Quotas } from "./quotas.ts";
 import { type LogReplayResult, ReplayTally } from "./replay-tally.ts";
 import { ResponseChecker } from "./response-checker.ts";
 import { TransactionChecker } from "./transactions.ts";
-import { differOnlyInDeletions, differenceOfEvents } from "./watch-events.ts";
+import { WatchEventChecker } from "./watch-events.ts";
 
 // Why something is not compared.
 const purged = "their part of the logs was purged";
-const unknownWatches = "the beginning of their connection is missing";
 const inFlight = "the leader may not have applied a change of an ACL, a quota or a session yet";
 
 /** The cause of a watch event that a request has triggered. */
@@ -41,8 +39,8 @@ const noTransaction: Zxid = -1;
 
 interface AppliedWrite {
   readonly exchange: Exchange;
-  /** Undefined if the tree was not verified, and so may have had the write's effect before. */
-  readonly result: ZnodeResponse | undefined;
+  /** "unknown" if the tree was not verified, and so may have had the write's effect before. */
+  readonly result: ZnodeResponse | "unknown";
 }
 
 /**
@@ -72,26 +70,24 @@ export function replay(
 class LogReplay {
   readonly #tally = new ReplayTally();
   readonly #log: CommittedLog;
-  readonly #traits: ServerTraits;
   readonly #server: ZnodeServer<ModelConnection>;
   readonly #connections = new Map<RecordedConnection, ModelConnection>();
   readonly #transactions: TransactionChecker;
   readonly #responses: ResponseChecker;
+  readonly #watchEvents: WatchEventChecker;
+  /** True if the history is the traffic of other people's clients. */
+  readonly #isForeign: boolean;
+
+  // Where the replay stands.
   #isTreeVerified: boolean;
-  /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
-  readonly #foreignClients: ForeignClients | undefined;
-  /** For such clients: the paths whose watch events an ACL may hide. */
-  readonly #restrictedPaths: RestrictedPaths | undefined;
   /** The request of the last transaction, if the history has it. */
   #lastWrite: AppliedWrite | undefined;
   /** The transaction that is being applied, to which the model's watch events belong. */
   #currentZxid: Zxid = noTransaction;
 
   constructor(log: CommittedLog, traits: ServerTraits, foreign: ForeignClients | undefined) {
-    this.#foreignClients = foreign;
-    this.#restrictedPaths = foreign && new RestrictedPaths(log.start);
+    this.#isForeign = foreign !== undefined;
     this.#log = log;
-    this.#traits = traits;
     this.#isTreeVerified = log.start.lastProcessedZxid === initialZxid;
     this.#server = new ZnodeServer<ModelConnection>({
       features: traits.features,
@@ -109,11 +105,11 @@ class LogReplay {
       foreign,
       tally: this.#tally,
     });
+    this.#watchEvents = new WatchEventChecker(log.start, traits, foreign, this.#tally);
   }
 
   run(exchanges: readonly Exchange[]): LogReplayResult {
-    const isForeign = this.#foreignClients !== undefined;
-    const requestOf = isForeign ? writesByZxid(exchanges) : writesByHeader(exchanges);
+    const requestOf = this.#isForeign ? writesByZxid(exchanges) : writesByHeader(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? initialZxid;
     const answeredExchanges = exchanges.filter(({ completion }) => isResponse(completion));
     const lastByConnection = new Map(answeredExchanges.map((exchange) => [exchange.connection, exchange]));
@@ -136,7 +132,7 @@ class LogReplay {
       const exchange = responses.take();
       const isAfterLog = zxidOf(exchange) > this.#server.tree.lastProcessedZxid;
       // Foreign traffic may continue after the log was copied. For our own clients such a zxid is a finding.
-      if (isForeign && isAfterLog) this.#tally.skip("responses", "the log ends before them");
+      if (this.#isForeign && isAfterLog) this.#tally.skip("responses", "the log ends before them");
       else answer(exchange);
     }
     return this.#tally;
@@ -156,14 +152,14 @@ class LogReplay {
     const { header, body } = transaction;
     this.#checkTransaction(transaction, exchange);
 
-    this.#restrictedPaths?.note(body);
+    this.#watchEvents.noteTransaction(body);
     this.#currentZxid = header.zxid;
     const response = this.#server.apply(header, body);
     this.#currentZxid = noTransaction;
 
     // The order matters. The result depends on the tree before this transaction, and the digest only verifies
     // the tree after it.
-    this.#lastWrite = exchange && { exchange, result: this.#isTreeVerified ? response : undefined };
+    this.#lastWrite = exchange && { exchange, result: this.#isTreeVerified ? response : "unknown" };
     this.#isTreeVerified ||= this.#treeMatches(digest);
   }
 
@@ -200,49 +196,17 @@ class LogReplay {
   #checkExchange(exchange: Exchange, connection: ModelConnection): void {
     connection.identities = exchange.identities;
     // The response to a write has the zxid of its transaction, so that must be the one that was applied last.
-    const write = this.#lastWrite?.exchange === exchange ? this.#lastWrite : undefined;
-    const isResultUnknown = write !== undefined && write.result === undefined;
-    if (this.#isTreeVerified && !isResultUnknown) {
-      this.#responses.check(exchange, connection, write?.result);
+    const writeResult = this.#lastWrite?.exchange === exchange ? this.#lastWrite.result : undefined;
+    if (this.#isTreeVerified && writeResult !== "unknown") {
+      this.#responses.check(exchange, connection, writeResult);
     } else {
       // The model does not execute this request, so it may miss a watch.
       connection.hasAllWatches = false;
       this.#tally.skip("responses", purged);
     }
 
-    if (connection.hasAllWatches) this.#compareEvents(exchange, connection);
-    else this.#tally.skip("watch-events", unknownWatches, exchange.events.length);
+    // The response ends the connection's batch of watch events.
+    this.#watchEvents.check(exchange, connection);
     connection.expectedEvents = [];
-  }
-
-  #compareEvents(exchange: Exchange, connection: ModelConnection): void {
-    const { completion } = exchange;
-    const isChecked = (path: string): boolean => this.#restrictedPaths?.has(path) !== true;
-    const expectedEvents = connection.expectedEvents.filter(({ event }) => isChecked(event.path));
-    const events = exchange.events.filter((event) => isChecked(parseWatchEvent(event)!.path));
-    if (events.length < exchange.events.length)
-      this.#tally.skip("watch-events", "an ACL may hide them", exchange.events.length - events.length);
-
-    this.#tally.checked["watch-events"] += Math.max(expectedEvents.length, events.length);
-    const difference = differenceOfEvents(expectedEvents, events);
-    if (difference === undefined) return;
-
-    const isAboutDeletions = this.#traits.optimizedWatches && differOnlyInDeletions(expectedEvents, events);
-    const { missed, sent } = difference;
-    const kind = missed === undefined ? "unexpected-watch-event" : "missed-watch-event";
-    this.#tally.mismatches.push({
-      topic: "watch-events",
-      key: completion.index,
-      kind: isAboutDeletions ? "wrong-child-watch" : kind,
-      details: {
-        case: "events-differ",
-        before: referTo(exchange),
-        missed: missed && noticeOf(missed),
-        sent: sent && noticeOf(sent),
-      },
-      at: completion,
-      with: [sent?.event],
-      path: (missed ?? sent)?.path,
-    });
   }
 }

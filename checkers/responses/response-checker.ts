@@ -92,7 +92,10 @@ export class ResponseChecker {
     return undefined;
   }
 
-  /** Lets the model execute a read, which may set watches. A write has the result of its transaction. */
+  /**
+   * Lets the model execute a read, which may set watches. A write has the result of its transaction. The
+   * model executes nothing that the server has refused for a reason which the model cannot know.
+   */
   #executeAndCompare(
     exchange: Exchange,
     connection: ModelConnection,
@@ -112,6 +115,7 @@ export class ResponseChecker {
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return { kind: "uncommitted-zxid", details: {} };
 
+    // A ping has only its zxid. A request about watches has no certain result if the model may lack some.
     if (completion.f === "ping") return undefined;
     const dependsOnWatches = request.op === "checkWatches" || request.op === "removeWatches";
     if (dependsOnWatches && !connection.hasAllWatches) return undefined;
@@ -122,33 +126,41 @@ export class ResponseChecker {
     return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
   }
 
+  /** Counts the response as checked, if there is something to compare it with. */
   #compareResult(exchange: Exchange, expected: ZnodeResponse): WrongResponse | undefined {
     const { request, completion } = exchange;
-    const actual = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
-    const deviation = (difference: ValueDifference | undefined): WrongResponse | undefined =>
-      difference && { kind: this.#wrongResultKind(exchange), details: { difference } };
-
     // Servers write below /zookeeper without a transaction, so the model's tree does not apply there.
-    if ("path" in request && isInSystemTree(request.path))
-      return deviation(this.#differenceOfCounters(exchange));
+    if ("path" in request && isInSystemTree(request.path)) return this.#compareCounters(exchange);
 
     this.#tally.checked.responses++;
-    if (expected.error !== null) {
-      const results = request.op === "multi" ? expected.results : undefined;
-      return deviation(findDifference({ outcome: expected.error, results }, actual));
-    }
+    const actual = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
+    if (expected.error === null) return this.#compareWithSuccess(exchange, expected.result, actual);
 
-    const expectedResult = { outcome: "ok", ...this.#resultForRelease(request, expected.result) };
+    const results = request.op === "multi" ? expected.results : undefined;
+    return this.#toFinding(exchange, findDifference({ outcome: expected.error, results }, actual));
+  }
+
+  /** `actual` has the fields of the real response, and its `outcome`: "ok" or an error. */
+  #compareWithSuccess(exchange: Exchange, result: ZnodeResult, actual: object): WrongResponse | undefined {
+    const { request } = exchange;
+    const expected = { outcome: "ok", ...this.#resultForRelease(request, result) };
     if (this.#foreign !== undefined) {
-      const visible = withoutUnsentStats(comparable(expectedResult, this.#foreign, "log"), actual);
-      return deviation(findDifference(visible, comparable(actual, this.#foreign, "history")));
+      const visible = withoutUnsentStats(comparable(expected, this.#foreign, "log"), actual);
+      return this.#toFinding(exchange, findDifference(visible, comparable(actual, this.#foreign, "history")));
     }
 
-    const wrong = findDifference(expectedResult, withoutAddresses(actual));
-    if (wrong === undefined || request.op !== "multi") return deviation(wrong);
+    const difference = findDifference(expected, withoutAddresses(actual));
+    if (difference === undefined) return undefined;
+    if (request.op !== "multi") return this.#toFinding(exchange, difference);
+
     // A multi that only lacks the Stats of its creates gets a kind of its own.
-    const apartFromStats = findDifference(withoutUnsentStats(expectedResult, actual), actual);
-    return deviation(apartFromStats) ?? { kind: "multi-without-stat", details: { difference: wrong } };
+    const apartFromStats = findDifference(withoutUnsentStats(expected, actual), actual);
+    if (apartFromStats === undefined) return { kind: "multi-without-stat", details: { difference } };
+    return this.#toFinding(exchange, apartFromStats);
+  }
+
+  #toFinding(exchange: Exchange, difference: ValueDifference | undefined): WrongResponse | undefined {
+    return difference && { kind: this.#wrongResultKind(exchange), details: { difference } };
   }
 
   /** The rule that a wrong result breaks. */
@@ -161,7 +173,8 @@ export class ResponseChecker {
   }
 
   /** Checks a read of a quota's counters, whose data begin like "count=3,bytes=17". */
-  #differenceOfCounters({ request, completion }: Exchange): ValueDifference | undefined {
+  #compareCounters(exchange: Exchange): WrongResponse | undefined {
+    const { request, completion } = exchange;
     if (request.op !== "getData" || completion.type !== "ok") return undefined;
     if (this.#traits.quotas === "ignored") return undefined;
     const data = this.#quotas.countersOf(request.path);
@@ -169,7 +182,7 @@ export class ResponseChecker {
 
     this.#tally.checked.responses++;
     const [counters] = /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"])) ?? [];
-    return findDifference({ data }, { data: counters });
+    return this.#toFinding(exchange, findDifference({ data }, { data: counters }));
   }
 
   /** The parts of the model's result that this request gets from this release. */

@@ -21,7 +21,7 @@ import { initialZxid } from "../zxids.ts";
 import { findDifference } from "./difference.ts";
 import { type Exchange, superuser } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
-import { Quotas } from "./quotas.ts";
+import type { QuotaRefusal, Quotas } from "./quotas.ts";
 
 type TreeWrite = Exclude<WriteRequest, { op: "reconfig" | "closeSession" }>;
 
@@ -45,6 +45,31 @@ export const sessionErrors: ReadonlySet<string | undefined> = new Set([
   "EphemeralOnLocalSession",
   "ThrottledOp",
 ]);
+
+/** What the check knows about the clients and the servers' settings. It knows less about foreign ones. */
+interface Knowledge {
+  /** The errors whose causes the history does not show. */
+  readonly unverifiableErrors: ReadonlySet<string | undefined>;
+  /** The servers may have `maxNeverUsedIntervalMs` set. They then delete containers that had no child. */
+  readonly mayDeleteUnusedContainers: boolean;
+  /** Reduces a request or a transaction to the parts that both the log and the history show. */
+  comparable<Value>(value: Value, source: "log" | "history"): Value;
+}
+
+const knowledgeOfOwnClients: Knowledge = {
+  unverifiableErrors: new Set(),
+  mayDeleteUnusedContainers: false,
+  comparable: (value) => value,
+};
+
+/** The traffic of other people's clients shows neither their identities nor the servers' settings. */
+function knowledgeOfForeignClients(foreign: ForeignClients): Knowledge {
+  return {
+    unverifiableErrors: circumstantialErrors,
+    mayDeleteUnusedContainers: true,
+    comparable: (value, source) => comparable(value, foreign, source),
+  };
+}
 
 /** What the transactions so far show about sessions. */
 class LoggedSessions {
@@ -96,13 +121,12 @@ export class TransactionChecker {
   readonly #tree: ZnodeTree;
   readonly #traits: ServerTraits;
   readonly #quotas: Quotas;
-  /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
-  readonly #foreignClients: ForeignClients | undefined;
+  readonly #knowledge: Knowledge;
   readonly #preparation: RequestPreparation;
   readonly #sessions: LoggedSessions;
 
   constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas, foreign?: ForeignClients) {
-    this.#foreignClients = foreign;
+    this.#knowledge = foreign === undefined ? knowledgeOfOwnClients : knowledgeOfForeignClients(foreign);
     const { features, extendedTypes } = traits;
     this.#tree = tree;
     this.#sessions = new LoggedSessions(tree);
@@ -122,7 +146,7 @@ export class TransactionChecker {
     const { header, body } = transaction;
     if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
     if (body.type === "closeSession") return this.#checkSessionEnd(header.session, body);
-    return exchange === undefined ? "not compared" : this.#checkWrite(transaction, exchange);
+    return exchange === undefined ? "not compared" : this.#recordAndCheckWrite(transaction, exchange);
   }
 
   /** The end of a session must delete exactly its ephemeral znodes. */
@@ -132,103 +156,102 @@ export class TransactionChecker {
     return body.paths === null ? "right" : toFit(findDifference({ paths: ephemerals }, body));
   }
 
-  #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit {
+  /**
+   * The model's leader knows neither sessions nor quotas. So their rules come first, and the model gets only
+   * the writes that they leave open.
+   */
+  #recordAndCheckWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit {
     if (!isWrite(exchange.request)) return "not compared";
-    const foreign = this.#foreignClients;
-    const request =
-      foreign === undefined ? exchange.request : comparable(exchange.request, foreign, "history");
     const refusal = refusalIn(body);
-    const error = refusal?.error;
-    if (foreign !== undefined && circumstantialErrors.has(error)) return "undecided";
+    if (this.#knowledge.unverifiableErrors.has(refusal?.error)) return "undecided";
 
-    // A server must make a local session global before it creates an ephemeral znode. If it does not, the
-    // leader rejects the session.
-    const isLocalSession = this.#traits.localSessions && this.#sessions.isKnownToBeLocal(header.session);
-    if (isLocalSession && createsEphemeral(request)) {
-      const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
-      if (isSessionRejected && isResponse(exchange.completion))
-        return { details: { error }, kind: "session-not-upgraded" };
-    }
-
+    const request = this.#knowledge.comparable(exchange.request, "history");
     if (request.op === "reconfig" || request.op === "closeSession") return "not compared";
-    if (sessionErrors.has(error)) return "not compared";
 
-    // With local sessions, a leader cannot tell a closed session of a follower from a local one. So only
-    // without them must it refuse the write.
-    const mustRefuse = this.#sessions.isClosed(header.session) && !this.#traits.localSessions;
-    if (mustRefuse && refusal === undefined)
+    // Step 1: the session. A write that was refused for its session says nothing about the tree.
+    if (refusal !== undefined && sessionErrors.has(refusal.error))
+      return this.#checkSessionError(header.session, refusal.error, exchange);
+    if (refusal === undefined && this.#mustRefuseWritesOf(header.session))
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
 
-    const logged = { header, body: foreign === undefined ? body : comparable(body, foreign, "log") };
+    // Step 2: hard quotas. `Quotas` records the counts of znodes only at the writes that reach this step.
+    if (this.#traits.quotas === "enforced") {
+      const predictions = partsOf(request).map((part) =>
+        part.op === "setACL" ? "never" : this.#quotas.recordAndPredictRefusal(part),
+      );
+      const fit = checkQuota(predictions, refusal);
+      if (fit !== "left to the model") return fit;
+    }
+
+    // Step 3: the model.
+    const logged = { header, body: this.#knowledge.comparable(body, "log") };
     return this.#compareWithModel(logged, request, exchange.identities);
   }
 
-  #compareWithModel(
-    { header, body }: Transaction,
-    request: TreeWrite,
-    identities: readonly AuthId[],
-  ): TransactionFit {
-    const refusal = refusalIn(body);
-    const parts = request.op === "multi" ? request.operations : [request];
-    const quota = this.#checkQuota(parts, refusal);
-    if (quota !== undefined) return quota;
+  /**
+   * The log can show only one such error to be wrong. A server must make a local session global before it
+   * creates an ephemeral znode. If it does not, the leader rejects the session.
+   */
+  #checkSessionError(session: string, error: string, { request, completion }: Exchange): TransactionFit {
+    const isLocalSession = this.#traits.localSessions && this.#sessions.isKnownToBeLocal(session);
+    const neededUpgrade = isLocalSession && createsEphemeral(request);
+    const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
+    if (neededUpgrade && isSessionRejected && isResponse(completion))
+      return { details: { error }, kind: "session-not-upgraded" };
+    return "not compared";
+  }
 
-    // A lone check travels as a multi with one part.
-    const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
-    // How the logged transaction differs from the one that the model prepares for a client with these
-    // identities.
-    const differenceAs = (ids: readonly AuthId[]): ValueDifference | undefined =>
-      findDifference(withOutcomeFirst(this.#preparation.prepare(header, sent, ids)), withOutcomeFirst(body));
+  #mustRefuseWritesOf(session: string): boolean {
+    // With local sessions, a leader cannot tell a closed session of a follower from a local one.
+    return this.#sessions.isClosed(session) && !this.#traits.localSessions;
+  }
+
+  #compareWithModel(logged: Transaction, request: TreeWrite, identities: readonly AuthId[]): TransactionFit {
     const unrestricted = [...identities, ...superuser];
-    const difference = differenceAs(this.#traits.checksAcls ? identities : unrestricted);
+    const effectiveIdentities = this.#traits.checksAcls ? identities : unrestricted;
+    const difference = this.#differenceFromModel(logged, request, effectiveIdentities);
     if (difference === undefined) return "right";
 
-    // A multi ends at the part that is refused.
-    const executedParts = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
-    // The model has removed the ephemeral children of a closed session. If that closeSession was still in
-    // flight, the real leader may have counted them, and so refused to delete their parent.
-    const mayHaveCountedExpiredChild =
-      refusal?.error === "NotEmpty" && this.#sessions.hasRemovedChildOf(executedParts.at(-1)?.path ?? "");
-    if (mayHaveCountedExpiredChild) return "undecided";
-
-    // A create or a delete needs a permission on the parent, and the other writes need one on the znode.
-    const governingPaths = executedParts.flatMap(({ path }) => [path, parentPath(path)]);
-    if (governingPaths.some((path) => this.#hasChangedAcl(path))) {
+    // The difference is a finding, unless a transaction that was still in flight explains it.
+    const refusal = refusalIn(logged.body);
+    const paths = executedPaths(request, refusal);
+    if (refusal?.error === "NotEmpty" && this.#mayHaveCountedExpiredChild(paths)) return "undecided";
+    if (this.#dependsOnChangedAcl(paths)) {
       // An older ACL can have refused the request, or have allowed what the current one forbids.
-      const fitsOlderAcl = refusal?.error === "NoAuth" || differenceAs(unrestricted) === undefined;
-      if (fitsOlderAcl) return "undecided";
+      if (refusal?.error === "NoAuth") return "undecided";
+      if (this.#differenceFromModel(logged, request, unrestricted) === undefined) return "undecided";
     }
     return toFit(difference);
   }
 
-  #hasChangedAcl(path: string): boolean {
-    return (this.#tree.node(path)?.aversion ?? 0) > 0;
-  }
-
-  /** The result, if a hard quota decides it. Undefined if the transaction must be compared with the model. */
-  #checkQuota(
-    parts: readonly (SubRequest | { readonly op: "setACL" })[],
-    refusal: RefusedPart | undefined,
-  ): TransactionFit | undefined {
-    if (this.#traits.quotas !== "enforced") return undefined;
-    // For each part: whether the quota refuses it "always", "never", or "maybe", if the counters are stale.
-    const refusals = parts.map((part) =>
-      part.op === "setACL" ? "never" : this.#quotas.recordAndPredictRefusal(part),
-    );
-    if (refusal === undefined)
-      return refusals.includes("always") ? { kind: "ignored-quota", details: {} } : undefined;
-
-    const expectation = refusals[refusal.at];
-    // The model's leader ignores quotas. So an unjustified QuotaExceeded shows up in the comparison with it.
-    if (refusal.error !== "QuotaExceeded" || expectation === "never") return undefined;
-    return expectation === "always" ? "right" : "undecided";
+  /** How a transaction differs from the one that the model prepares for a client with these identities. */
+  #differenceFromModel(
+    { header, body }: Transaction,
+    request: TreeWrite,
+    identities: readonly AuthId[],
+  ): ValueDifference | undefined {
+    // A lone check travels as a multi with one part.
+    const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
+    const prepared = this.#preparation.prepare(header, sent, identities);
+    return findDifference(withOutcomeFirst(prepared), withOutcomeFirst(body));
   }
 
   /**
-   * A leader may delete a childless znode by itself: a container that has had a child, or one whose TTL is
-   * over. Its `ContainerManager` may have chosen the znode before its last write, so the TTL counts from its
-   * creation.
+   * The model has removed the ephemeral children of a closed session. If that closeSession was still in
+   * flight, the real leader may have counted them, and so refused to delete their parent.
    */
+  #mayHaveCountedExpiredChild(paths: readonly string[]): boolean {
+    const refusedPath = paths.at(-1);
+    return refusedPath !== undefined && this.#sessions.hasRemovedChildOf(refusedPath);
+  }
+
+  /** A create or a delete needs a permission on the parent, and the other writes need one on the znode. */
+  #dependsOnChangedAcl(paths: readonly string[]): boolean {
+    const hasChangedAcl = (path: string): boolean => (this.#tree.node(path)?.aversion ?? 0) > 0;
+    return paths.some((path) => hasChangedAcl(path) || hasChangedAcl(parentPath(path)));
+  }
+
+  /** A leader may delete a childless znode by itself, if it is a used container or its TTL is over. */
   #checkContainerDeletion({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
     const wrong = (why: DetailsOf<"wrong-collection">["why"]): TransactionFit => ({
@@ -240,14 +263,41 @@ export class TransactionChecker {
 
     if (this.#tree.containers.has(path)) {
       const hasHadChild = node.creates > 0;
-      return hasHadChild || this.#foreignClients !== undefined ? "right" : wrong("unused");
+      return hasHadChild || this.#knowledge.mayDeleteUnusedContainers ? "right" : wrong("unused");
     }
 
     if (!this.#tree.ttls.has(path)) return wrong("persistent");
+    // The leader's `ContainerManager` counts the TTL from mtime, but it may have chosen the znode before its
+    // last write. So we count from the earlier of ctime and mtime. That is ctime, unless a clock went back.
     const ageMs = timeMs - Math.min(node.ctime, node.mtime);
     const ttlMs = ttlOf(node.ephemeralOwner);
     return ageMs >= ttlMs ? "right" : wrong({ ageMs, ttlMs });
   }
+}
+
+function partsOf(request: TreeWrite): readonly (SubRequest | Extract<TreeWrite, { op: "setACL" }>)[] {
+  return request.op === "multi" ? request.operations : [request];
+}
+
+/** The path of each part that the leader has looked at. A multi ends at the part that is refused. */
+function executedPaths(request: TreeWrite, refusal: RefusedPart | undefined): readonly string[] {
+  const paths = partsOf(request).map(({ path }) => path);
+  return refusal === undefined ? paths : paths.slice(0, refusal.at + 1);
+}
+
+/** Compares the outcome of a write with what the hard quotas predict for each of its parts. */
+function checkQuota(
+  predictions: readonly QuotaRefusal[],
+  refusal: RefusedPart | undefined,
+): TransactionFit | "left to the model" {
+  if (refusal === undefined)
+    return predictions.includes("always") ? { kind: "ignored-quota", details: {} } : "left to the model";
+  if (refusal.error !== "QuotaExceeded") return "left to the model";
+
+  const prediction = predictions[refusal.at];
+  // The model's leader ignores quotas. So an unjustified QuotaExceeded shows up in the comparison with it.
+  if (prediction === "never") return "left to the model";
+  return prediction === "always" ? "right" : "undecided";
 }
 
 function toFit(difference: ValueDifference | undefined): TransactionFit {
