@@ -54,7 +54,10 @@ export interface KeyedObject<State> {
   readonly check: ObjectCheck<State>;
 }
 
-/** Turns the finding of each object into the verdict on a history with this many operations. */
+/**
+ * Turns the finding of each object into the verdict on a history with this many operations. A finding is
+ * undefined if the check ended before it reached that object.
+ */
 export function buildVerdict<State>(
   objects: readonly KeyedObject<State>[],
   findings: readonly (ObjectFinding | undefined)[],
@@ -62,30 +65,33 @@ export function buildVerdict<State>(
   operations: number,
 ): LinearizabilityVerdict {
   const verdicts = objects.map((object, index) => objectVerdict(object, findings[index]));
-  return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
-}
+  const outcome = worst(verdicts.map(({ verdict }) => verdict));
 
-/** The fields that replace those of a verdict `holds` if nothing was tested. */
-type UntestedResult = Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail">;
-
-/** Undefined if some response could have been wrong. */
-function untestedResult<State>(
-  objects: readonly KeyedObject<State>[],
-  specification: SequentialSpecification<State>,
-): UntestedResult | undefined {
   // An operation with an `effect`, such as a plain write, is possible in every state.
   const canBeWrong = (operation: TimedOperation): boolean =>
     isAnswered(operation) && specification.effect?.(operation) === undefined;
-  if (objects.some(({ check }) => check.operations.some(canBeWrong))) return undefined;
+  const isUntested = outcome === "holds" && !objects.some(({ check }) => check.operations.some(canBeWrong));
 
-  const operations = objects.flatMap(({ check }) => check.operations);
-  if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
+  const conclusion: Conclusion = isUntested
+    ? untestedConclusion(objects.flatMap(({ check }) => check.operations))
+    : { verdict: outcome, detail: describeObjects(specification.name, verdicts, operations) };
+  return combineVerdicts(conclusion, verdicts, operations);
+}
+
+type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous">;
+
+/** For a linearizable history in which no response could have been wrong. */
+function untestedConclusion(operations: readonly TimedOperation[]): Conclusion {
+  if (operations.length === 0)
+    return { verdict: "holds", detail: "the history has no operations", vacuous: true };
+
   const answeredOperations = operations.filter(isAnswered);
   if (answeredOperations.length === 0)
     return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
+
   const functions = [...new Set(answeredOperations.map(({ f }) => f))].join(" and ");
   const detail = `only ${functions} was answered, which is possible at any time, so nothing was tested`;
-  return { vacuous: true, detail };
+  return { verdict: "holds", detail, vacuous: true };
 }
 
 function objectVerdict<State>(
@@ -179,23 +185,18 @@ function describeOtherViolations(otherVerdicts: readonly ObjectVerdict[]): strin
   return `; also violated: ${otherVerdicts.length === 1 ? "key" : "keys"} ${keys.join(", ")}${more}`;
 }
 
-function combineVerdicts<State>(
-  specification: SequentialSpecification<State>,
+function combineVerdicts(
+  conclusion: Conclusion,
   objects: readonly ObjectVerdict[],
   operations: number,
-  untested: UntestedResult | undefined,
 ): LinearizabilityVerdict {
-  const outcome = worst(objects.map((object) => object.verdict));
   const violatedVerdicts = objects.filter(isViolated);
   const undecidedVerdicts = objects.filter((object) => object.verdict === "unknown");
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
     meaning:
       "The history is linearizable: some order of the operations explains all responses, and respects real time.",
-    verdict: outcome,
-    detail: describeObjects(specification.name, objects, operations),
-    // This comes after `verdict` and `detail`, because it replaces them if nothing was tested.
-    ...(outcome === "holds" ? untested : {}),
+    ...conclusion,
     findings: [],
     coverage: {
       examined: operationsIn(objects) - operationsIn(undecidedVerdicts),
