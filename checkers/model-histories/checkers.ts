@@ -15,36 +15,48 @@ export function findChecker(guarantee: HistoryGuarantee): Checker {
   return (events) => check(checkedEvents(guarantee, events));
 }
 
-/** The part of a history that a guarantee is about. To a data type, a read after a sync is just a read. */
+/** The part of a history that a guarantee is about: the operations in its list `only`, if it has one. */
 export function checkedEvents({ as, only }: HistoryGuarantee, events: readonly Event[]): readonly Event[] {
   if (only === undefined) return events;
   const checked = events.filter(({ f }) => only.includes(f));
-  if (namedChecks.some(({ name }) => name === as)) return checked;
+  if (findNamedCheck(as) !== undefined) return checked;
+  // A data type knows no sync, so "sync+read" becomes "read".
   return checked.map((event) => ({ ...event, f: event.f.replace(/^sync\+/, "") }));
 }
 
-function checkOf({ name, as, verdict: wanted, initial }: HistoryGuarantee): Checker {
-  const named = namedChecks.find((namedCheck) => namedCheck.name === as);
-  if (named === undefined) {
-    const specification = specificationNamed(as, initial);
-    return (events) => linearizable(events, specification);
-  }
-  return (events) => {
-    const verdicts = cachedVerdicts(named, events);
-    const found = wanted === undefined ? verdicts[0] : verdicts.find((verdict) => verdict.name === wanted);
-    if (found !== undefined) return found;
-    const detail = `${as} gives no verdict ${wanted ?? ""} on it`;
-    return { name, verdict: "unknown", detail };
-  };
+/** `as` names either a check with several verdicts, such as "lock", or a data type, such as "register". */
+function findNamedCheck(as: string): NamedCheck | undefined {
+  return namedChecks.find(({ name }) => name === as);
 }
 
-/** The verdicts of one pass, for the guarantees that share it. */
-const passes = new WeakMap<NamedCheck, WeakMap<readonly Event[], readonly Verdict[]>>();
+function checkOf(guarantee: HistoryGuarantee): Checker {
+  const namedCheck = findNamedCheck(guarantee.as);
+  if (namedCheck !== undefined)
+    return (events) => selectVerdict(guarantee, cachedVerdicts(namedCheck, events));
+
+  const dataType = specificationNamed(guarantee.as, guarantee.initial);
+  return (events) => linearizable(events, dataType);
+}
+
+/** The verdict that the guarantee names, or the first one if it names none. */
+function selectVerdict(
+  { name, as, verdict: wanted }: HistoryGuarantee,
+  verdicts: readonly Verdict[],
+): Verdict {
+  const found = wanted === undefined ? verdicts[0] : verdicts.find((verdict) => verdict.name === wanted);
+  return found ?? { name, verdict: "unknown", detail: `${as} gives no verdict ${wanted ?? ""} on it` };
+}
+
+/**
+ * Several guarantees may select verdicts of the same check. The cache lets that check run only once for each
+ * history. It recognises a history by the identity of its array.
+ */
+const cacheByCheck = new WeakMap<NamedCheck, WeakMap<readonly Event[], readonly Verdict[]>>();
 
 function cachedVerdicts(namedCheck: NamedCheck, events: readonly Event[]): readonly Verdict[] {
-  const known = passes.get(namedCheck) ?? new WeakMap<readonly Event[], readonly Verdict[]>();
-  passes.set(namedCheck, known);
-  const verdicts = known.get(events) ?? namedCheck.check(events);
-  known.set(events, verdicts);
+  const cache = cacheByCheck.get(namedCheck) ?? new WeakMap<readonly Event[], readonly Verdict[]>();
+  cacheByCheck.set(namedCheck, cache);
+  const verdicts = cache.get(events) ?? namedCheck.check(events);
+  cache.set(events, verdicts);
   return verdicts;
 }

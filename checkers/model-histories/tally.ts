@@ -125,10 +125,11 @@ export function modelSeeking(model: Model<unknown>, tally: Tally, outcome: Histo
   return { ...rest, invariants: [invariant], stepProperties: [], recoverable: [], temporalProperties: [] };
 }
 
-/** The history that a state has recorded. */
+/** The history that a state has recorded. It is empty if the model records none. */
 export function recordedIn({ history }: Model<unknown>, state: unknown): RecordedHistory {
+  if (history === undefined) return [];
   const variables = state as { readonly [variable: string]: RecordedHistory };
-  return variables[history?.variable ?? ""] ?? [];
+  return variables[history.variable] ?? [];
 }
 
 function historyInvariant(
