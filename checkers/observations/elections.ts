@@ -3,7 +3,7 @@ import { isSessionId } from "../applications/known-sessions.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { type Observation, counted, largestGroups, rowsMax } from "./observation.ts";
+import { type Observation, counted, largestGroups, noSummary, rowsMax } from "./observation.ts";
 
 /** Words in the names of elections and locks. "block" does not count as "lock". */
 const electionNames = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
@@ -45,7 +45,7 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
 
   return {
     name: "elections",
-    summary: elections[0] === undefined ? "" : summarize(elections[0], found.length - 1),
+    summary: elections[0] === undefined ? noSummary : summarize(elections[0], found.length - 1),
     columns: ["path", "busiest sibling", "candidates", "its writes by other sessions"],
     rows: elections.map(({ path, sibling, candidates, foreignWrites }) => [
       path,

@@ -2,7 +2,7 @@ import { groupBy } from "../group-by.ts";
 import { startOfTime } from "../time-units.ts";
 import type { WatchStep, ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { hasZxid } from "../zxids.ts";
-import { type Observation, rowsMax } from "./observation.ts";
+import { type Observation, noSummary, rowsMax } from "./observation.ts";
 
 /** Events without a zxid belong to one change if they come within this time, and to different sessions. */
 const burstNs = 50e6;
@@ -25,7 +25,10 @@ export function observeHerds({ watches, events }: ZookeeperHistory): Observation
   const more = herds.length > 1 ? ` The table has ${herds.length - 1} more of its kind.` : "";
   return {
     name: "herds",
-    summary: `Each change of ${largest?.path} wakes ${largest?.clients} clients on average.${more}`,
+    summary:
+      largest === undefined
+        ? noSummary
+        : `Each change of ${largest.path} wakes ${largest.clients} clients on average.${more}`,
     columns: ["znode", "event", "changes", "clients woken by each"],
     rows: herds.slice(0, rowsMax).map(({ path, type, changes, clients }) => [path, type, changes, clients]),
   };

@@ -1,6 +1,6 @@
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { type Observation, largestGroups } from "./observation.ts";
+import { type Observation, largestGroups, noSummary } from "./observation.ts";
 
 const busiestMax = 20;
 
@@ -20,13 +20,15 @@ function observeBusiest(
   noun: string,
   keyOf: (step: Step) => string,
 ): Observation {
+  // A request without a path, such as a multi, has the empty one.
   const groups = largestGroups(steps, keyOf)
     .filter(([key]) => key !== "")
     .slice(0, busiestMax);
-  const [busiest, requests] = groups[0] ?? [];
+  const summarize = ([key, requests]: [string, Step[]]): string =>
+    `The busiest ${noun} is ${key}, with ${requests.length} of ${steps.length} requests.`;
   return {
     name: `${noun}s`,
-    summary: `The busiest ${noun} is ${busiest}, with ${requests?.length} of ${steps.length} requests.`,
+    summary: groups[0] === undefined ? noSummary : summarize(groups[0]),
     columns: [noun, "requests", "writes"],
     rows: groups.map(([key, group]) => [key, group.length, group.filter(({ isWrite }) => isWrite).length]),
   };
@@ -50,7 +52,10 @@ function observeLatency({ answered, events }: ZookeeperHistory): Observation {
   const [commonest] = latencies;
   return {
     name: "latency",
-    summary: `${commonest?.op} took ${commonest?.medianMs} ms in the median, and ${commonest?.p99Ms} ms at the 99th percentile.`,
+    summary:
+      commonest === undefined
+        ? noSummary
+        : `${commonest.op} took ${commonest.medianMs} ms in the median, and ${commonest.p99Ms} ms at the 99th percentile.`,
     columns: ["request", "responses", "median (ms)", "p99 (ms)", "longest (ms)"],
     rows: latencies.map(({ op, count, medianMs, p99Ms, longestMs }) => [
       op,

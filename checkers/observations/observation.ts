@@ -13,6 +13,9 @@ export interface Observation {
 
 export const rowsMax = 200;
 
+/** The summary of a table without rows. Nobody sees it, because `observe` leaves such a table out. */
+export const noSummary = "";
+
 /** Groups items by key, the largest group first. */
 export function largestGroups<Item>(
   items: readonly Item[],
