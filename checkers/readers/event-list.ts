@@ -14,7 +14,7 @@ export interface ForeignEvent extends Evidence {
   readonly value: Json;
 }
 
-type MutableEvent = { -readonly [field in keyof Event]: Event[field] };
+type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
 /** What the file says about an event's position. */
 interface SourcePosition {
@@ -26,7 +26,7 @@ interface SourcePosition {
 
 /** The event gets its own index and time only when all entries are known. */
 interface Entry extends SourcePosition {
-  readonly event: MutableEvent;
+  readonly event: Mutable<Event>;
 }
 
 /** A process that reports faults, and whose events belong to no client's operation. */
@@ -77,36 +77,37 @@ export class EventList {
     const backwardJumps = assignTimes(this.#entries);
 
     // Only numbers that start at 0 prove that the file has the beginning of the history.
-    const isNumbered = hasAscendingIndexes(this.#entries);
-    const firstIndex = this.#entries[0]?.index ?? 0;
-    const uninvoked = findUninvoked(this.#entries, { mayBeginLate: !isNumbered || firstIndex > 0 });
+    const firstIndex = firstIndexOf(this.#entries);
+    const uninvoked = findUninvoked(this.#entries, { mayBeginLate: firstIndex !== 0 });
     const entries = withMissingInvocations(this.#entries, uninvoked);
     const begunBefore = uninvoked.earlyCompletions.length;
 
     // The inserted invocations need free numbers below the first one. Otherwise all events are renumbered.
-    const firstInsertedIndex = firstIndex - begunBefore;
-    const keepsIndexes = isNumbered && firstInsertedIndex >= 0;
+    const keepsIndexes = firstIndex !== "unnumbered" && firstIndex >= begunBefore;
     entries.forEach(({ event, index }, position) => {
       // If the file is numbered, only the inserted invocations lack an index, and they come first.
-      event.index = keepsIndexes ? (index ?? firstInsertedIndex + position) : position;
+      event.index = keepsIndexes ? (index ?? firstIndex - begunBefore + position) : position;
     });
 
     const events = entries.map(({ event }) => event);
     const lineOf = lineFinder(entries);
     const locate = ({ index }: Pick<Event, "index">): string => `${file}:${lineOf(index)}`;
-    const rules = new HistoryRules(locate);
-    for (const event of events) {
-      if (event.process !== bystander) rules.accept(event);
-    }
+    validate(events, locate);
 
-    const warnings = [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)];
-    // The file of one key has the numbers of the whole test. So it is complete even if they do not start at
-    // 0.
+    // The file of one key has the numbers of the whole test, so it is complete even if they start above 0.
     const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(file);
-    let history: ParsedHistory = { format, events, warnings, isExcerpt: lacksFirstEvents, locate };
-    if (begunBefore > 0) history = { ...history, isExcerpt: true, begunBefore };
     // Numbers that are not in the file would not help a user to find an event, so its line names it.
-    if (!keepsIndexes && hasOneEventPerLine(entries)) history = { ...history, lineOf };
+    const namesEventsByLine = !keepsIndexes && hasOneEventPerLine(entries);
+
+    const history: Mutable<ParsedHistory> = {
+      format,
+      events,
+      warnings: [...readerWarnings, ...this.#warnings(backwardJumps, uninvoked)],
+      isExcerpt: lacksFirstEvents || begunBefore > 0,
+      locate,
+    };
+    if (begunBefore > 0) history.begunBefore = begunBefore;
+    if (namesEventsByLine) history.lineOf = lineOf;
     return history;
   }
 
@@ -168,13 +169,22 @@ function isTiedWithResponse({ event, time }: Entry, previous: Entry | undefined)
   return event.type === "invoke" && previous.event.type !== "invoke";
 }
 
-function hasAscendingIndexes(entries: readonly Entry[]): boolean {
+/** The index of the first entry. A file counts as numbered only if all entries have ascending indexes. */
+function firstIndexOf(entries: readonly Entry[]): number | "unnumbered" {
   let leastNextIndex = 0;
   for (const { index } of entries) {
-    if (index === undefined || index < leastNextIndex) return false;
+    if (index === undefined || index < leastNextIndex) return "unnumbered";
     leastNextIndex = index + 1;
   }
-  return entries.length > 0;
+  return entries[0]?.index ?? "unnumbered";
+}
+
+/** Throws InputError for an event of a client that breaks a rule of histories. */
+function validate(events: readonly Event[], locate: ParsedHistory["locate"]): void {
+  const rules = new HistoryRules(locate);
+  for (const event of events) {
+    if (event.process !== bystander) rules.accept(event);
+  }
 }
 
 function hasOneEventPerLine(entries: readonly Entry[]): boolean {

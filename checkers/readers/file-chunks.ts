@@ -32,7 +32,7 @@ export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> 
   }
 }
 
-/** Like `chunksOf`, for a file that may be compressed by gzip. */
+/** Like `chunksOf`, for a file that may be compressed by gzip, or a pipe that `isCaptureFile` has opened. */
 export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
   const pipe = peekedPipes.get(path);
   peekedPipes.delete(path);
@@ -46,7 +46,10 @@ export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iter
  */
 const peekedPipes = new Map<string, AsyncIterable<Uint8Array>>();
 
-/** True for a file or a pipe with a packet capture, which may be compressed. */
+/**
+ * True for a file or a pipe with a packet capture, which may be compressed. This consumes the beginning of a
+ * pipe. So call it only once for a pipe, and then read that with `unpackedChunksOf`.
+ */
 export async function isCaptureFile(path: string): Promise<boolean> {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined || stats.isDirectory()) return false;

@@ -64,7 +64,9 @@ export async function* unpackChunks(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const source = packed === undefined ? packedFile(path) : packedPipe(packed);
   let bytes = 0;
+  // Only compressed input needs these modules, and the late import keeps the command's start fast.
   const [{ createGunzip }, { pipeline }] = await Promise.all([import("node:zlib"), import("node:stream")]);
+  // `pipeline` demands a callback. Its errors also reach the loop below, so the callback does nothing.
   const unpacked = pipeline(source.open(), createGunzip({ chunkSize: chunkBytes }), () => {});
   try {
     for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
@@ -77,8 +79,12 @@ export async function* unpackChunks(
       yield chunk;
     }
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && String(error.code).startsWith("Z_"))) throw error;
+    if (!isZlibError(error)) throw error;
     const problem = `the compressed data are corrupt or truncated (${error.message})`;
     throw new InputError(`${path}: ${problem}`, "copy the file again", error);
   }
+}
+
+function isZlibError(error: unknown): error is Error {
+  return error instanceof Error && "code" in error && String(error.code).startsWith("Z_");
 }
