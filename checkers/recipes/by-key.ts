@@ -1,12 +1,12 @@
 import type { Event } from "../../model/index.ts";
 import { combinedFindings } from "../combined-findings.ts";
 import { groupBy } from "../group-by.ts";
-import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts";
+import { operationsOf, splitByIndependentKey, type TimedOperation } from "../linearizability/index.ts";
 import { byWeight, type Verdict, withDetail } from "../verdict.ts";
 
 /**
- * Checks each of Jepsen's independent keys separately, if all values have one. For each property, the worst
- * verdict counts and names its key.
+ * Checks each of Jepsen's *independent keys* separately, if all values have the form [key, value]. For each
+ * property, the worst verdict counts and names its key. It gets the findings of all keys.
  */
 export function checkByKey(
   events: readonly Event[],
@@ -20,13 +20,13 @@ export function checkByKey(
     ),
   );
   return [...groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
-    const worst = parts.reduce((one, other) => (weightOf(one) <= weightOf(other) ? one : other));
+    const worst = parts.reduce((one, other) => (rankOf(one) <= rankOf(other) ? one : other));
     return { ...worst, ...combinedFindings(parts) };
   });
 }
 
-/** A vacuous verdict says the least. */
-function weightOf({ verdict, vacuous }: Verdict): number {
+/** The worst verdict has the lowest rank: "violated" has 0. A vacuous "holds" comes after all others. */
+function rankOf({ verdict, vacuous }: Verdict): number {
   return byWeight.indexOf(verdict) + (vacuous === true ? 1 : 0);
 }
 
@@ -37,12 +37,15 @@ function historiesByKey(events: readonly Event[]): ReadonlyMap<string, readonly 
   const isKeyed = events.some(({ type, value }) => type === "invoke" && Array.isArray(value));
   const byKey = isKeyed ? splitByIndependentKey(operationsOf(events)) : undefined;
   if (byKey === undefined) return undefined;
-  const histories = [...byKey].map(([key, operations]) => {
-    const keyEvents = operations.flatMap(({ invocation, completion, argument, result }): readonly Event[] => {
-      const invoked = { ...invocation, value: argument };
-      return completion === undefined ? [invoked] : [invoked, { ...completion, value: result ?? null }];
-    });
-    return [key, keyEvents.sort((a, b) => a.index - b.index)] as const;
-  });
-  return new Map(histories);
+  return new Map([...byKey].map(([key, operations]) => [key, eventsWithoutKey(operations)]));
+}
+
+/** The recorded events still have the key in their values. The arguments and the results do not. */
+function eventsWithoutKey(operations: readonly TimedOperation[]): readonly Event[] {
+  const events: Event[] = [];
+  for (const { invocation, completion, argument, result } of operations) {
+    events.push({ ...invocation, value: argument });
+    if (completion !== undefined) events.push({ ...completion, value: result ?? null });
+  }
+  return events.sort((a, b) => a.index - b.index);
 }

@@ -62,21 +62,28 @@ function asVersionedRegisters(
     if (typeof path !== "string" || !isRegister(path)) return false;
     return invocation.f === "sync+getData" ? isFinalRead(invocation) : registerFunctions.has(invocation.f);
   };
-  /** The processes whose current operation is relevant. */
-  const open = new Set<number | string>();
-  return history.flatMap((event): readonly Event[] => {
-    if (event.type === "invoke") {
-      if (!isRelevant(event)) return [];
-      open.add(event.process);
-    } else {
-      const wasRelevant = open.delete(event.process);
-      if (!wasRelevant) return [];
-    }
+  return selectOperations(history, isRelevant).map((event): Event => {
     const f = event.f === "sync+getData" ? "getData" : event.f;
     // Only a failure with a zxid is the response of a server.
-    if (event.type !== "fail" || event.zxid === undefined) return [{ ...event, f }];
-    return [{ ...event, f, type: "ok", value: { error: event.error ?? "unknown" } }];
+    if (event.type !== "fail" || event.zxid === undefined) return { ...event, f };
+    return { ...event, f, type: "ok", value: { error: event.error ?? "unknown" } };
   });
+}
+
+/** The invocations that pass a test, and their completions. */
+function selectOperations(history: readonly Event[], isSelected: (invocation: Event) => boolean): Event[] {
+  const selected: Event[] = [];
+  const openProcesses = new Set<Event["process"]>();
+  for (const event of history) {
+    if (event.type === "invoke" && isSelected(event)) {
+      openProcesses.add(event.process);
+      selected.push(event);
+    } else if (event.type !== "invoke" && openProcesses.has(event.process)) {
+      openProcesses.delete(event.process);
+      selected.push(event);
+    }
+  }
+  return selected;
 }
 
 function pathIn(argument: Json): string {
@@ -107,18 +114,18 @@ export function byIndex(history: readonly Event[]): readonly Event[] {
 }
 
 /**
- * Replaces the events that were made for a checker by the history's own: `history[i]` is the origin of event
- * `i`.
+ * Replaces the rewritten events in a verdict by those of the real history. `origins[i]` is the real event
+ * from which the event with the index `i` was made.
  */
-export function withOriginals(verdict: Verdict, history: readonly Event[]): Verdict {
+export function withOriginals(verdict: Verdict, origins: readonly Event[]): Verdict {
   if (verdict.violation === undefined) return verdict;
   const { events, earliest } = verdict.violation;
-  const original = (event: Event): Event => history[event.index] ?? event;
+  const original = (event: Event): Event => origins[event.index] ?? event;
   return {
     ...verdict,
     findings: (verdict.findings ?? []).map((finding) => {
       // Several derived events can have one origin, such as the lookups that stand for one list.
-      const indexes = new Set(finding.events.map((index) => history[index]?.index ?? index));
+      const indexes = new Set(finding.events.map((index) => origins[index]?.index ?? index));
       return { ...finding, events: [...indexes].sort((a, b) => a - b) };
     }),
     violation: {
@@ -139,21 +146,14 @@ export function checkCasBySearch(history: readonly Event[], initial: string): Ve
   };
 }
 
-/** A `fail` means that the operation found another value. It becomes `ok` with false. */
+/** A cas that fails has found another value, so it becomes `ok` with false. A final read becomes `read`. */
 function asCasRegisters(history: readonly Event[]): readonly Event[] {
-  // The processes with an open final read. We recognize such a read by its invocation.
-  const reading = new Set<number | string>();
-  return history.flatMap((event): readonly Event[] => {
-    const { type, process, value } = event;
-    if (event.f === "cas") return type === "fail" ? [{ ...event, type: "ok", value: false }] : [event];
-    if (event.f !== "sync+getData") return [];
-    if (type === "invoke" && isFinalRead(event)) {
-      reading.add(process);
-    } else {
-      const endsFinalRead = reading.delete(process);
-      if (!endsFinalRead) return [];
-    }
-    return [{ ...event, f: "read", value: type === "ok" ? (fieldsOf(value)["data"] ?? null) : value }];
+  const isRelevant = (invocation: Event): boolean =>
+    invocation.f === "cas" || (invocation.f === "sync+getData" && isFinalRead(invocation));
+  return selectOperations(history, isRelevant).map((event): Event => {
+    const { f, type, value } = event;
+    if (f === "cas") return type === "fail" ? { ...event, type: "ok", value: false } : event;
+    return { ...event, f: "read", value: type === "ok" ? (fieldsOf(value)["data"] ?? null) : value };
   });
 }
 
@@ -181,16 +181,14 @@ function partitionByPath(register: SequentialSpecification<Json>): SequentialSpe
  * Checks the children of a path as a set: create adds, delete removes, and the final lists show each element.
  */
 export function checkSetBySearch(history: readonly Event[], parent: string): Verdict {
-  const origins = asSet(history, parent);
+  const derivedCalls = asSet(history, parent);
   // A final list becomes many calls, so the events need new numbers.
-  const events = origins.map(({ call }, index) => ({ ...call, index }));
+  const events = derivedCalls.map(({ call }, index) => ({ ...call, index }));
+  const origins = derivedCalls.map(({ origin }) => origin);
   const verdict = linearizable(events, setOfValues(), searchOptions);
-  const originals = origins.map(({ origin }) => origin);
+  const pathOfElement = (name: Json): string => childPath(parent, String(name));
   return {
-    ...withOriginals(
-      withZnodePaths(verdict, (name) => childPath(parent, String(name))),
-      originals,
-    ),
+    ...withOriginals(withZnodePaths(verdict, pathOfElement), origins),
     name: "set-by-search",
     meaning: "Some order of the additions and removals explains all their responses and the final reads.",
   };
@@ -206,21 +204,11 @@ interface DerivedCall {
 
 /** `add` and `remove` answer whether they changed the set. */
 function asSet(history: readonly Event[], parent: string): readonly DerivedCall[] {
-  const elements = new Set<string>();
-  // The processes whose current operation concerns the set.
-  const open = new Set<number | string>();
-  const relevantEvents: Event[] = [];
-  for (const event of history) {
-    if (event.type === "invoke") {
-      const kind = kindOfSetCall(event, parent);
-      if (kind === undefined) open.delete(event.process);
-      else open.add(event.process);
-      if (kind === "change") elements.add(nodeName(pathIn(event.value)));
-    }
-    if (open.has(event.process)) relevantEvents.push(event);
-  }
+  const relevantEvents = selectOperations(history, (invocation) => concernsSet(invocation, parent));
 
-  // A list asks about every element, so all of them must be known first.
+  // A list asks about every element that anybody has tried to add or to remove.
+  const changes = relevantEvents.filter(({ type, f }) => type === "invoke" && f in setCalls);
+  const elements = new Set(changes.map(({ value }) => nodeName(pathIn(value))));
   return relevantEvents.flatMap((origin): readonly DerivedCall[] => {
     if (origin.f === "sync+getChildren")
       return asContainsCalls(origin, elements).map((call) => ({ call, origin }));
@@ -228,11 +216,12 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
   });
 }
 
-function kindOfSetCall(event: Event, parent: string): "list" | "change" | undefined {
-  const path = fieldsOf(event.value)["path"];
-  if (typeof path !== "string") return undefined;
-  if (event.f in setCalls) return parentPath(path) === parent ? "change" : undefined;
-  return event.f === "sync+getChildren" && path === parent && isFinalRead(event) ? "list" : undefined;
+/** True for a create or a delete of a child, and for a final list of the children. */
+function concernsSet(invocation: Event, parent: string): boolean {
+  const { path } = fieldsOf(invocation.value);
+  if (typeof path !== "string") return false;
+  if (invocation.f in setCalls) return parentPath(path) === parent;
+  return invocation.f === "sync+getChildren" && path === parent && isFinalRead(invocation);
 }
 
 function changeOfSet(event: Event): Event {

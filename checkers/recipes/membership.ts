@@ -44,7 +44,7 @@ class Session {
   /** The latest invocation whose write it is known to have seen. It is never shown an older state. */
   freshness = beforeHistory;
   lastResponseTime = beforeHistory;
-  previousList: SequentialList | undefined;
+  #previousList: SequentialList | undefined;
   /** Its own last answered join and leave of each member. */
   readonly joins = new Map<string, Operation>();
   readonly leaves = new Map<string, Operation>();
@@ -57,20 +57,23 @@ class Session {
     byMember.set(memberNameOf(operation), operation);
   }
 
-  /** Notes that the next sequential list shows a member. */
-  noteListed(name: string): void {
-    if (this.#isInPreviousList(name)) return;
-    this.#appearances.set(name, (this.#appearances.get(name) ?? 0) + 1);
+  /** Call it after a sequential list was checked. */
+  noteSequentialList(list: SequentialList): void {
+    for (const name of list.names) {
+      if (!this.#isInPreviousList(name)) this.#appearances.set(name, this.#appearancesOf(name) + 1);
+    }
+    this.#previousList = list;
   }
 
   /**
-   * After `noteListed`: whether a join explains the member in that list, which was answered at `until`. Each
-   * new appearance needs a join of its own, which must come after the previous list.
+   * Whether a join explains a member in the next sequential list, which was answered at `until`. Each new
+   * appearance needs a join of its own, which must come after the previous list.
    */
   isExplainedByJoin(name: string, member: Member, until: number): boolean {
     if (this.#isInPreviousList(name)) return true;
-    if ((this.#appearances.get(name) ?? 0) > member.countJoinsBefore(until)) return false;
-    const { previousList } = this;
+    const hasUnusedJoin = member.countJoinsBefore(until) > this.#appearancesOf(name);
+    if (!hasUnusedJoin) return false;
+    const previousList = this.#previousList;
     if (previousList === undefined) return true;
 
     // A session sees its own writes, so the previous list already reflected a join that it had made before.
@@ -81,7 +84,11 @@ class Session {
   }
 
   #isInPreviousList(name: string): boolean {
-    return this.previousList?.names.has(name) === true;
+    return this.#previousList?.names.has(name) === true;
+  }
+
+  #appearancesOf(name: string): number {
+    return this.#appearances.get(name) ?? 0;
   }
 }
 
@@ -127,7 +134,7 @@ class MembershipCheck {
   #checkList(list: Operation, session: Session, names: ReadonlySet<string>): void {
     this.#guarantee.checked();
     const { index: until, zxid = 0 } = completionOf(list);
-    const members = this.#resolveNames(list, names);
+    const members = this.#checkAllHaveJoined(list, names);
 
     // If requests of a session overlap, their order is unknown, so what the session has seen proves nothing.
     const isSequential = session.lastResponseTime < list.invocation.index;
@@ -147,9 +154,7 @@ class MembershipCheck {
       }
 
       possibleNames.add(name);
-      if (!isSequential) continue;
-      session.noteListed(name);
-      if (!session.isExplainedByJoin(name, member, until)) {
+      if (isSequential && !session.isExplainedByJoin(name, member, until)) {
         this.#addViolation({ kind: "member-returns", details: { member: name } }, list);
       }
     }
@@ -158,11 +163,11 @@ class MembershipCheck {
     // others.
     session.freshness = Math.max(session.freshness, sinceIndex);
     if (isSequential)
-      session.previousList = { names: possibleNames, freshness: sinceIndex, responseTime: until };
+      session.noteSequentialList({ names: possibleNames, freshness: sinceIndex, responseTime: until });
   }
 
-  /** The members of a list that had begun to join. It reports the others. */
-  #resolveNames(list: Operation, names: ReadonlySet<string>): ReadonlyMap<string, Member> {
+  /** Reports the members of a list that had not begun to join, and returns the others. */
+  #checkAllHaveJoined(list: Operation, names: ReadonlySet<string>): ReadonlyMap<string, Member> {
     const members = new Map<string, Member>();
     for (const name of names) {
       const member = this.#members.get(name);

@@ -15,21 +15,23 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     "own-ephemerals-stay",
     "A session finds the ephemeral znodes that it created.",
   );
-  const operations = pairOperations(events);
-  const created = new Map<string, Event>();
-  // A delete may explain why a znode is missing. So no lookup of its path is checked, whenever the delete was
-  // sent and however it ended.
-  const deleteTargets = new Set(
-    operations.filter(({ f }) => f === "delete").map(({ invocation }) => textField(invocation, "path")),
-  );
-
   const cleanup = new GuaranteeCheck(
     "ephemerals-go",
     "Ephemeral znodes are gone when their session has ended.",
   );
+
+  const operations = pairOperations(events);
+  // By path: the response to the last successful create so far.
+  const created = new Map<string, Event>();
+  // A delete may explain why a znode is missing. So no lookup of its path is checked, whenever the delete was
+  // sent and however it ended.
+  const deleteTargets = new Set(
+    operations.filter(({ f }) => f === "delete").map(({ invocation }) => pathOf(invocation)),
+  );
   const doubt = doubtFromHindrance(hindranceOf(events));
+
   for (const { f, invocation, completion } of operations) {
-    const path = textField(invocation, "path");
+    const path = pathOf(invocation);
     if (completion === undefined) continue;
     if (f === "create" && completion.type === "ok") created.set(path, completion);
     const isLookup = f === "exists" || f === "sync+exists";
@@ -57,7 +59,7 @@ function checkLookup(
   survival: GuaranteeCheck,
 ): void {
   if (creation?.session === undefined || creation.session !== completion.session) return;
-  const path = textField(invocation, "path");
+  const path = pathOf(invocation);
   if (completion.type === "ok") survival.checked();
   else if (completion.error === "NoNode") {
     survival.broken({
@@ -78,7 +80,7 @@ function findSurvivors(
 ): BrokenGuarantee[] {
   const names = (fieldsOf(completion.value)["children"] ?? []) as readonly string[];
   return names.map((name) => {
-    const path = `${textField(invocation, "path")}/${name}`;
+    const path = `${pathOf(invocation)}/${name}`;
     return {
       kind: "surviving-ephemeral",
       details: { name },
@@ -89,6 +91,7 @@ function findSurvivors(
   });
 }
 
-function textField(event: Event, name: string): string {
-  return String(fieldsOf(event.value)[name] ?? "");
+/** Empty for an operation without a path. */
+function pathOf(invocation: Event): string {
+  return String(fieldsOf(invocation.value)["path"] ?? "");
 }

@@ -85,7 +85,7 @@ function checkWaits(
   const settlingNs = end.time - begin.time;
   for (const { process, f, invocation, completion } of operationsOfClients(events, begin)) {
     const endedBeforeSettling = completion !== undefined && completion.index < begin.index;
-    // A turn that came during the faults also counts as a checked case.
+    // An operation that ended during the faults is no case, unless it gave its client the lead or the lock.
     const gotTurn = isWaiting(f) && completion?.type === "ok";
     if (endedBeforeSettling && !gotTurn) continue;
     guarantee.checked();
@@ -145,7 +145,10 @@ function sinceLastSuccess(attempts: readonly Operation[]): readonly Operation[] 
   return attempts.slice(attempts.findLastIndex(({ completion }) => completion?.type === "ok") + 1);
 }
 
-/** What a client waits for, in the terms of the contract with programs; undefined for our own clients. */
+/**
+ * The response that a *program* (somebody else's client, which runs as its own process) still owes to the
+ * run. Undefined for our own clients.
+ */
 function pendingProgramRequest(
   events: readonly Event[],
   client: string,
@@ -153,6 +156,8 @@ function pendingProgramRequest(
 ): OwedResponse | undefined {
   const program = programOf(events);
   if (program === undefined) return undefined;
+  // The event `unanswered` names a request that a program has left without a response. Without such an event,
+  // a program owes something only if its client waits to lead.
   const openEvent = events.findLast(
     ({ process, f }) => f === "unanswered" && clientOfProgram(process) === client,
   );

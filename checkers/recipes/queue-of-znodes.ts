@@ -35,9 +35,11 @@ function eventsOf(resolved: readonly ResolvedEvent[]): readonly Event[] {
  * a may as well have been gone and come back. Nothing was wrong before 30 s, and attribution needs that time.
  */
 function datedByProof(verdict: Verdict, history: readonly Event[], path: string): Verdict {
-  const { violation, findings: [finding] = [] } = verdict;
+  const { violation } = verdict;
+  const finding = verdict.findings?.[0];
   if (violation === undefined || finding?.kind !== "not-linearizable") return verdict;
 
+  // If the enqueues and dequeues alone can be explained, the proof is a final list that shows an element.
   const listOfRemains = finalLists(history, path).find(({ completion }) => childrenIn(completion).length > 0);
   const proof = firstUnexplained(history) ?? listOfRemains?.completion;
   if (proof === undefined || proof.time <= finding.timeNs!) return verdict;
@@ -69,8 +71,11 @@ function firstUnexplained(history: readonly Event[]): Event | undefined {
     )
     .sort((a, b) => a.index - b.index);
   const isExplainedUpTo = (last: number): boolean => {
-    const prefix = resolvedWith(events.slice(0, last + 1), new Set());
+    // The final lists come later, so no element is known to remain.
+    const remaining = new Set<string>();
+    const prefix = resolvedWith(events.slice(0, last + 1), remaining);
     return linearizable(eventsOf(prefix), fifoQueue(), { timeMs: searchTimeMs }).verdict === "holds";
   };
+  // A binary search. If all events are explained, it ends beyond the last one.
   return events[firstThat(events.length, (last) => !isExplainedUpTo(last))];
 }
