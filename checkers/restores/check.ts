@@ -21,14 +21,19 @@ export function checkRestores(
   resultOf: (plan: PlannedRestore) => RestoreResult | undefined,
 ): Verdict {
   const plans = disks.flatMap(planRestores);
-  const checked = plans.flatMap((plan) => {
+  const findings: Finding[] = [];
+  let restored = 0;
+  // A *fuzzy* snapshot shows transactions after its own zxid.
+  let fuzzy = 0;
+  for (const plan of plans) {
     const result = resultOf(plan);
-    return result === undefined ? [] : { snapshot: plan.snapshot, findings: compareRestore(plan, result) };
-  });
-  const findings = checked.flatMap((restore) => restore.findings);
-  const restored = checked.length;
+    if (result === undefined) continue;
+    restored++;
+    if (lastShown(plan.snapshot) > plan.snapshot.zxid) fuzzy++;
+    for (const finding of compareRestore(plan, result)) findings.push(finding);
+  }
+
   const skipped = disks.flatMap(({ snapshots }) => snapshots).length - restored;
-  const fuzzy = checked.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
   const common = {
     name: "restores",
     meaning:
@@ -45,7 +50,8 @@ export function checkRestores(
     return { ...common, verdict: "unknown", detail };
   }
   const detail = `The build restored ${plural(restored, "snapshot")} correctly, ${fuzzy} of them fuzzy. Skipped as empty, invalid, too large, or ahead of the log: ${skipped}.`;
-  return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
+  if (restored === 0) return { ...common, verdict: "holds", detail, vacuous: true };
+  return { ...common, verdict: "holds", detail };
 }
 
 function compareRestore(plan: PlannedRestore, result: RestoreResult): readonly Finding[] {
@@ -65,6 +71,7 @@ function compareRestore(plan: PlannedRestore, result: RestoreResult): readonly F
     return [violation(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
   }
 
+  // `planRestores` plans only snapshots that can be read.
   const tree = snapshot.readTree!();
   for (const { header, body } of transactions) tree.applyWithoutResponse(header, body);
   return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map(

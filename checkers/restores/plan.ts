@@ -27,8 +27,10 @@ export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
 }
 
 /**
- * The records up to the first one that the snapshot does not show. More of them would overwrite what a replay
- * gets wrong. They end early at a gap or a repetition.
+ * The records to replay over a snapshot: its fuzzy range, and one more. Later records could overwrite a znode
+ * that the replay got wrong, and so hide the error. The list ends early at a gap or a repeated zxid.
+ *
+ *     the snapshot 1:4 shows writes up to 1:6     log: 1:4  [1:5  1:6  1:7]  1:8
  */
 function fuzzyRecords(
   { entries, inOrder, zxids }: ServerLog,
