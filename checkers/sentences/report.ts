@@ -14,6 +14,16 @@ import type { SessionDetails } from "./sessions.ts";
 import type { WatchDetails } from "./watches.ts";
 import type { WriteDetails } from "./writes.ts";
 
+/*
+ * The types that make the compiler check a report against its sentence. A report names the sentence in one of
+ * two ways:
+ *
+ *     { kind: "herd", details: { path, sessions } }                        by its kind
+ *     { kind: "late-write", details: { case: "overtaken-write", ... } }    by a *case*, which overrides that
+ *
+ * A new sentence needs no change here. A new family of sentences needs a line in `AllDetails`.
+ */
+
 /** The details of every sentence, by the name of its kind or its case. */
 export type AllDetails = WriteDetails &
   ReadDetails &
@@ -29,35 +39,43 @@ export type AllDetails = WriteDetails &
   LineageDetails &
   ServerDetails & { other: { text: string } };
 
+/** A kind or a case. */
 type Name = keyof AllDetails;
 
 /** The details of one kind or case. */
 export type DetailsOf<Of extends Name> = Readonly<AllDetails[Of]>;
 
-/** The kinds whose sentences take exactly these details. */
+/**
+ * The kinds whose sentences take exactly these details. The pairs test that each type is assignable to the
+ * other. Indexing with `FindingKind` then collects the kinds that have passed.
+ */
 export type KindWith<Details> = {
   [kind in FindingKind]: [Details, AllDetails[kind]] extends [AllDetails[kind], Details] ? kind : never;
 }[FindingKind];
 
-// In the next three types, `Later` names a detail that is left out. `Names extends ...` makes each type a
-// union with one member for each name.
+// In the next three types, `Omitted` names a detail that is left out; it is `never` for a complete report.
+// `Names extends ...` makes a type a union with one member for each name.
 
-/** A report whose kind selects its sentence: `{ kind: "herd", details: { path, sessions } }`. */
-type ByKind<Names extends Name, Later extends string> = Names extends FindingKind
+/**
+ * A report whose kind selects its sentence. Kinds with equal details are interchangeable, so a rule can
+ * choose among them at run time: `kind: hasMoved ? "stale-after-move" : "session-goes-back"`.
+ */
+type ByKind<Names extends Name, Omitted extends string> = Names extends FindingKind
   ? {
       readonly kind: KindWith<AllDetails[Names]>;
-      readonly details: Omit<DetailsOf<Names>, Later> & { readonly case?: never };
+      readonly details: Omit<DetailsOf<Names>, Omitted> & { readonly case?: never };
     }
   : never;
 
 /** Details that select their sentence themselves: `{ case: "gives-unknown", zxid, ... }`. */
-type ByCase<Names extends Name, Later extends string> = Names extends Name
-  ? Omit<DetailsOf<Names>, Later> & { readonly case: Names }
+type ByCase<Names extends Name, Omitted extends string> = Names extends Name
+  ? Omit<DetailsOf<Names>, Omitted> & { readonly case: Names }
   : never;
 
-type Reports<Names extends Name, Later extends string> =
-  | ByKind<Names, Later>
-  | { readonly kind: FindingKind; readonly details: ByCase<Names, Later> };
+/** A report in either form. With a case, it can have any kind. */
+type Reports<Names extends Name, Omitted extends string> =
+  | ByKind<Names, Omitted>
+  | { readonly kind: FindingKind; readonly details: ByCase<Names, Omitted> };
 
 /** What a rule reports: a kind with its details. `details.case` can choose another sentence. */
 export type RuleReport = Reports<FindingKind | Name, never>;
@@ -70,7 +88,10 @@ type Having<Field extends string> = {
 /** A report that lacks one detail, because only the rule's caller knows it. */
 export type ReportWithout<Field extends string> = Reports<Having<Field>, Field>;
 
-/** Adds the detail that a report lacks: `completeReport("sender", sender, report)`. */
+/**
+ * Adds the detail that a report lacks: `completeReport("sender", sender, report)`. `value` must have the type
+ * that some sentence gives this field. `NoInfer` lets the first argument alone decide `Field`.
+ */
 export function completeReport<Field extends string, Kind extends FindingKind>(
   field: Field,
   value: Extract<AllDetails[Name], Record<Field, unknown>>[Field],
@@ -90,7 +111,7 @@ export function withRemarks<Found extends Pick<Finding, "kind" | "details">>(
   return { ...report, details: { ...report.details, ...remarks } };
 }
 
-/** Gives a report a more exact kind, and keeps its sentence. */
+/** Gives a report a more exact kind. It keeps its sentence: its own case, or else its old kind. */
 export function asKind<Found extends Pick<Finding, "kind" | "details">>(
   kind: FindingKind,
   report: Found,
