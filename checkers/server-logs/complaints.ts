@@ -14,12 +14,12 @@ export interface Complaint {
   readonly issue?: string | undefined;
   /** What to show if the kind says too little: the line, or the text of the user's pattern. */
   readonly quote?: string;
-  /** The first of them as the server wrote it, on one line. */
+  /** The first occurrence as the server wrote it, on one line. `line` and `timeMs` are its place. */
   readonly text: string;
   readonly count: number;
   readonly line: number;
   readonly timeMs: number | undefined;
-  /** The zxids of those that say that the server has logged its newest zxid again. */
+  /** For the warning "Current zxid 7 is <= 7": the zxids that the server has logged twice in a row. */
   readonly repeatedZxids?: readonly Zxid[];
 }
 
@@ -32,18 +32,11 @@ const reasonLinesMax = 60;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
 
-/** All complaints beyond the limit are counted as this one. */
-const overflow: Classification = { kind: "unknown-error", severity: "undecided" };
-const overflowKey = "";
-
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
 /** Messages that announce an exception. The exception is checked, wherever the logger has put it. */
 const announcement =
   /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
-
-const repeatedZxid = /^Current zxid (?<zxid>\d+) is <= \k<zxid> for\b/;
-const repeatedZxidsMax = 100;
 
 /** Printed by Java itself, bypassing the logger. */
 const endOfProcess =
@@ -56,16 +49,20 @@ const commitFailed: Classification = { kind: "commit-failed", severity: "undecid
 
 /**
  * Sorts what one server has logged into ordinary errors and complaints. For the message of an entry, and for
- * each of its exceptions, the first match decides: a user's pattern, the signature of a symptom, an ordinary
- * cause. Any other error is an unknown one.
+ * each of its exceptions, the first match decides:
  *
- * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". The
- * mutable fields remember enough of the earlier entries to count it once, so `read` needs them in order.
+ *     a user's pattern                         a complaint, unless the user declares it harmless
+ *     the signature of a symptom               a complaint of that kind
+ *     a cause that is routine or explained     an ordinary error, which is only counted
+ *     any other error                          a complaint of the kind "unknown-error"
+ *
+ * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". It is
+ * counted once, so `read` needs the entries in order.
  */
 export class Complaints {
   readonly #explains: Explains;
   readonly #patterns: readonly LogPattern[];
-  readonly #complaints = new Map<string, Complaint>();
+  readonly #complaints = new ComplaintTable();
   readonly #ordinary = new Map<Cause, number>();
   readonly #followUps = new FollowUps();
   readonly #snapshotWarnings = new SnapshotWarnings();
@@ -86,7 +83,7 @@ export class Complaints {
   }
 
   get all(): readonly Complaint[] {
-    return [...this.#complaints.values()];
+    return this.#complaints.all;
   }
 
   /** Errors that are not complaints, by their cause. */
@@ -99,29 +96,31 @@ export class Complaints {
     if (message.startsWith("New election. ")) this.#elections++;
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
+
+    // Only a mismatch of digests that is no false alarm shows that the tree has diverged.
     if (receivedSnapshot.test(message)) this.#hasDiverged = false;
     else this.#hasDiverged ||= digestMismatch.test(message);
 
-    if (!this.#tryRecordUserPattern(text, entry)) this.#classifyMessage(entry);
+    if (!this.#tryRecordUserPattern(text, entry)) this.#recordMessage(entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
       const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
-      if (!isRecorded) this.#classifyError(line, entry);
+      if (!isRecorded) this.#recordError(line, entry);
     }
     this.#followUps.endEntry(entry);
   }
 
   /** Skips the messages that only accompany another error, so that one incident counts once. */
-  #classifyMessage(entry: LogEntry): void {
+  #recordMessage(entry: LogEntry): void {
     const { message, level } = entry;
     const isError = level === "ERROR" || level === "FATAL";
     if (this.#tryRecordSymptom(message, entry)) return;
-    if (endOfProcess.test(message)) return this.#classifyError(message, entry);
+    if (endOfProcess.test(message)) return this.#recordError(message, entry);
     if (!isError) return;
 
     const accompaniesException = entry.exceptions.length > 0 || announcement.test(message);
     if (accompaniesException || this.#followUps.tryAbsorb(entry)) return;
-    this.#classifyError(message, entry);
+    this.#recordError(message, entry);
   }
 
   /** Records the text as the first matching pattern says. Returns false if none matches. */
@@ -135,12 +134,8 @@ export class Complaints {
 
     // With a summary, all matches are one complaint. Otherwise each different text is one.
     const key = `${match.pattern.source} ${match.summary === undefined ? withoutNumbers(text) : ""}`;
-    this.#add(
-      key,
-      { kind: "user-pattern", severity: severityOfVerdict[verdict], issue, quote: summary },
-      text,
-      entry,
-    );
+    const severity = severityOfVerdict[verdict];
+    this.#complaints.add(key, { kind: "user-pattern", severity, issue, quote: summary }, text, entry);
     return true;
   }
 
@@ -152,21 +147,15 @@ export class Complaints {
     const { kind, severity, followsDiskErrors = false } = match;
     // A fault has already explained a disk error in this log, and this symptom is a known consequence of one.
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
+    // Each failed start is a complaint of its own. Other symptoms are counted together, by kind.
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
-    this.#add(key, { kind, severity }, text, entry);
-    this.#noteRepeatedZxid(key, text);
+    this.#complaints.add(key, { kind, severity }, text, entry);
+    this.#complaints.noteRepeatedZxid(key, text);
     return true;
   }
 
-  #noteRepeatedZxid(key: string, text: string): void {
-    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"];
-    const complaint = this.#complaints.get(key);
-    if (zxid === undefined || complaint === undefined || complaint.count > repeatedZxidsMax) return;
-    const { repeatedZxids = [] } = complaint;
-    this.#complaints.set(key, { ...complaint, repeatedZxids: [...repeatedZxids, Number(zxid)] });
-  }
-
-  #classifyError(text: string, entry: LogEntry): void {
+  /** Counts an error as ordinary if its cause allows that, and otherwise as a complaint. */
+  #recordError(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
@@ -174,37 +163,72 @@ export class Complaints {
     this.#followUps.noteError(entry);
     if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
-      return this.#add(commitFailed.kind, commitFailed, text, entry);
+      return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
     const quote = shortened(text);
-    this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", quote }, text, entry);
+    this.#complaints.add(
+      withoutNumbers(text),
+      { kind: "unknown-error", severity: "undecided", quote },
+      text,
+      entry,
+    );
   }
 
   #countOrdinary(cause: Cause): void {
     this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
   }
+}
 
-  /** Complaints with the same key are counted together. */
-  #add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
-    // A flood of unknown errors must not push out a symptom.
+/** Once the table is full, all new complaints are counted as this one, under a key of its own. */
+const overflow: Classification = { kind: "unknown-error", severity: "undecided" };
+const overflowKey = "";
+
+const repeatedZxid = /^Current zxid (?<zxid>\d+) is <= \k<zxid> for\b/;
+const repeatedZxidsMax = 100;
+
+/** Stores a bounded number of complaints. Those with the same key are counted together. */
+class ComplaintTable {
+  readonly #byKey = new Map<string, Complaint>();
+
+  get all(): readonly Complaint[] {
+    return [...this.#byKey.values()];
+  }
+
+  add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
+    // Unknown errors may fill only half of the table, so that a flood of them leaves room for symptoms.
     const sizeMax = classification.kind === "unknown-error" ? complaintsMax : 2 * complaintsMax;
-    const fits = this.#complaints.has(wantedKey) || this.#complaints.size < sizeMax;
+    const fits = this.#byKey.has(wantedKey) || this.#byKey.size < sizeMax;
     const key = fits ? wantedKey : overflowKey;
     const storedClassification = fits ? classification : overflow;
 
-    const complaint = this.#complaints.get(key) ?? {
+    const complaint = this.#byKey.get(key) ?? {
       ...storedClassification,
       text: shortened(text),
       count: 0,
       line,
       timeMs,
     };
-    this.#complaints.set(key, { ...complaint, count: complaint.count + 1 });
+    this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
+  }
+
+  /** If the text is the warning about a repeated zxid, adds that zxid to the complaint with this key. */
+  noteRepeatedZxid(key: string, text: string): void {
+    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"];
+    const complaint = this.#byKey.get(key);
+    if (zxid === undefined || complaint === undefined || complaint.count > repeatedZxidsMax) return;
+    const { repeatedZxids = [] } = complaint;
+    this.#byKey.set(key, { ...complaint, repeatedZxids: [...repeatedZxids, Number(zxid)] });
   }
 }
 
 /**
  * Recognizes the two messages that only follow an error which was already counted: "Exiting JVM", and the
- * dump of a request that failed. For each entry, call `noteError` for its errors, and then `endEntry`.
+ * dump of a request that failed.
+ *
+ *     Failed to process sessionid:...    with an exception, which is counted
+ *     Dumping request buffer ...         a follow-up
+ *     Exiting JVM with code 1            a follow-up, if an error came at most `reasonLinesMax` lines before
+ *
+ * For each entry, call `noteError` for its errors, and then `endEntry`.
  */
 class FollowUps {
   /** The line of the newest error that can end a process, if there was one. */
@@ -218,7 +242,8 @@ class FollowUps {
   }
 
   endEntry({ line, message }: LogEntry): void {
-    if (this.#errorLine === line && message.startsWith("Failed to process ")) this.#dumpsExpected++;
+    const hasError = this.#errorLine === line;
+    if (hasError && message.startsWith("Failed to process ")) this.#dumpsExpected++;
   }
 
   /** Returns true if the entry is a follow-up. Each failed request accounts for only one dump. */

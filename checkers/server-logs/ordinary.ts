@@ -131,8 +131,8 @@ const table: readonly Ordinary[] = [
       /^java\.lang\.NullPointerException: .*(leaderOs|sender)" is null at .*\bObserverMaster\.revalidateSession\b/,
   },
   {
-    // Or its REVALIDATE (type 6) lands in the handshake. The leader hangs up, and the follower connects
-    // again.
+    // The same thread's REVALIDATE (type 6) can also land in the next handshake. The leader hangs up, and the
+    // follower connects again.
     cause: "elections",
     pattern: /^(First packet )?6,-1,#[0-9a-f]+,v\{\}/,
   },

@@ -1,4 +1,5 @@
-import { counterOf } from "../../model/index.ts";
+import { type Zxid, counterOf } from "../../model/index.ts";
+import { hexIn } from "./hex-in.ts";
 import type { LogEntry } from "./log-entries.ts";
 
 /** Its group is the snapshot's zxid, in hex. */
@@ -20,9 +21,8 @@ const fuzzyTransactionsMax = 1000;
  * its zxid. A server that applies those again compares their digests with a tree that is already ahead.
  */
 export class SnapshotWarnings {
-  /** The zxid and the time of the last snapshot that a leader sent. */
-  #receivedZxid = -Infinity;
-  #receivedMs = -Infinity;
+  /** The last snapshot that a leader sent. */
+  #received: { readonly zxid: Zxid; readonly timeMs: number | undefined } | undefined;
   /** True while the server applies what the leader sends with that snapshot. */
   #isInSnap = false;
   /** The transaction whose digest is in the last snapshot that the server read from its disk. */
@@ -31,11 +31,9 @@ export class SnapshotWarnings {
   #unfinishedSnapshot: string | undefined;
 
   read({ message, timeMs }: LogEntry): void {
-    const [, received] = receivedSnapshot.exec(message) ?? [];
-    if (received !== undefined) {
-      this.#receivedZxid = Number.parseInt(received, 16);
-      this.#receivedMs = timeMs ?? -Infinity;
-    }
+    const receivedZxid = hexIn(message, receivedSnapshot);
+    if (receivedZxid !== undefined) this.#received = { zxid: receivedZxid, timeMs };
+    // "Peer state changed: following - synchronization - snap".
     if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
 
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
@@ -51,7 +49,7 @@ export class SnapshotWarnings {
     return this.#isFromFuzzySnapshot(entry) || this.#isAboutUnfinishedSnapshot(entry);
   }
 
-  #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
+  #isFromFuzzySnapshot({ message, timeMs }: LogEntry): boolean {
     const match = digestMismatch.exec(message);
     if (match === null) return false;
     const zxid = Number(match[1] ?? match[2]);
@@ -62,11 +60,21 @@ export class SnapshotWarnings {
     // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new
     // one.
     if (this.#isInSnap && counterOf(zxid) <= fuzzyTransactionsMax) return true;
-    // A serving leader resends transactions that its snapshot already contains. Their digests describe the
-    // earlier tree. The snapshot also contains some that the leader applied while it was sending. A tree that
-    // really differs still shows in the digests on the disks.
-    const isJustAfter = timeMs - this.#receivedMs <= fuzzyMs;
-    return zxid <= this.#receivedZxid + (isJustAfter ? fuzzyTransactionsMax : 0);
+    return this.#mayBeInReceivedSnapshot(zxid, timeMs);
+  }
+
+  /**
+   * A serving leader resends transactions that its snapshot already contains. Their digests describe an
+   * earlier tree than the learner has. The snapshot also contains some transactions after its own zxid, which
+   * the leader applied while it was sending. A tree that really differs still shows in the digests on the
+   * disks.
+   */
+  #mayBeInReceivedSnapshot(zxid: Zxid, timeMs: number | undefined): boolean {
+    const received = this.#received;
+    if (received === undefined) return false;
+    if (zxid <= received.zxid) return true;
+    if (timeMs === undefined || received.timeMs === undefined) return false;
+    return timeMs - received.timeMs <= fuzzyMs && zxid <= received.zxid + fuzzyTransactionsMax;
   }
 
   /** A leader looks at its newest snapshot when a learner joins. A compressed one may still be empty. */

@@ -33,17 +33,17 @@ const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadca
  *
  *     looks for a leader --> DIFF, TRUNC or SNAP --> "Set the current epoch" --> UPTODATE
  *
- * For example, a start between the second and the third step is the trigger `crash-before-epoch`.
+ * This class recognizes these steps, and reports the triggers that one step shows. Each trigger that spans
+ * several steps has a tracker of its own: `UnwrittenEpoch`, `ReceivedDiffs` and `DeletedLogs`.
  */
 export class TermTriggers {
   readonly #triggers: LoggedTrigger[] = [];
-  #previousEvent: ServerEvent["kind"] | undefined;
-  /** The synchronization in progress. */
+  #previousEvent: ServerEvent["kind"] | "none" = "none";
+  /** The DIFF, TRUNC or SNAP in progress. UPTODATE, an election or a start ends it. */
   #sync: ServerEvent | undefined;
-  /** True from the start of a synchronization until the server has written the new epoch. */
-  #isEpochUnwritten = false;
-  readonly #crashesBeforeEpoch = new OpenTriggers();
+  /** Lasts while the server refuses leaders, because it has accepted a newer epoch than theirs. */
   readonly #refusals = new OpenTriggers();
+  readonly #unwrittenEpoch = new UnwrittenEpoch();
   readonly #diffs = new ReceivedDiffs();
   readonly #deletedLogs = new DeletedLogs();
   readonly #diskErrors = new TermDiskErrors();
@@ -57,20 +57,22 @@ export class TermTriggers {
     const { message, exceptions, timeMs } = entry;
     for (const event of events) this.#takeEvent(event);
     this.#takeLogFile(message, timeMs);
-
-    for (const text of exceptions.map(textOfException)) {
-      const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
-      for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
-      if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
-      if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#takeRefusal(timeMs);
-      if (responseWithoutStat.test(text)) this.#triggers.push({ kind: "commit-failed", timeMs });
-    }
+    for (const exception of exceptions) this.#takeException(textOfException(exception), entry);
 
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
       this.#triggers.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
     if (hasJoined.test(message) || message.startsWith("Set the current epoch to "))
-      this.#takeNewEpoch(timeMs);
+      this.#unwrittenEpoch.noteWritten(timeMs);
+  }
+
+  #takeException(text: string, entry: LogEntry): void {
+    const { timeMs } = entry;
+    const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
+    for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
+    if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
+    if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#takeRefusal(timeMs);
+    if (responseWithoutStat.test(text)) this.#triggers.push({ kind: "commit-failed", timeMs });
   }
 
   #takeLogFile(message: string, timeMs: number | undefined): void {
@@ -96,7 +98,7 @@ export class TermTriggers {
         break;
       case "looks for a leader":
         // The first election of a process ends no term.
-        if (this.#previousEvent !== undefined && this.#previousEvent !== "starts")
+        if (this.#previousEvent !== "none" && this.#previousEvent !== "starts")
           this.#triggers.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
         this.#diskErrors.endTerm();
@@ -117,12 +119,11 @@ export class TermTriggers {
 
   /** Reports what the previous process has left unfinished. */
   #takeStart(timeMs: number | undefined): void {
-    if (this.#previousEvent !== undefined) {
+    if (this.#previousEvent !== "none") {
       this.#triggers.push({ kind: "restart", timeMs });
       this.#deletedLogs.leaveRangeOpen();
     }
-    if (this.#isEpochUnwritten)
-      this.#triggers.push(this.#crashesBeforeEpoch.begin("crash-before-epoch", timeMs));
+    this.#triggers.push(...this.#unwrittenEpoch.takeStart(timeMs));
     this.#triggers.push(...this.#diffs.endByStart(timeMs));
     this.#sync = undefined;
   }
@@ -132,14 +133,14 @@ export class TermTriggers {
     // The server has accepted a leader, so its refusals are over.
     this.#refusals.end(timeMs);
     this.#sync = event;
-    this.#isEpochUnwritten = true;
+    this.#unwrittenEpoch.noteSync();
     this.#diffs.noteSync(event);
     if (kind === "SNAP") this.#triggers.push({ kind: "snap", timeMs });
   }
 
   /**
-   * Called for an exception during a synchronization. A missing end would prove nothing, because 3.4 logs
-   * none.
+   * Only an exception in `Learner.syncWithLeader` shows that a synchronization was interrupted. A missing
+   * UPTODATE would prove nothing, because 3.4 never logs the end of a synchronization.
    */
   #takeInterruption(timeMs: number | undefined): void {
     if (this.#sync === undefined) return;
@@ -148,16 +149,11 @@ export class TermTriggers {
     this.#triggers.push({ kind: "sync-interrupted", timeMs });
   }
 
-  #takeNewEpoch(timeMs: number | undefined): void {
-    this.#isEpochUnwritten = false;
-    this.#crashesBeforeEpoch.end(timeMs);
-  }
-
   /** The server refuses its leader in every election. All these refusals are one trigger. */
   #takeRefusal(timeMs: number | undefined): void {
     const kind = "newer-epoch-accepted";
-    if (!this.#triggers.some((trigger) => trigger.kind === kind && trigger.untilMs === undefined))
-      this.#triggers.push(this.#refusals.begin(kind, timeMs));
+    const isOngoing = this.#triggers.some((other) => other.kind === kind && other.untilMs === undefined);
+    if (!isOngoing) this.#triggers.push(this.#refusals.begin(kind, timeMs));
   }
 }
 
@@ -176,7 +172,34 @@ export class OpenTriggers {
   }
 }
 
-/** If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins. */
+/**
+ * Finds each start after a synchronization has begun, and before the server has written the new epoch. The
+ * triggers of these starts last until it does write an epoch.
+ */
+class UnwrittenEpoch {
+  #isUnwritten = false;
+  readonly #crashes = new OpenTriggers();
+
+  noteSync(): void {
+    this.#isUnwritten = true;
+  }
+
+  noteWritten(timeMs: number | undefined): void {
+    this.#isUnwritten = false;
+    this.#crashes.end(timeMs);
+  }
+
+  takeStart(timeMs: number | undefined): readonly LoggedTrigger[] {
+    return this.#isUnwritten ? [this.#crashes.begin("crash-before-epoch", timeMs)] : [];
+  }
+}
+
+/**
+ * If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins:
+ *
+ *     Delete empty tail log file ... log.5    a trigger for 5 and everything after it
+ *     Creating new log file: log.9            shortens the range in that same trigger: 5 to 8
+ */
 class DeletedLogs {
   /** The range in the last trigger that `begin` has returned, while a new log can still end it. */
   #openRange: { readonly after: Zxid; to: Zxid } | undefined;
@@ -197,7 +220,10 @@ class DeletedLogs {
   }
 }
 
-/** The DIFFs that a server has received since it last started or led. Either event makes them triggers. */
+/**
+ * The DIFFs that a server has received since it last started or led. If it leads next, each of them is a
+ * trigger. If it starts next, only the last synchronization is one.
+ */
 class ReceivedDiffs {
   #all: ZxidRange[] = [];
   /** The last synchronization, if that was a DIFF. */
@@ -227,7 +253,8 @@ class ReceivedDiffs {
 }
 
 /**
- * A leader continues to commit while it synchronizes a learner, and the learner's log does not say how far.
+ * Extends a DIFF's range to the end of its epoch. A leader continues to commit while it synchronizes a
+ * learner, and the learner's log does not say how far.
  */
 function toEndOfEpoch({ after, to }: ZxidRange): ZxidRange {
   return { after, to: makeZxid(epochOf(to) + 1, 0) };

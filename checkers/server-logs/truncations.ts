@@ -15,7 +15,8 @@ import type { LoggedTrigger } from "./triggers.ts";
  *     truncates --> reads snapshot --> reads digest --> has loaded
  *               --> begins snapshot --> ends snapshot --> sets epoch --> is up to date
  *
- * Each detector below owns its state. It gets every step, and the values that it needs from before that step.
+ * Each entry is translated into such a `Step`. Four detectors get every step: `TruncatedProposals`,
+ * `TruncIntoSnap`, `LostSnapshots` and `findUndoneTruncation`. What several of them need is in `Progress`.
  */
 export class Truncations {
   readonly triggers: LoggedTrigger[] = [];
@@ -32,15 +33,17 @@ export class Truncations {
   }
 
   #advance(step: Step, timeMs: number | undefined): void {
+    // Every detector sees the state from before this step, so their order only affects that of the triggers.
+    const progress = this.#progress;
     const { lastUnloggedZxid } = this.#lostSnapshots;
     const found = [
       this.#truncatedProposals.read(step, timeMs, lastUnloggedZxid),
       this.#truncIntoSnap.read(step, timeMs),
-      this.#lostSnapshots.read(step, timeMs, this.#progress),
-      findUndoneTruncation(step, timeMs, this.#progress),
+      this.#lostSnapshots.read(step, timeMs, progress),
+      findUndoneTruncation(step, timeMs, progress),
     ];
     this.triggers.push(...found.filter((trigger) => trigger !== undefined));
-    this.#progress = progressAfter(step, this.#progress);
+    this.#progress = progressAfter(step, progress);
   }
 }
 
@@ -87,11 +90,12 @@ function stepOfMessage(message: string): Step | undefined {
 
 /** How far the server has come with a TRUNC and with its snapshots. Only `progressAfter` changes it. */
 interface Progress {
-  /** The cut of the TRUNC in progress. A finished snapshot, a vote or a start ends that TRUNC. */
+  /** The cut of the TRUNC in progress, if there is one. A finished snapshot, a vote or a start ends it. */
   readonly cut?: Zxid | undefined;
   readonly snapshotBeingWritten?: Zxid | undefined;
   /** The last snapshot that was still being written when a term ended. */
   readonly lateSnapshot?: Zxid | undefined;
+  /** The snapshot from which the server last loaded its database. */
   readonly lastReadSnapshot: Zxid;
 }
 
@@ -117,7 +121,13 @@ function progressAfter(step: Step, before: Progress): Progress {
   }
 }
 
-/** Finds three signs that a server has transactions after the cut in its memory, during a TRUNC. */
+/**
+ * Finds three signs that a server has transactions after the cut in its memory, during a TRUNC:
+ *
+ *     trunc-interrupted        the cut is 1:5; the server loses its leader, and votes with 1:7
+ *     snapshot-outlives-term   the cut is 1:5; it reloads the late snapshot 1:4, whose digest is that of 1:7
+ *     trunc-to-epoch-start     the cut is 2:0; it has 2:1 after the reload
+ */
 function findUndoneTruncation(
   step: Step,
   timeMs: number | undefined,
@@ -149,26 +159,37 @@ class TruncIntoSnap {
 }
 
 /**
- * Finds a server that loads an older snapshot than the one that completed its TRUNC. If the cut is 5 and that
- * snapshot is 7, then 6 and 7 are *unlogged*: the log cannot supply them.
+ * Finds a server that loads an older snapshot than the one that completed its TRUNC:
+ *
+ *     truncates to 5
+ *     begins and ends snapshot 7    6 and 7 are *unlogged*: only this snapshot has them
+ *     starts, reads snapshot 3
+ *     has loaded                    a trigger for 6 and 7
  */
 class LostSnapshots {
   #unlogged: ZxidRange | undefined;
   /** The time of the server's last start, which becomes the time of the trigger. */
   #startMs: number | undefined;
 
+  /** `initialZxid` if no transaction is unlogged. */
   get lastUnloggedZxid(): Zxid {
     return this.#unlogged?.to ?? initialZxid;
   }
 
   read(step: Step, timeMs: number | undefined, progress: Progress): LoggedTrigger | undefined {
-    const { cut, snapshotBeingWritten: snapshot, lastReadSnapshot } = progress;
     if (step.kind === "starts") this.#startMs = timeMs;
-    if (step.kind === "ends snapshot" && cut !== undefined && snapshot !== undefined && cut < snapshot)
-      this.#unlogged = { after: cut, to: snapshot };
+    if (step.kind === "ends snapshot") this.#takeFinishedSnapshot(progress);
+    return step.kind === "has loaded" ? this.#takeLoad(progress) : undefined;
+  }
 
+  #takeFinishedSnapshot({ cut, snapshotBeingWritten: snapshot }: Progress): void {
+    if (cut === undefined || snapshot === undefined) return;
+    if (cut < snapshot) this.#unlogged = { after: cut, to: snapshot };
+  }
+
+  #takeLoad({ cut, lastReadSnapshot }: Progress): LoggedTrigger | undefined {
     // The reload within a TRUNC does not count.
-    if (step.kind !== "has loaded" || cut !== undefined) return undefined;
+    if (cut !== undefined) return undefined;
     const zxids = this.#unlogged;
     if (zxids === undefined || lastReadSnapshot >= zxids.to) return undefined;
     this.#unlogged = undefined;
@@ -178,7 +199,9 @@ class LostSnapshots {
 
 type ProposalPhase =
   | { readonly kind: "no TRUNC" }
+  /** The last event was a TRUNC, which has `removed` these transactions. An end now is no trigger. */
   | { readonly kind: "truncated"; readonly removed: ZxidRange }
+  /** The server has set the epoch, and has not logged the `open` proposals again. An end now is a trigger. */
   | { readonly kind: "awaits UPTODATE"; readonly removed: ZxidRange; readonly open: ZxidRange };
 
 /**
