@@ -56,6 +56,7 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
   return { name: disk.name, disk, entries, ...indexRecords(entries), snapshots, purgedTo, hasDataFolder };
 }
 
+/** Where the decoded logs begin: `initialZxid` if all logs were decoded, `afterAllZxids` if none was. */
 function firstDecodedZxid({ skimmed, logs }: ServerDisk): Zxid {
   if (skimmed === undefined) return initialZxid;
   return logs[0]?.firstZxid ?? afterAllZxids;
@@ -84,8 +85,11 @@ function indexRecords(entries: readonly LoggedRecord[]): RecordIndex {
 const keptSnapshotsMin = 3;
 
 /**
- * See `ServerLog.purgedTo`. With enough snapshots, ZooKeeper's own purge may have run. With fewer, older
- * files may still have been deleted in another way, unless a snapshot precedes the first log.
+ * The zxid up to which deleted files may explain a gap (`ServerLog.purgedTo`). With a log that begins at 1:5:
+ *
+ *     snapshots 1:6 1:8 1:9   1:6   ZooKeeper's own purge may have deleted older snapshots
+ *     snapshot 1:4            0     too few for a purge, and the snapshot precedes the log
+ *     snapshot 1:8, or none   1:5   the files before the log may have been deleted in another way
  */
 function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
   const [oldest] = snapshots;
@@ -169,7 +173,8 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
 /**
  * The newest record that a snapshot may have replaced. A snapshot with a later zxid than everything logged
  * before it is another server's tree (SNAP). The server continued from that tree, which need not contain what
- * it had logged.
+ * it had logged. With the log 1:1 1:2 1:3 2:5 and the snapshot 2:4, the result is 1:3. It is `initialZxid` if
+ * nothing can have been replaced.
  */
 export function lastReplacedZxidOf(server: ServerLog): Zxid {
   // A server names its own snapshot after a transaction that it has logged. Any other one counts as received.
