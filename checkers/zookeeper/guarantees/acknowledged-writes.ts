@@ -16,9 +16,6 @@ import type { LostWrite } from "./lost-writes.ts";
  *     lost-write            it was acknowledged, and no server has it any more
  *     missing-write         it was acknowledged, and some servers lack it, or lacked it for a while
  *     lost-observed-write   its client got no response, but somebody saw it before it disappeared
- *
- * In a `LostWrite`, `missing` has the servers that lack the write in the end, `showing` those that have it in
- * the end, and `lacking` those that lacked it at any time.
  */
 
 const evidenceMax = 1000;
@@ -54,9 +51,9 @@ export function checkAcknowledgedWrites(
     write: describeWrite(loss.write),
     zxid: loss.write.isZxidExact ? hexZxid(loss.write.zxid) : null,
     events: [loss.write.step.invokedAt, loss.write.knownAt],
-    missingFrom: loss.first.completedAt,
-    missingOn: [...loss.missing.keys()],
-    shownBy: loss.showing,
+    missingFrom: loss.firstMiss.completedAt,
+    missingOn: [...loss.stillMissingOn.keys()],
+    shownBy: loss.visibleOn,
   }));
   return {
     ...common,
@@ -69,9 +66,9 @@ export function checkAcknowledgedWrites(
 }
 
 function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss {
-  const { write, first, missing, isReplaced } = lostWrite;
+  const { write, firstMiss, stillMissingOn, isReplaced } = lostWrite;
   // If all servers have the write again in the end, the finding names the one that first lacked it.
-  const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
+  const servers = stillMissingOn.size === 0 ? [firstMiss.server] : [...stillMissingOn.keys()];
   return {
     write: { kind: write.kind, path: write.path, data: write.data },
     server: write.step.server,
@@ -82,7 +79,7 @@ function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss
     missingOn: isLostEverywhere(lostWrite, history)
       ? "all"
       : servers.filter((server) => server !== unknownServer),
-    isHealed: missing.size === 0 && !isReplaced,
+    isHealed: stillMissingOn.size === 0 && !isReplaced,
   };
 }
 
@@ -90,18 +87,21 @@ function lossDetails(lostWrite: LostWrite, history: ZookeeperHistory): WriteLoss
  * True if a later write has taken the lost write's version, or if none of the servers that were asked shows
  * it any more.
  */
-function isLostEverywhere({ missing, showing, isReplaced }: LostWrite, history: ZookeeperHistory): boolean {
+function isLostEverywhere(
+  { stillMissingOn, visibleOn, isReplaced }: LostWrite,
+  history: ZookeeperHistory,
+): boolean {
   if (isReplaced) return true;
-  if (showing.length > 0 || missing.size === 0) return false;
-  if (missing.size > 1) return true;
+  if (visibleOn.length > 0 || stillMissingOn.size === 0) return false;
+  if (stillMissingOn.size > 1) return true;
   // One server says nothing about the others, so it is enough only if the history knows no other.
-  return history.steps.every(({ server }) => server === unknownServer || missing.has(server));
+  return history.steps.every(({ server }) => server === unknownServer || stillMissingOn.has(server));
 }
 
 /** The earliest response after which a server never showed the write again, or else the first without it. */
-function missingSince({ first, missing }: LostWrite): Step {
-  const [since] = [...missing.values()].toSorted((a, b) => a.completedAt - b.completedAt);
-  return since ?? first;
+function missingSince({ firstMiss, stillMissingOn }: LostWrite): Step {
+  const [since] = [...stillMissingOn.values()].toSorted((a, b) => a.completedAt - b.completedAt);
+  return since ?? firstMiss;
 }
 
 /**
@@ -109,25 +109,25 @@ function missingSince({ first, missing }: LostWrite): Step {
  * lacks it.
  */
 function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
-  const { write, first, missing, lacking } = lostWrite;
+  const { write, firstMiss, stillMissingOn, everMissingOn } = lostWrite;
   const isGone = isLostEverywhere(lostWrite, history);
   const known = new EventReference(history.events, write.knownAt);
-  const responses = [first, ...missing.values()].flatMap((step) => [step.invocation, step.reply]);
+  const responses = [firstMiss, ...stillMissingOn.values()].flatMap((step) => [step.invocation, step.reply]);
   const common = {
     details: lossDetails(lostWrite, history),
-    at: first.reply,
+    at: firstMiss.reply,
     with: [write.step.invocation, write.step.completion, known, ...responses],
     path: write.path,
     zxid: write.isZxidExact ? write.zxid : undefined,
   };
   if (!write.step.isAnswered) {
     // Nobody acknowledged this write, so the server that showed it may be as wrong as those that lack it.
-    const blame = blameOneOf([first.server, ...lacking, known.read().server]);
+    const blame = blameOneOf([firstMiss.server, ...everMissingOn, known.read().server]);
     return { ...common, kind: "lost-observed-write", blame };
   }
   // If all servers lack it, they have followed a leader that lacked it. Responses do not show which server
   // that was, so nobody is blamed.
   return isGone
     ? { ...common, kind: "lost-write", blame: unknownBlame }
-    : { ...common, kind: "missing-write", blame: blameAll([...lacking]) };
+    : { ...common, kind: "missing-write", blame: blameAll([...everMissingOn]) };
 }

@@ -15,20 +15,18 @@ import type { CandidateKind } from "../replay/unanswered-writes.ts";
 export interface LostWrite {
   readonly write: KnownWrite;
   /** The first response that lacks the write. */
-  readonly first: Step;
-  /**
-   * The servers that lack the write in the end, each with the first response since which it has lacked it.
-   */
-  readonly missing: ReadonlyMap<string, Step>;
+  readonly firstMiss: Step;
+  /** The servers that lack the write in the end, each with the response since which it has lacked it. */
+  readonly stillMissingOn: ReadonlyMap<string, Step>;
   /** The servers that have ever answered a read without the write, even if they showed it again later. */
-  readonly lacking: ReadonlySet<string>;
-  /** Servers whose last response shows the write. */
-  readonly showing: readonly string[];
+  readonly everMissingOn: ReadonlySet<string>;
+  /** The servers whose last response shows the write. Only responses after `firstMiss` count. */
+  readonly visibleOn: readonly string[];
   /** True if a later write made the same version. Then the leader itself had lost this one. */
   readonly isReplaced: boolean;
 }
 
-/** The limit of children to look for in lists. By then, each lost write was found many times. */
+/** Bounds the work on lists of children. After looking for this many names, the search ignores such lists. */
 const lookupsMax = 50_000_000;
 
 /**
@@ -49,7 +47,14 @@ export function findLostWrites(
   return new LostWritesSearch(history, replay, writes).run();
 }
 
-/** What a Stat says about an earlier write of its path. "missing" and "replaced" mean that it is lost. */
+/**
+ * What a Stat says about an earlier write of its path. For a setData at 1:5 that made version 3:
+ *
+ *     mzxid 1:5              visible
+ *     mzxid 1:7, version 4   overwritten: a later write hides it, which is legal
+ *     mzxid 1:7, version 3   replaced: it is lost, and a later write has taken its version
+ *     mzxid 1:3              missing: it is lost
+ */
 function effectIn(stat: Stat, write: KnownWrite): "visible" | "overwritten" | "missing" | "replaced" {
   if (isReplacedIn(stat, write)) return "replaced";
   // After a deletion, the znode must be a newer one. After another write, its data must be as new.
@@ -77,16 +82,22 @@ function isReplacedIn({ czxid, mzxid, version }: Stat, write: KnownWrite): boole
 
 /** A `LostWrite` while the search still adds to it. */
 interface LossEvidence {
-  readonly first: Step;
-  readonly missing: Map<string, Step>;
-  readonly lacking: Set<string>;
-  readonly showing: Set<string>;
+  readonly firstMiss: Step;
+  readonly stillMissingOn: Map<string, Step>;
+  readonly everMissingOn: Set<string>;
+  readonly visibleOn: Set<string>;
   isReplaced: boolean;
 }
 
 /**
- * Goes through the responses in order. Each shows a suspect znode with a Stat, as present, or as absent. That
- * marks the known writes of this znode as visible or missing on the answering server.
+ * A path is *suspect* if the replay could not explain a response about it. Only the writes of such paths are
+ * examined. The search goes through the responses in order, and each can show a suspect znode in three ways:
+ *
+ *     with a Stat    `#visitStat`
+ *     as present     `#visitPresent`: the error NodeExists, or a list of children with it
+ *     as absent      `#visitAbsent`: the error NoNode, or a list of children without it
+ *
+ * Each of these marks known writes of the znode as visible or as missing on the answering server.
  */
 class LostWritesSearch {
   readonly #history: ZookeeperHistory;
@@ -94,11 +105,12 @@ class LostWritesSearch {
   readonly #writes: KnownWrites;
   /** The unanswered writes that the replay has placed. They cannot explain anything else. */
   readonly #placedSteps: ReadonlySet<Step>;
-  /** Nodes with an unexplained response, and nodes whose lists of children may show them. */
   readonly #suspectPaths = new Set<string>();
+  /** The znodes with an unexplained list of children. All their children are suspect. */
   readonly #suspectParents = new Set<string>();
   readonly #evidenceByWrite = new Map<KnownWrite, LossEvidence>();
-  readonly #runStartsByPath = new Map<string, readonly number[]>();
+  /** The cache of `#seriesStarts`. */
+  readonly #seriesStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
   constructor(history: ZookeeperHistory, replay: ReplayResult, writes: KnownWrites) {
@@ -111,18 +123,18 @@ class LostWritesSearch {
       // The contradiction is about one child in a list. Its siblings may be lost as well.
       if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
     }
+    for (const parent of this.#suspectParents) {
+      for (const name of writes.namesBelow(parent)) this.#suspectPaths.add(childPath(parent, name));
+    }
   }
 
   run(): readonly LostWrite[] {
-    for (const parent of this.#suspectParents) {
-      for (const name of this.#writes.namesBelow(parent)) this.#suspectPaths.add(childPath(parent, name));
-    }
     this.#history.answered.forEach((step) => this.#visitStep(step));
 
     const lostWrites = [...this.#evidenceByWrite].map(([write, evidence]) => ({
       write,
       ...evidence,
-      showing: [...evidence.showing],
+      visibleOn: [...evidence.visibleOn],
     }));
     return lostWrites.sort((a, b) => a.write.zxid - b.write.zxid);
   }
@@ -158,7 +170,7 @@ class LostWritesSearch {
     if (!this.#suspectPaths.has(path)) return;
     const { czxid, mzxid } = stat;
     // A Stat also proves that the path was free just before its czxid. If an older znode should still have
-    // been there, the writes of that one are lost.
+    // been there, the writes of that one are lost. `beforeInferred` is a position between two real zxids.
     this.#visitAbsent(path, step, beforeInferred(czxid));
 
     // Walk back from the response's zxid to the creation of this znode.
@@ -166,17 +178,19 @@ class LostWritesSearch {
     let position = this.#writes.countUpTo(path, step.zxid) - 1;
     while (position >= 0) {
       const write = writes[position]!;
-      if (write.zxid < czxid && write.zxid < mzxid) break;
+      const isOfOlderZnode = write.zxid < czxid && write.zxid < mzxid;
+      if (isOfOlderZnode) break;
       // An inferred write whose zxid is only estimated cannot be compared with the zxids in a Stat.
       const effect = write.isZxidExact ? effectIn(stat, write) : "unknown";
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
-      if (effect === "replaced") this.#markMissing(write, step).isReplaced = true;
+      if (effect === "replaced") this.#markReplaced(write, step);
 
       // If the Stat's version is above that of this write, it is also above the lower ones before it. So
       // their whole series is skipped, which keeps the search fast.
       const skipsSeries = effect === "overwritten" && write.kind === "setData";
-      position = (skipsSeries ? this.#versionRunStarts(path)[position]! : position) - 1;
+      if (skipsSeries) position = this.#seriesStarts(path)[position]!;
+      position -= 1;
     }
   };
 
@@ -184,18 +198,18 @@ class LostWritesSearch {
    * For each write of a path: where its series of setData with consecutive versions begins. The versions
    * 1 2 3 2 3 give the positions 0 0 0 3 3.
    */
-  #versionRunStarts(path: string): readonly number[] {
-    return getOrCreate(this.#runStartsByPath, path, () => {
+  #seriesStarts(path: string): readonly number[] {
+    return getOrCreate(this.#seriesStartsByPath, path, () => {
       const writes = this.#writes.forPath(path);
-      let runStart = 0;
+      let seriesStart = 0;
       return writes.map((write, position) => {
-        if (!makesNextVersion(write, writes[position - 1])) runStart = position;
-        return runStart;
+        if (!makesNextVersion(write, writes[position - 1])) seriesStart = position;
+        return seriesStart;
       });
     });
   }
 
-  /** The node exists. Nothing more is known. */
+  /** The node exists. If its last known write is a deletion, that is missing, unless a create can follow. */
   #visitPresent(path: string, step: Step): void {
     const last = this.#writes.lastUpTo(path, step.zxid);
     if (last === undefined) return;
@@ -237,24 +251,29 @@ class LostWritesSearch {
 
   #markMissing(write: KnownWrite, step: Step): LossEvidence {
     const evidence = getOrCreate(this.#evidenceByWrite, write, () => ({
-      first: step,
-      missing: new Map(),
-      lacking: new Set<string>(),
-      showing: new Set<string>(),
+      firstMiss: step,
+      stillMissingOn: new Map(),
+      everMissingOn: new Set<string>(),
+      visibleOn: new Set<string>(),
       isReplaced: false,
     }));
-    if (!evidence.missing.has(step.server)) evidence.missing.set(step.server, step);
+    if (!evidence.stillMissingOn.has(step.server)) evidence.stillMissingOn.set(step.server, step);
     // The leader decides the result of a write, so only a read shows what the answering server has.
-    if (!step.isWrite) evidence.lacking.add(step.server);
-    evidence.showing.delete(step.server);
+    if (!step.isWrite) evidence.everMissingOn.add(step.server);
+    evidence.visibleOn.delete(step.server);
     return evidence;
+  }
+
+  #markReplaced(write: KnownWrite, step: Step): void {
+    const evidence = this.#markMissing(write, step);
+    evidence.isReplaced = true;
   }
 
   #markVisible(write: KnownWrite, step: Step): void {
     const evidence = this.#evidenceByWrite.get(write);
     // Only writes that some response has already lacked are tracked.
     if (evidence === undefined) return;
-    evidence.missing.delete(step.server);
-    evidence.showing.add(step.server);
+    evidence.stillMissingOn.delete(step.server);
+    evidence.visibleOn.add(step.server);
   }
 }

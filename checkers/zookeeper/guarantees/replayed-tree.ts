@@ -5,7 +5,7 @@ import { getOrCreate } from "../../collections.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { asKind } from "../../sentences/index.ts";
-import { hasZxid } from "../../zxids.ts";
+import { hasZxid, initialZxid } from "../../zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import { isServerManaged } from "../history/server-managed.ts";
 import type { Step } from "../history/steps.ts";
@@ -30,6 +30,8 @@ import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwr
  *
  * The replay has to guess where unanswered writes took effect. A finding is *doubtful* if some guesses were
  * not tried. Unwritten data are never doubtful, because no guess could explain them.
+ *
+ * After a contradiction, the replay *adopts* the response: it changes its tree to agree, and continues.
  */
 export function reportReplay(
   history: ZookeeperHistory,
@@ -37,24 +39,23 @@ export function reportReplay(
   knownWrites: KnownWrites,
   guarantees: TreeGuarantees,
 ): void {
-  const { contradictions, unrequested, attempts } = replay;
-  if (contradictions.length === 0 && unrequested.length === 0) return;
+  if (replay.contradictions.length === 0 && replay.unrequested.length === 0) return;
+  const unreported = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const shownMultiParts = observedMultiParts(history.steps, replay.acknowledged);
-  const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
-  const unwritten = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const suspects = new SuspectServers();
   const rivals = new RivalResponses(history.answered);
-  for (const original of contradictions) {
-    const contradiction = {
+
+  for (const original of replay.contradictions) {
+    const contradiction: ReportedContradiction = {
       ...original,
       because: original.because ?? lastWriteOf(original, knownWrites, history),
       rival: rivals.find(original),
     };
     const report = reportContradiction(contradiction);
-    const doubt = contradiction.isDoubtful ? { attempts } : undefined;
-    // A read of unwritten data may also be a contradiction, and must be reported only once. So it is removed
-    // from `unwritten`, whose remaining entries are reported after this loop.
-    const showsUnwrittenData = unwritten.delete(keyOf(contradiction));
+    const doubt = contradiction.isDoubtful ? { attempts: replay.attempts } : undefined;
+    // A read of unwritten data can also be a contradiction. It is then reported here, and not again below.
+    const showsUnwrittenData = unreported.has(keyOf(contradiction));
+    unreported.delete(keyOf(contradiction));
     const violation: BrokenGuarantee = showsUnwrittenData
       ? asKind("unwritten-data", report)
       : { ...report, blame: blameContradiction(contradiction, history, suspects), doubt };
@@ -66,13 +67,25 @@ export function reportReplay(
     suspects.add(original);
   }
 
-  // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
-  for (const read of unwritten.values()) guarantees.reads.broken(describeUnwritten(read));
+  // If several reads show the same unwritten data, the tree adopts the first, and the others agree with it.
+  for (const read of unreported.values()) guarantees.reads.broken(describeUnwritten(read));
+  for (const change of reportUnrequested(history, replay, suspects)) guarantees.reads.broken(change);
+}
 
-  for (const { change, isDoubtful } of unrequested) {
+/** Identifies what one response says about one znode. */
+function keyOf({ step, path }: UnwrittenData | Contradiction): string {
+  return `${step.invokedAt} ${path}`;
+}
+
+function reportUnrequested(
+  history: ZookeeperHistory,
+  { unrequested, attempts }: ReplayResult,
+  suspects: SuspectServers,
+): BrokenGuarantee[] {
+  return unrequested.map(({ change, isDoubtful }): BrokenGuarantee => {
     const { path, zxid, type, seenAt } = change;
     const at = new EventReference(history.events, seenAt);
-    guarantees.reads.broken({
+    return {
       kind: "unrequested-change",
       details: { shownBy: at.place, zxid, path, type },
       at,
@@ -80,10 +93,11 @@ export function reportReplay(
       path,
       zxid,
       doubt: isDoubtful ? { attempts } : undefined,
-    });
-  }
+    };
+  });
 }
 
+/** A contradiction with its evidence. `because` is the write whose effect the response contradicts. */
 interface ReportedContradiction extends Contradiction {
   /** A later response that may be the wrong one instead. */
   readonly rival: Step | undefined;
@@ -138,7 +152,10 @@ function countEphemerals(step: Step, ephemerals: GuaranteeCheck): void {
   ephemerals.checked(creates.length);
 }
 
-/** The write that a response contradicts if its node is gone: the deletion, or the end of the session. */
+/**
+ * The write to cite if the replay has named none: the last known write of the path up to the response, or the
+ * closeSession of an ephemeral znode's owner, whichever is newer.
+ */
 function lastWriteOf(
   { step, path, ephemeralOwner }: Contradiction,
   knownWrites: KnownWrites,
@@ -146,7 +163,7 @@ function lastWriteOf(
 ): Step | undefined {
   const last = knownWrites.lastUpTo(path, step.zxid)?.step;
   const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
-  return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
+  return closing !== undefined && closing.zxid > (last?.zxid ?? initialZxid) ? closing : last;
 }
 
 /** The guarantees that the replay checks. */

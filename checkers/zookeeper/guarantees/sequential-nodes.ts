@@ -6,6 +6,7 @@ import {
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../blame.ts";
+import { getOrCreate } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
@@ -31,10 +32,10 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     "Each sequential znode gets a greater number than its siblings before it.",
   );
   const byParent = new Map<string, NumberedZnode[]>();
-  const addNode = (step: Step, requested: string, path: string): void => {
+  for (const { step, requested, path } of sequentialCreates(history.steps)) {
     const parent = parentPath(path);
     // A parent that was deleted and created again starts from 0 again.
-    if (history.deletedPaths.has(parent)) return;
+    if (history.deletedPaths.has(parent)) continue;
     guarantee.checked();
     const number = sequenceNumber(path, requested);
     if (number === undefined) {
@@ -46,23 +47,10 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
         blame: unknownBlame,
         path,
       });
-      return;
+      continue;
     }
-    const siblings = byParent.get(parent);
-    if (siblings === undefined) byParent.set(parent, [{ step, path, number }]);
-    else siblings.push({ step, path, number });
-  };
-
-  history.steps.forEach((step) => {
-    if (step.outcome !== "ok") return;
-    if (step.createsSequential) addNode(step, step.path, step.createdPath);
-    // Only a multi has `results`. They are in the order of its operations.
-    step.results?.forEach((result, i) => {
-      const request = step.operations[i];
-      if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
-        addNode(step, request.path, result.path);
-    });
-  });
+    getOrCreate(byParent, parent, () => []).push({ step, path, number });
+  }
 
   for (const siblings of byParent.values()) {
     checkUnique(siblings, guarantee);
@@ -70,6 +58,29 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     checkGrowingInTime(siblings, guarantee);
   }
   return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
+}
+
+/** A successful create of /q/n- has `requested` that path, and has got a `path` such as /q/n-0000000007. */
+interface SequentialCreate {
+  readonly step: Step;
+  readonly requested: string;
+  readonly path: string;
+}
+
+/** The successful sequential creates, including those within multis, in the order of their invocations. */
+function sequentialCreates(steps: readonly Step[]): SequentialCreate[] {
+  const creates: SequentialCreate[] = [];
+  for (const step of steps) {
+    if (step.outcome !== "ok") continue;
+    if (step.createsSequential) creates.push({ step, requested: step.path, path: step.createdPath });
+    // Only a multi has `results`. They are in the order of its operations.
+    step.results?.forEach((result, i) => {
+      const request = step.operations[i];
+      if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
+        creates.push({ step, requested: request.path, path: result.path });
+    });
+  }
+  return creates;
 }
 
 function checkUnique(siblings: readonly NumberedZnode[], guarantee: GuaranteeCheck): void {

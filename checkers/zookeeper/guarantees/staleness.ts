@@ -1,5 +1,5 @@
 import { plural } from "../../../model/plural.ts";
-import { firstAtLeast } from "../../ascending.ts";
+import { firstThat } from "../../ascending.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
 import { type Verdict, withDetail } from "../../verdict.ts";
@@ -17,13 +17,13 @@ export interface StalenessOptions {
 const percentiles = [50, 90, 99, 99.9, 100] as const;
 
 /**
- * How stale plain reads are. For a read at zxid z, this is the time from the first acknowledgement of a write
- * above z to the beginning of the read; 0 if there is none.
+ * Measures how stale the *plain* reads are: those that follow no sync. The *age* of a read at zxid z is the
+ * time from the first acknowledgement of a write above z to the beginning of the read; 0 if there is none.
  */
 export class StalenessCheck {
   readonly #newestReplies: NewestReplies;
   readonly #events: RecordedEvents;
-  readonly #ages: number[] = [];
+  readonly #agesMs: number[] = [];
   readonly #boundMs: number;
   readonly #guarantee = new GuaranteeCheck(
     "staleness",
@@ -41,16 +41,17 @@ export class StalenessCheck {
 
   /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
-    if (!step.readsTree || step.outcome !== "ok" || step.zxid <= 0 || step.syncedSince !== undefined) return;
+    const isPlainRead = step.readsTree && step.syncedSince === undefined;
+    if (!isPlainRead || step.outcome !== "ok" || step.zxid <= 0) return;
     const missedStep = this.#newestReplies.writes.firstAbove(step.zxid);
     const isStale = missedStep !== undefined && missedStep.completedAt < step.invokedAt;
-    const ms = isStale ? this.#nsBetween(missedStep.completedAt, step.invokedAt) / nsPerMs : 0;
-    this.#ages.push(ms);
+    const ageMs = isStale ? this.#nsBetween(missedStep.completedAt, step.invokedAt) / nsPerMs : 0;
+    this.#agesMs.push(ageMs);
     this.#guarantee.checked();
-    if (isStale && ms > this.#boundMs)
+    if (isStale && ageMs > this.#boundMs)
       this.#guarantee.broken({
         kind: "stale-read",
-        details: { read: referTo(step), missed: referTo(missedStep), ageMs: ms, boundMs: this.#boundMs },
+        details: { read: referTo(step), missed: referTo(missedStep), ageMs, boundMs: this.#boundMs },
         at: step.reply,
         with: [missedStep.reply, step.invocation],
       });
@@ -60,21 +61,31 @@ export class StalenessCheck {
     return this.#events.timeAt(to) - this.#events.timeAt(from);
   }
 
+  /**
+   * "violated" if a read is older than the bound, and otherwise "holds"; without a plain read, it is vacuous.
+   * The guarantee supplies that outcome and the findings. The sentence and the counts are about the ages:
+   * "12.5 % of 80 plain reads are stale, at most by 3.2 ms".
+   */
   verdict(): Verdict {
     const verdict = this.#guarantee.verdict("plain reads are recent", "reads");
-    const ages = this.#ages;
-    if (ages.length === 0) return { ...verdict, detail: "no plain read was answered" };
-    const sorted = Float64Array.from(ages).sort();
-    const percentile = (percent: number): number =>
-      sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0;
-    const stale = sorted.length - firstAtLeast(sorted, Number.MIN_VALUE);
-    const counts: { [name: string]: number } = { reads: ages.length, stale };
-    for (const percent of percentiles) counts[`p${percent} ms`] = percentile(percent);
-    const share = ((100 * stale) / ages.length).toFixed(1);
-    const summary = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${percentile(100).toFixed(1)} ms`;
-    return {
-      ...withDetail(verdict, verdict.verdict === "holds" ? summary : `${summary}: above the bound`),
-      counts,
-    };
+    const reads = this.#agesMs.length;
+    if (reads === 0) return withDetail(verdict, "no plain read was answered");
+
+    const sortedMs = Float64Array.from(this.#agesMs).sort();
+    const stale = reads - firstThat(reads, (rank) => sortedMs[rank]! > 0);
+    const counts: { [name: string]: number } = { reads, stale };
+    for (const percent of percentiles) counts[`p${percent} ms`] = percentile(sortedMs, percent);
+
+    const share = ((100 * stale) / reads).toFixed(1);
+    const oldestMs = percentile(sortedMs, 100).toFixed(1);
+    const summary = `${share} % of ${plural(reads, "plain read")} are stale, at most by ${oldestMs} ms`;
+    const detail = verdict.verdict === "holds" ? summary : `${summary}: above the bound`;
+    return { ...withDetail(verdict, detail), counts };
   }
+}
+
+/** `sorted` is ascending, and not empty. */
+function percentile(sorted: Float64Array, percent: number): number {
+  const rank = Math.floor((sorted.length * percent) / 100);
+  return sorted[Math.min(rank, sorted.length - 1)]!;
 }

@@ -5,6 +5,7 @@ import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck, toFinding } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
+import type { NewestReplies } from "../history/newest-replies.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
@@ -20,7 +21,7 @@ import { referTo } from "./describe.ts";
  * - The write is of the same epoch, and a follower answered. That is a violation.
  *
  * The history does not say who led. But if two servers give stale reads in one epoch, one of them is a
- * follower.
+ * follower. Only that makes the verdict "violated". Otherwise it holds, vacuously if no read followed a sync.
  */
 export function checkSyncedReads({
   syncedReads: reads,
@@ -34,20 +35,21 @@ export function checkSyncedReads({
     (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
   guarantee.checked(checkedSteps.length);
-  const stale = checkedSteps.flatMap((step): StaleRead[] => {
-    const missed = newestReplies.writes.before(step.syncedSince!);
-    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
-  });
+  const stale = findStaleReads(checkedSteps, newestReplies);
 
   // A read whose server is unknown cannot help to show that two different servers were stale.
   const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== unknownServer);
   for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
     checkEpoch(staleReads, guarantee);
+
+  // The guarantee knows only the violations. The warnings and the legal stale reads are added here.
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
+  const { findings: violations = [] } = verdict;
+  const warnings = stale.filter(missesLaterEpoch).map(warningAbout);
   return {
     ...verdict,
     detail: verdict.verdict === "holds" ? describeLegal(checkedSteps.length, stale) : verdict.detail,
-    findings: [...verdict.findings!, ...stale.filter(missesLaterEpoch).map(warningAbout)],
+    findings: [...violations, ...warnings],
     counts: { synced: checkedSteps.length, "stale-sync": stale.length },
   };
 }
@@ -56,6 +58,14 @@ export function checkSyncedReads({
 interface StaleRead {
   readonly step: Step;
   readonly missed: Step;
+}
+
+/** Each of the `syncedReads` has `syncedSince`, the index of its sync's invocation. */
+function findStaleReads(syncedReads: readonly Step[], { writes }: NewestReplies): StaleRead[] {
+  return syncedReads.flatMap((step): StaleRead[] => {
+    const newestWrite = writes.before(step.syncedSince!);
+    return newestWrite !== undefined && newestWrite.zxid > step.zxid ? [{ step, missed: newestWrite }] : [];
+  });
 }
 
 function missesLaterEpoch({ step, missed }: StaleRead): boolean {

@@ -20,8 +20,9 @@ export interface UnwrittenData {
 }
 
 /**
- * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No
- * lost or uncommitted transaction explains them. The history must have all writes since its first one. O(n).
+ * Finds reads that show data which no client has sent for that znode, or a child that no client has tried to
+ * create. Refused and unanswered requests count as well, so not even a lost or uncommitted transaction can
+ * explain such a read. The history must have all writes since its first one. O(n).
  */
 export function findUnwrittenData({
   steps,
@@ -65,7 +66,10 @@ export function findUnwrittenData({
   });
 }
 
-/** Reports these reads, for a history with all writes that neither the replay nor a log can check. */
+/**
+ * The reads of `findUnwrittenData` as a verdict of their own. It is for a history that has all writes, but
+ * that neither the replay nor a transaction log can check.
+ */
 export function checkWrittenData(history: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "written-data",

@@ -30,28 +30,31 @@ export class FiledEvents implements RecordedEvents {
   }
 
   at(index: number): Event {
-    const line = this.#lineOffsets.at(this.#find(index));
+    const lineOffset = this.#lineOffsets.at(this.#rowOf(index));
     let event: Event | undefined;
     try {
-      event = parseExactJson(this.#read(line)) as Event;
+      event = parseExactJson(this.#readLine(lineOffset)) as Event;
     } catch (error) {
       throw this.#fileChangedError(index, error);
     }
     if (event.index !== index) throw this.#fileChangedError(index);
+    // The time that was given to `add` counts, and not the one in the line.
     return { ...event, time: this.timeAt(index) };
   }
 
   timeAt(index: number): number {
-    return this.#times.at(this.#find(index));
+    return this.#times.at(this.#rowOf(index));
   }
 
-  #find(index: number): number {
+  /** The event's row in the three columns. Rows ascend by index, but a history's indexes can have gaps. */
+  #rowOf(index: number): number {
+    // Without gaps, the row is the index itself.
     if (this.#indexes.at(index) === index) return index;
     return firstThat(this.#indexes.length, (at) => this.#indexes.at(at) >= index);
   }
 
   /** The line that begins at this byte of the file. */
-  #read(from: number): string {
+  #readLine(from: number): string {
     const descriptor = openSync(this.#file, "r");
     try {
       const parts: Buffer[] = [];
@@ -80,7 +83,7 @@ export class FiledEvents implements RecordedEvents {
 
 const pageRows = 1 << 16;
 
-/** A growing list of numbers. */
+/** A growing list of numbers. It grows by pages of a fixed size, so it never copies what it has. */
 class Column {
   readonly #pages: Float64Array[] = [];
   length = 0;
@@ -91,7 +94,7 @@ class Column {
     (this.#pages.at(-1) as Float64Array)[row] = value;
   }
 
-  /** NaN if there is none. */
+  /** NaN for a row beyond the end. */
   at(row: number): number {
     const page = this.#pages[Math.floor(row / pageRows)];
     return row < this.length ? (page as Float64Array)[row % pageRows]! : NaN;

@@ -2,7 +2,11 @@ import type { Zxid } from "../../../model/index.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import type { Step } from "./steps.ts";
 
-/** The newest zxid of one kind of reply, at each event of the history. */
+/**
+ * The newest zxid of one kind of reply, at each event of the history. It keeps only the replies that raise
+ * that zxid: of the zxids 3 5 4 5 8, it keeps 3, the first 5, and 8. The three arrays are parallel, and both
+ * `#indexes` (the events of the replies) and `#zxids` ascend, so either can be searched.
+ */
 class NewestReplyIndex {
   readonly #indexes: number[] = [];
   readonly #zxids: Zxid[] = [];
