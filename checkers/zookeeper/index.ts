@@ -6,8 +6,8 @@
  *   replay/     applies the writes to a tree in the order of their zxids, and compares every response with
  *               it. Unanswered writes are inserted where a response shows their effect
  *   guarantees/ one file for each guarantee: staleness, the order within a session, lost writes, and so on
- *   watches/    computes the events that each watch has to send; `missed-events.ts` finds those that were not
- *               sent
+ *   watches/    computes the events that each watch has to send; `certain-watches.ts` finds those that were
+ *               not sent
  *   check.ts    runs all checks and makes the verdicts
  *   partial/    checks a history that lacks writes, by facts that must not contradict each other
  *   testing/    simulated ensembles, with defects that the checks have to find

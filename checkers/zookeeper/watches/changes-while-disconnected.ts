@@ -1,4 +1,4 @@
-import type { WatchEventType, ZnodeTree, Zxid } from "../../../model/index.ts";
+import type { WatchEventType, ZnodeTree } from "../../../model/index.ts";
 import type { Step } from "../history/steps.ts";
 import { pathsOf, relativeZxidOf, type WatchList } from "./watch-kinds.ts";
 
@@ -18,20 +18,21 @@ export interface MissedChange {
  * without a zxid, before the response.
  */
 export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChange[] {
-  const relative = relativeZxidOf(step);
+  const lastSeenZxid = relativeZxidOf(step);
   const missed: MissedChange[] = [];
-  const checkList = (list: WatchList, typeOf: (path: string) => WatchEventType | undefined): void => {
-    for (const path of pathsOf(step, list)) {
-      const type = typeOf(path);
-      if (type !== undefined) missed.push({ list, path, type });
-    }
-  };
-  const changed = (zxid: Zxid | undefined, type: WatchEventType): WatchEventType | undefined => {
-    if (zxid === undefined) return "NodeDeleted";
-    return zxid > relative ? type : undefined;
-  };
-  checkList("data", (path) => changed(tree.node(path)?.mzxid, "NodeDataChanged"));
-  checkList("exists", (path) => (tree.node(path) === undefined ? undefined : "NodeCreated"));
-  checkList("children", (path) => changed(tree.node(path)?.pzxid, "NodeChildrenChanged"));
+  for (const path of pathsOf(step, "data")) {
+    const node = tree.node(path);
+    if (node === undefined) missed.push({ list: "data", path, type: "NodeDeleted" });
+    else if (node.mzxid > lastSeenZxid) missed.push({ list: "data", path, type: "NodeDataChanged" });
+  }
+  // The client lists a watch here if its znode did not exist.
+  for (const path of pathsOf(step, "exists")) {
+    if (tree.node(path) !== undefined) missed.push({ list: "exists", path, type: "NodeCreated" });
+  }
+  for (const path of pathsOf(step, "children")) {
+    const node = tree.node(path);
+    if (node === undefined) missed.push({ list: "children", path, type: "NodeDeleted" });
+    else if (node.pzxid > lastSeenZxid) missed.push({ list: "children", path, type: "NodeChildrenChanged" });
+  }
   return missed;
 }

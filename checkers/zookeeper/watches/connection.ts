@@ -145,7 +145,7 @@ export class Connection {
     if (sources.length === 0) return violations.noWatch(event);
 
     const timesMax = timesMade === "unknown" ? this.#timesMaxOfUnknownTransaction(event) : timesMade;
-    if (timesSent > timesMax) return violations.reportRepeated(event);
+    if (timesSent > timesMax) return violations.repeated(event);
     for (const source of sources) if (source.isOneShot) this.#watches.end(source);
   }
 

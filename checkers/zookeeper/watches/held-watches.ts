@@ -1,6 +1,6 @@
 import type { WatchEventType, Zxid } from "../../../model/index.ts";
 import type { ZnodeChange } from "../replay/state.ts";
-import { CertainWatches } from "./missed-events.ts";
+import { CertainWatches } from "./certain-watches.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import { firstAfter, type WatchedChanges } from "./watched-changes.ts";

@@ -19,44 +19,48 @@ export interface DeliveredEvent {
   readonly index: number;
 }
 
-/** Describes violations of the guarantees of watches. */
+interface WatchViolationsOptions {
+  /** It receives the violations. */
+  readonly guarantee: GuaranteeCheck;
+  readonly events: RecordedEvents;
+  readonly suspects: SuspectServers;
+  /** True if a session may have watches whose requests came before the history. */
+  readonly mayHaveUnseenWatches: (session: string) => boolean;
+  /** Present if it is not certain which connection has which watches. All findings are then undecided. */
+  readonly doubt: Doubt | undefined;
+}
+
+/**
+ * Reports violations of the guarantees of watches, with one method for each kind. `seenAt` is the index of
+ * the response or watch event that came while a due event was still missing.
+ */
 export class WatchViolations {
   readonly #guarantee: GuaranteeCheck;
   readonly #events: RecordedEvents;
   readonly #suspects: SuspectServers;
-
+  readonly #mayHaveUnseenWatches: (session: string) => boolean;
   readonly #doubt: Doubt | undefined;
-  /** True if a session may have watches from before the history. */
-  readonly #mayHaveOlder: (session: string) => boolean;
 
-  /** `doubt` is set if it is not certain which connection has which watches. */
-  constructor(
-    guarantee: GuaranteeCheck,
-    events: RecordedEvents,
-    suspects: SuspectServers,
-    mayHaveOlder: (session: string) => boolean,
-    doubt?: Doubt,
-  ) {
+  constructor({ guarantee, events, suspects, mayHaveUnseenWatches, doubt }: WatchViolationsOptions) {
     this.#guarantee = guarantee;
     this.#events = events;
     this.#suspects = suspects;
+    this.#mayHaveUnseenWatches = mayHaveUnseenWatches;
     this.#doubt = doubt;
-    this.#mayHaveOlder = mayHaveOlder;
   }
 
-  /** An event of the history proves that a watch should have reported a change before it. */
+  /** A watch has not reported a change in time. */
   missedEvent(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
-    const others = [step.invocation, step.completion];
     this.#guarantee.broken({
       kind: "missed-watch-event",
       details: {
         watch: { kind, path, zxid },
         setBy: referTo(step),
         event: { type: eventByChange[change.type], path: change.path, zxid: change.zxid },
-        shownBy: this.#event(seenAt).place,
+        shownBy: this.#eventAt(seenAt).place,
       },
-      at: this.#event(seenAt),
-      with: others,
+      at: this.#eventAt(seenAt),
+      with: [step.invocation, step.completion],
       blame: this.#blame(seenAt, change.path),
       path: change.path,
       zxid: change.zxid,
@@ -64,87 +68,99 @@ export class WatchViolations {
     });
   }
 
-  afterReply(watch: WatchStep, reply: Step): void {
+  /** An event came after a reply that could already show its change. */
+  afterReply(event: WatchStep, reply: Step): void {
     this.#guarantee.broken({
       kind: "late-watch-event",
-      details: { event: noticeOf(watch), reply: referTo(reply) },
-      at: this.#event(watch.index),
+      details: { event: noticeOf(event), reply: referTo(reply) },
+      at: this.#eventAt(event.index),
       with: [reply.completion],
-      path: watch.path,
+      path: event.path,
       doubt: this.#doubt,
     });
   }
 
-  outOfOrder(watch: WatchStep, before: DeliveredEvent): void {
-    const { session, index } = watch;
+  /** An event came after one with a greater zxid. */
+  outOfOrder(event: WatchStep, before: DeliveredEvent): void {
+    const { session, index } = event;
     this.#guarantee.broken({
       kind: "reordered-watch-events",
       details: {
         session,
         earlier: before.zxid,
-        toldAt: this.#event(before.index).place,
-        event: noticeOf(watch),
+        toldAt: this.#eventAt(before.index).place,
+        event: noticeOf(event),
       },
-      at: this.#event(index),
-      path: watch.path,
+      at: this.#eventAt(index),
+      path: event.path,
       doubt: this.#doubt,
     });
   }
 
+  /** A request was sent after an event had come, but its response has a lower zxid than that event. */
   responseAfterEvent(step: Step, delivered: DeliveredEvent): void {
     this.#guarantee.broken({
       kind: "response-behind-watch-event",
-      details: { operation: referTo(step), told: delivered.zxid, toldAt: this.#event(delivered.index).place },
+      details: {
+        operation: referTo(step),
+        told: delivered.zxid,
+        toldAt: this.#eventAt(delivered.index).place,
+      },
       at: step.reply,
       doubt: this.#doubt,
     });
   }
 
-  noWatch(watch: WatchStep): void {
-    if (this.#mayHaveOlder(watch.session)) return;
-    this.#report("unexpected-watch-event", watch);
+  /** No watch can have sent the event. That is a violation only if all watches of the session are known. */
+  noWatch(event: WatchStep): void {
+    if (this.#mayHaveUnseenWatches(event.session)) return;
+    this.#reportWrongEvent("unexpected-watch-event", event);
   }
 
-  withoutChange(watch: WatchStep): void {
-    this.#report("watch-event-without-change", watch);
+  /** The transaction with the event's zxid did not make that change. */
+  withoutChange(event: WatchStep): void {
+    this.#reportWrongEvent("watch-event-without-change", event);
   }
 
-  reportRepeated(watch: WatchStep): void {
-    this.#report("repeated-watch-event", watch);
+  /** The event came more often than its transaction made the change. */
+  repeated(event: WatchStep): void {
+    this.#reportWrongEvent("repeated-watch-event", event);
   }
 
-  withoutZxid(watch: WatchStep): void {
-    this.#report("watch-event-without-zxid", watch);
+  /** The server sends zxids, but this event has none, and no setWatches explains that. */
+  withoutZxid(event: WatchStep): void {
+    this.#reportWrongEvent("watch-event-without-zxid", event);
   }
 
+  /** A setWatches has not reported a change that happened while its client was disconnected. */
   missedOnReconnect(step: Step, list: WatchList, path: string, seenAt: number): void {
-    const others = [step.invocation, step.completion];
     this.#guarantee.broken({
       kind: "missed-change-on-reconnect",
       details: { setBy: referTo(step), list, path, since: relativeZxidOf(step) },
-      at: this.#event(seenAt),
-      with: others,
+      at: this.#eventAt(seenAt),
+      with: [step.invocation, step.completion],
       blame: this.#blame(seenAt, path),
       path,
       doubt: this.#doubt,
     });
   }
 
-  #event(index: number): EventReference {
+  #eventAt(index: number): EventReference {
     return new EventReference(this.#events, index);
   }
 
+  /** Blames the server of the event, or one whose wrong response about the path the replay has adopted. */
   #blame(index: number, path: string): Blame {
     return blameOneOf([this.#events.at(index).server, ...this.#suspects.forPath(path)]);
   }
 
-  #report(kind: KindWith<WrongNotice>, watch: WatchStep): void {
+  #reportWrongEvent(kind: KindWith<WrongNotice>, event: WatchStep): void {
     this.#guarantee.broken({
       kind,
-      details: { session: watch.session, event: noticeOf(watch) },
-      at: this.#event(watch.index),
-      blame: this.#blame(watch.index, watch.path),
-      path: watch.path,
+      details: { session: event.session, event: noticeOf(event) },
+      at: this.#eventAt(event.index),
+      blame: this.#blame(event.index, event.path),
+      path: event.path,
       doubt: this.#doubt,
     });
   }

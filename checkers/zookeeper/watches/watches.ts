@@ -82,13 +82,13 @@ class WatchCheck {
       changes: new WatchedChanges(replay, history),
       missedChanges: replay.missed,
       mayHide: (path) => history.unreadable.has(path),
-      violations: new WatchViolations(
-        this.#guarantee,
-        history.events,
-        new SuspectServers(replay.contradictions),
+      violations: new WatchViolations({
+        guarantee: this.#guarantee,
+        events: history.events,
+        suspects: new SuspectServers(replay.contradictions),
         mayHaveUnseenWatches,
-        findDoubt(history),
-      ),
+        doubt: findDoubt(history),
+      }),
       sendsZxids: (session, index) => (withZxids ??= new ConnectionsWithZxids(history)).has(session, index),
     };
   }
