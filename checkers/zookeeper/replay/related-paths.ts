@@ -29,24 +29,26 @@ export class RelatedPaths {
 
   /** Joins each ephemeral node with its parent, and with the other nodes of its session. */
   #joinEphemerals(creates: readonly Step[]): void {
-    // By path: the sessions that were joined with it already.
-    const sessionsOf = new Map<string, Set<string>>();
-    /** The first path of each session. */
-    const firstOf = new Map<string, string>();
+    const sessionsByPath = new Map<string, Set<string>>();
+    const firstPathBySession = new Map<string, string>();
     for (const step of creates) {
       if (!step.createsEphemeral) continue;
       const { path, session } = step;
-      let sessions = sessionsOf.get(path);
-      if (sessions === undefined) {
-        sessionsOf.set(path, (sessions = new Set()));
+
+      // A session may create the same path many times. Joining it once is enough.
+      let joinedSessions = sessionsByPath.get(path);
+      if (joinedSessions === undefined) {
+        joinedSessions = new Set();
+        sessionsByPath.set(path, joinedSessions);
         this.#union(path, parentPath(path));
       }
-      if (!sessions.has(session)) {
-        sessions.add(session);
-        const first = firstOf.get(session);
-        if (first === undefined) firstOf.set(session, path);
-        else this.#union(path, first);
+      if (!joinedSessions.has(session)) {
+        joinedSessions.add(session);
+        const firstPath = firstPathBySession.get(session);
+        if (firstPath === undefined) firstPathBySession.set(session, path);
+        else this.#union(path, firstPath);
       }
+
       // A sequential create asks for /q/n- and gets /q/n-0000000007. Usually that path has no entry, and
       // counts as part of its parent's group. If an unanswered write has given it one, it must be joined
       // here.
@@ -54,26 +56,34 @@ export class RelatedPaths {
     }
   }
 
+  /** True if both paths are in one group. */
   related(a: string, b: string): boolean {
-    return this.#find(this.#known(a)) === this.#find(this.#known(b));
+    return this.#find(this.#selfOrParent(a)) === this.#find(this.#selfOrParent(b));
   }
 
   /** A child that no unseen transaction affects directly belongs to its parent's group. */
-  #known(path: string): string {
+  #selfOrParent(path: string): string {
     return this.#links.has(path) ? path : parentPath(path);
   }
 
+  /** The root of the path's group. */
   #find(path: string): string {
     let root = path;
-    for (let next = this.#links.get(root); next !== undefined && next !== root; next = this.#links.get(root))
-      root = next;
-    // Path compression.
-    for (let current = path; current !== root;) {
-      const next = this.#links.get(current) ?? root;
+    while (this.#linkOf(root) !== root) root = this.#linkOf(root);
+
+    // Path compression: each entry on the way now links directly to the root.
+    let current = path;
+    while (current !== root) {
+      const next = this.#linkOf(current);
       this.#links.set(current, root);
       current = next;
     }
     return root;
+  }
+
+  /** A path without an entry is a group of its own. */
+  #linkOf(path: string): string {
+    return this.#links.get(path) ?? path;
   }
 
   #union(a: string, b: string): void {

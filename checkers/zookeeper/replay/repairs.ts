@@ -26,11 +26,22 @@ import type { WriteDifference } from "./write-difference.ts";
  * for writes, where `predicted` is the error that the tree gives, and `actual` the one in the response.
  */
 
-/** Tries one repair for the response to a write. Returns false if there is none. */
+/**
+ * Tries one repair for the response to a write. Returns false if there is none.
+ *
+ *     the tree predicts   the response has            repair
+ *     anything            a new version or number     learn it (`learnVersion`, `learnSequence`)
+ *     NoNode              anything else               create the node, or assume that it is older
+ *     anything else       NoNode                      delete the node, if something can have
+ *     another error       anything else               `avoidPredictedError`
+ *     success             an error, another version   `causeActualResult`
+ *
+ * The rows are tried from the top. Learning inserts no transaction. Existence comes next, because the other
+ * errors presume the node.
+ */
 export function repairWrite(state: ReplayState, step: Step, difference: WriteDifference): boolean {
   if (learnVersion(state, difference) || learnSequence(state, difference)) return true;
 
-  // Existence comes first, because the other errors presume the node. A create needs its parent.
   const { request, predicted, actual, path } = difference;
   const position = placeBefore(step.zxid, step.completedAt);
   const neededNode = request.op === "create" ? parentPath(path) : path;
@@ -40,16 +51,17 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
   if (actual === "NoNode" && state.inference.delete(neededNode, position)) return true;
 
   const write = { ...difference, step, position, neededNode, currentVersion };
-  return predicted === undefined ? causeActualResult(state, write) : avoidPredictedError(state, write);
+  const predictsSuccess = predicted === undefined;
+  return predictsSuccess ? causeActualResult(state, write) : avoidPredictedError(state, write);
 }
 
 interface WriteToRepair extends WriteDifference {
   readonly step: Step;
   /** Where unseen transactions are inserted. */
   readonly position: TransactionPosition;
-  /** The path that must exist for the write to succeed. */
+  /** The path that must exist for the write to succeed: the parent for a create, and otherwise `path`. */
   readonly neededNode: string;
-  /** The version of `path` in the replayed tree. */
+  /** The version of `path` in the replayed tree; 0 if the tree lacks that node. */
   readonly currentVersion: number;
 }
 
@@ -59,7 +71,7 @@ function avoidPredictedError(state: ReplayState, write: WriteToRepair): boolean 
   const { request, path, position, currentVersion } = write;
   switch (write.predicted) {
     case "NodeExists":
-      return inference.delete(createdPath(state, write), position);
+      return inference.delete(predictedPath(state, write), position);
     case "NoChildrenForEphemerals":
       return learnOwner(state, write.neededNode);
     case "NotEmpty":
@@ -88,7 +100,7 @@ function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   // The request expects the tree's version. One unseen setData is enough to make that version wrong.
   if (actual === "BadVersion") return inference.setData(path, position);
   if (actual === "NodeExists") {
-    const existing = createdPath(state, write);
+    const existing = predictedPath(state, write);
     return inference.create(existing, position) || state.observed.assumeUnseenChild(existing);
   }
   if (actual === "NotEmpty") {
@@ -106,13 +118,18 @@ function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
   );
 }
 
-/** Learns from a response about a node of which only its existence was known. */
+/**
+ * Learns the version of a node of which only the existence was known. The tree gives such a node version 0
+ * at first. If a setData that expects version 7 succeeds, the node must have had version 7.
+ */
 function learnVersion(state: ReplayState, difference: WriteDifference): boolean {
   const { path, version } = difference;
   const node = state.tree.node(path);
   if (node === undefined || node.czxid !== unknownStat.czxid) return false;
   // Unanswered writes may have continued from the unknown version. Then only a Stat shows the current one.
-  if (node.mzxid !== unknownStat.mzxid && version === undefined) return false;
+  const wasWrittenInReplay = node.mzxid !== unknownStat.mzxid;
+  if (wasWrittenInReplay && version === undefined) return false;
+
   const learned = versionBeforeWrite(difference, node.version);
   if (learned === undefined || learned === node.version) return false;
   state.observed.amendStat(path, { version: learned });
@@ -164,8 +181,8 @@ function learnSequence(state: ReplayState, { request, created }: WriteDifference
   return true;
 }
 
-/** The path of the node that a create makes. */
-function createdPath({ tree }: ReplayState, { request }: WriteDifference): string {
+/** The path that a create would make on the replayed tree. A sequential one gets the next number. */
+function predictedPath({ tree }: ReplayState, { request }: WriteDifference): string {
   if (request.op !== "create" || !isSequential(request.mode)) return request.path;
   return request.path + sequenceSuffix(tree.node(parentPath(request.path))?.creates ?? 0);
 }

@@ -49,9 +49,11 @@ interface ReplayedHistory extends Pick<InferenceSources, "unanswered"> {
   readonly floor: Zxid;
 }
 
-type ReportContradiction = (contradiction: Omit<Contradiction, "isDoubtful">) => void;
+/** Only the attempt knows whether other choices are untried, so it adds `isDoubtful`. */
+type StepContradiction = Omit<Contradiction, "isDoubtful">;
+type ReportContradiction = (contradiction: StepContradiction) => void;
 
-/** The limit of repairs for one response. Each repair inserts at least one unseen transaction. */
+/** The limit of repairs for one response. A repair may report success without removing the difference. */
 const repairsMax = 256;
 
 /**
@@ -91,7 +93,12 @@ export class StepReplayer {
       this.#state.applyAcknowledged(header, this.#state.preparation.closeSession(header));
       return;
     }
-    if (this.#rejectIfSessionEnded(step) || !isPredictable(step)) return;
+    if (step.outcome === "ok" && this.#state.inserted.hasEnded(step.session)) {
+      this.#report(this.#successAfterSessionEnd(step));
+      this.#adoptWrite(step);
+      return;
+    }
+    if (!isPredictable(step)) return;
 
     const { unanswered } = this.#input;
     // If the server has refused the ACL, the model must see the original one, so that it can refuse it, too.
@@ -109,9 +116,8 @@ export class StepReplayer {
   #applyWithRepairs(step: Step, header: TransactionHeader, request: WriteRequest): void {
     for (let repairs = 0; ; repairs++) {
       const body = this.#prepare(step, header, request);
-      // The server answered NoAuth, and the history cannot check that. A refused write leaves the tree as it
-      // is.
-      if (body === undefined) return;
+      // A refused write leaves the tree as it is.
+      if (body === "plausible-refusal") return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
         this.#state.applyAcknowledged(header, body);
@@ -133,37 +139,28 @@ export class StepReplayer {
 
   /**
    * The transaction that the leader would prepare. If the history cannot say whether the client had the
-   * permission, the response decides that: a NoAuth gives undefined, and any other response ignores the ACLs.
+   * permission, the response decides that: a NoAuth is a plausible refusal, and for any other response the
+   * ACLs are ignored.
    */
-  #prepare(step: Step, header: TransactionHeader, request: WriteRequest): TransactionBody | undefined {
+  #prepare(
+    step: Step,
+    header: TransactionHeader,
+    request: WriteRequest,
+  ): TransactionBody | "plausible-refusal" {
     const { preparation } = this.#state;
     const body = preparation.prepare(header, request, step.identities);
-    if (step.error !== "NoAuth" && refusalIn(body)?.error !== "NoAuth") return body;
+    const isAboutPermission = step.error === "NoAuth" || refusalIn(body)?.error === "NoAuth";
+    if (!isAboutPermission) return body;
+
+    // A step has the identities `superUser` if the history says nothing about its authentication.
     const isPermissionUnknown =
       step.identities === superUser || hasDoubtfulPermission(this.#state, this.#input.unanswered, request);
     if (!isPermissionUnknown) return body;
-    return step.error === "NoAuth"
-      ? undefined
-      : preparation.prepare(header, request, withAllPermissions(step));
+    if (step.error === "NoAuth") return "plausible-refusal";
+    return preparation.prepare(header, request, withAllPermissions(step));
   }
 
-  /** Reports a write that succeeded although its session had ended, and does not apply it. */
-  #rejectIfSessionEnded(step: Step): boolean {
-    if (step.outcome !== "ok" || !this.#state.inserted.hasEnded(step.session)) return false;
-    const difference = {
-      path: step.path,
-      expected: { isSessionOver: true },
-      found: { outcome: "ok" },
-    } as const;
-    this.#report({
-      ...this.#contradictionOf(step, difference),
-      kind: "success-after-session-end",
-      ephemeralOwner: step.session,
-    });
-    this.#adoptWrite(step);
-    return true;
-  }
-
+  /** Takes into the tree what a contradicted write shows. The write itself is not applied. */
   #adoptWrite(step: Step): void {
     if (step.outcome !== "ok") return;
     forEachStat(step, (path, stat) => this.#state.observed.observe(path, stat, step.data));
@@ -200,13 +197,25 @@ export class StepReplayer {
     this.#report(this.#contradictionOf(step, difference));
   }
 
-  #contradictionOf(step: Step, { path, expected, found }: PathMismatch): Omit<Contradiction, "isDoubtful"> {
+  /** This contradiction is about the write's own session, whoever owns the node. */
+  #successAfterSessionEnd(step: Step): StepContradiction {
+    const mismatch = {
+      path: step.path,
+      expected: { isSessionOver: true },
+      found: { outcome: "ok" },
+    } as const;
+    const contradiction = this.#contradictionOf(step, mismatch);
+    return { ...contradiction, kind: "success-after-session-end", ephemeralOwner: step.session };
+  }
+
+  #contradictionOf(step: Step, { path, expected, found }: PathMismatch): StepContradiction {
     const node = this.#state.tree.node(path);
     const formerOwner = node === undefined ? this.#state.inserted.formerOwner(path) : undefined;
     const owner =
       node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
-    // For a list, this is also true of a child that only the response has. `node` is undefined in that case.
-    const isMissing = step.error === "NoNode" || (step.op === "getChildren" && path !== step.path);
+    // A list can differ in both directions: it lacks a child of the tree, or has one that the tree lacks.
+    const isAboutChild = step.op === "getChildren" && path !== step.path;
+    const isMissing = node !== undefined && (step.error === "NoNode" || isAboutChild);
 
     let kind: GuaranteeKind = step.isWrite ? "wrong-write-result" : "wrong-read";
     if (formerOwner !== undefined) kind = "surviving-ephemeral";
@@ -221,18 +230,20 @@ export class StepReplayer {
       because: node && this.#input.acknowledged.at(node.mzxid),
       isAboutExistence: node === undefined || isMissing || (step.isWrite && step.op !== "setData"),
       witness: this.#state.witnessOf(path),
-      survivors: isMissing && node !== undefined ? this.#survivorsOf(step, path, node.mzxid) : [],
+      survivors: isMissing ? this.#survivorsOf(step, path, node.mzxid) : [],
       ephemeralOwner: formerOwner ?? owner,
     };
   }
 
-  /** An unseen deletion needs a zxid after the node's last change that no acknowledged write has. */
+  /** The `survivors` of a contradiction about a missing node, which was last written at `mzxid`. */
   #survivorsOf(step: Step, path: string, mzxid: Zxid): readonly string[] {
     const survivors = this.#state.inference.survivorsOfDeletion(
       path,
       placeBefore(step.zxid, step.completedAt),
     );
     if (survivors.length === 0) return [];
+
+    // An unseen deletion needs a zxid of its own: one after `mzxid` that no acknowledged write has.
     for (let zxid = step.zxid; zxid > mzxid; zxid--)
       if (this.#input.acknowledged.at(zxid) === undefined) return survivors;
     return [];

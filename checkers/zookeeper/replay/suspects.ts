@@ -1,10 +1,11 @@
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
+import { type Step, unknownServer } from "../history/steps.ts";
 import type { Contradiction } from "./step-replayer.ts";
 
 /**
- * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of
- * another server contradicts the tree too, so it must not get the blame alone. "" stands for an unknown
- * server.
+ * The servers whose wrong responses the replayed tree has adopted, by path. For example, s1 wrongly finds no
+ * /a, so the replay reports that and removes /a. A correct read of /a from s2 now contradicts the tree, too.
+ * s1 is a *suspect* for /a, so s2 does not get the blame alone.
  */
 export class SuspectServers {
   readonly #ofZnode = new Map<string, Set<string>>();
@@ -17,13 +18,10 @@ export class SuspectServers {
 
   /** Call it in the order of the replay. */
   add({ step, path, isAboutExistence }: Contradiction): void {
-    // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the
-    // contradiction.
-    const earlier = this.forPath(path);
-    const ofWrite = earlier.length > 0 ? earlier : [""];
-    const servers = step.isWrite ? ofWrite : [step.server];
+    const servers = this.#serversBehind(step, path);
     addSuspects(this.#ofZnode, path, servers);
     if (isAboutExistence) {
+      // The parent's list of children is then in dispute, and so is every znode below.
       addSuspects(this.#ofZnode, parentPath(path), servers);
       addSuspects(this.#ofSubtree, path, servers);
     }
@@ -32,9 +30,19 @@ export class SuspectServers {
       for (const part of step.operations) addSuspects(this.#ofZnode, part.path, servers);
   }
 
+  /** The servers that may have caused a contradicted response. */
+  #serversBehind(step: Step, path: string): readonly string[] {
+    if (!step.isWrite) return [step.server];
+    // If the tree is already suspect, that explains the contradiction. Otherwise the leader has decided the
+    // result of the write, and the history does not say which server that was.
+    const earlierSuspects = this.forPath(path);
+    return earlierSuspects.length > 0 ? earlierSuspects : [unknownServer];
+  }
+
   /** The suspects of the znode itself, and those of the subtrees that contain it. */
   forPath(path: string): readonly string[] {
     const servers = [...(this.#ofZnode.get(path) ?? [])];
+    // For /a/b/c, this visits /a/b and then /a.
     for (let end = path.lastIndexOf("/"); end > 0; end = path.lastIndexOf("/", end - 1))
       servers.push(...(this.#ofSubtree.get(path.slice(0, end)) ?? []));
     return servers;

@@ -1,29 +1,37 @@
+type Collection = Set<unknown> | Map<unknown, unknown> | unknown[];
+
 /**
  * Records changes of collections and undoes them, the latest first. So a replay can go back and make another
  * choice.
  */
 export class UndoLog {
   /**
-   * For each change: the collection, the item or key, and a Map's old value for the key. They are in separate
-   * lists, because most changes are never undone.
+   * Entry `i` of the three lists describes change `i`. They are separate lists, because most changes are
+   * never undone.
+   *
+   *     change   #collections   #keys       #oldValues                    undone by
+   *     push     the array      undefined   undefined                     pop
+   *     add      the Set        the item    undefined                     delete
+   *     set      the Map        the key     undefined if the key is new   set, or delete
    */
-  readonly #changed: (Set<unknown> | Map<unknown, unknown> | unknown[])[] = [];
+  readonly #collections: Collection[] = [];
   readonly #keys: unknown[] = [];
-  readonly #before: unknown[] = [];
+  readonly #oldValues: unknown[] = [];
 
   /** The current end of the log, for `backTo`. */
   get mark(): number {
-    return this.#changed.length;
+    return this.#collections.length;
   }
 
+  /** Undoes all changes since the log had this mark. */
   backTo(mark: number): void {
-    while (this.#changed.length > mark) {
-      const changed = this.#changed.pop();
+    while (this.#collections.length > mark) {
+      const collection = this.#collections.pop()!;
       const key = this.#keys.pop();
-      const before = this.#before.pop();
-      if (Array.isArray(changed)) changed.pop();
-      else if (changed instanceof Map && before !== undefined) changed.set(key, before);
-      else changed?.delete(key);
+      const oldValue = this.#oldValues.pop();
+      if (Array.isArray(collection)) collection.pop();
+      else if (collection instanceof Map && oldValue !== undefined) collection.set(key, oldValue);
+      else collection.delete(key);
     }
   }
 
@@ -33,10 +41,11 @@ export class UndoLog {
     this.#note(set as Set<unknown>, item, undefined);
   }
 
+  /** The map must have no undefined values, because the log takes undefined for a missing key. */
   set<K, V>(map: Map<K, V>, key: K, value: V): void {
-    const before = map.get(key);
+    const oldValue = map.get(key);
     map.set(key, value);
-    this.#note(map as Map<unknown, unknown>, key, before);
+    this.#note(map as Map<unknown, unknown>, key, oldValue);
   }
 
   push<T>(list: T[], item: T): void {
@@ -44,9 +53,9 @@ export class UndoLog {
     this.#note(list, undefined, undefined);
   }
 
-  #note(changed: Set<unknown> | Map<unknown, unknown> | unknown[], key: unknown, before: unknown): void {
-    this.#changed.push(changed);
+  #note(collection: Collection, key: unknown, oldValue: unknown): void {
+    this.#collections.push(collection);
     this.#keys.push(key);
-    this.#before.push(before);
+    this.#oldValues.push(oldValue);
   }
 }
