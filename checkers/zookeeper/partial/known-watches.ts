@@ -6,7 +6,7 @@ import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
-import { confirmsWatches, watchesOf } from "../watches/watch-kinds.ts";
+import { type WatchKind, confirmsWatches, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
 import {
   ConnectionWatches,
@@ -34,6 +34,9 @@ export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts
  * For example, a getData sets a watch on /a at zxid 5, and any client's Stat shows that /a was written at 8.
  * The connection must then get an event before its first response with a zxid of 8 or more. Writes that the
  * history lacks can only make that event come sooner.
+ *
+ * Each connection has three records: `possible` has the watches that may exist and so excuse an event,
+ * `expected` has the events that must come, and `received` has those that have come.
  */
 class KnownWatches {
   readonly #guarantee = new GuaranteeCheck(
@@ -63,12 +66,13 @@ class KnownWatches {
     if (watching.length === 0) return this.#guarantee;
     for (const moment of inOrderOfEvents(this.#history, watching)) {
       if ("sessionEvent" in moment) {
+        // Only the beginning and the end of a connection name a server. An expiry does not.
         const { sessionEvent } = moment;
-        if ("server" in sessionEvent) this.#restart(sessionEvent);
+        if ("server" in sessionEvent) this.#resetConnection(sessionEvent);
       } else if ("watch" in moment) {
         this.#onEvent(this.#connectionFor(moment.watch.session, moment.watch.server), moment.watch);
       } else if ("invoked" in moment) {
-        this.#countRequest(moment.invoked, "sent");
+        this.#trackRequest(moment.invoked, "sent");
       } else if ("answered" in moment) {
         this.#onReply(moment.answered);
       } else {
@@ -82,26 +86,29 @@ class KnownWatches {
   }
 
   /** A connection has begun or ended, so the server holds no watches for it. */
-  #restart({ session, server, f }: { session: string; server: string; f: string }): void {
+  #resetConnection({ session, server, f }: { session: string; server: string; f: string }): void {
     const isConnect = f === "connect";
     const before = this.#connectionFor(session, server);
     const connection = new ConnectionWatches({ hasHandshake: isConnect });
-    this.#connections.set(`${session} ${server}`, connection);
+    this.#connections.set(connectionKey(session, server), connection);
     // A client may send requests before its handshake is answered. Those belong to the new connection.
     if (isConnect && !before.hasHandshake) connection.possible.copyRequestsFrom(before.possible);
   }
 
   #connectionFor(session: string, server: string): ConnectionWatches {
-    const key = `${session} ${server}`;
+    const key = connectionKey(session, server);
     return getOrCreate(this.#connections, key, () => new ConnectionWatches({ hasHandshake: false }));
   }
 
-  /** Counts the open requests for each watch. They explain events, which may overtake their responses. */
-  #countRequest(step: Step, stage: "sent" | "answered"): void {
+  /**
+   * Notes the watches that a request asks for. They explain events from the moment that it is sent, because
+   * an event may overtake the response. Requests for one-shot watches are counted until they are answered.
+   */
+  #trackRequest(step: Step, stage: "sent" | "answered"): void {
     const { possible } = this.#connectionFor(step.session, step.server);
     for (const { kinds, path } of watchesOf(step)) {
-      const [kind] = kinds;
-      if (kind === "data" || kind === "children") possible.countRequest(kind, path, stage);
+      const kind = oneShotKindIn(kinds);
+      if (kind !== undefined) possible.countRequest(kind, path, stage);
       else possible.addPersistent(path);
     }
   }
@@ -134,16 +141,16 @@ class KnownWatches {
 
     if (op === "removeWatches") connection.expected.forgetAll(path);
     if (confirmsWatches(step)) this.#addConfirmedWatches(connection, step);
-    this.#countRequest(step, "answered");
+    this.#trackRequest(step, "answered");
     // This comes last, because `#expectOneShotEvent` looks for events that have overtaken this response.
     if (hasZxid(step)) connection.received.clearRecent();
   }
 
   #addConfirmedWatches(connection: ConnectionWatches, step: Step): void {
     for (const { kinds, path } of watchesOf(step)) {
-      const [kind] = kinds;
-      if (kind === "data" || kind === "children") this.#addOneShot(connection, step, kind, path);
-      else this.#addPersistent(connection, step, path, { isRecursive: kind === "recursive" });
+      const kind = oneShotKindIn(kinds);
+      if (kind !== undefined) this.#addOneShot(connection, step, kind, path);
+      else this.#addPersistent(connection, step, path, { isRecursive: kinds.includes("recursive") });
     }
   }
 
@@ -217,4 +224,13 @@ class KnownWatches {
       return this.#guarantee.notChecked("an ACL may hide them");
     expected.setOneShot(kind, event);
   }
+}
+
+function connectionKey(session: string, server: string): string {
+  return `${session} ${server}`;
+}
+
+/** The kind of a one-shot watch, which has only one. Undefined for a persistent or recursive watch. */
+function oneShotKindIn(kinds: readonly WatchKind[]): OneShotKind | undefined {
+  return kinds.find((kind) => kind === "data" || kind === "children");
 }

@@ -5,7 +5,7 @@ import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
-import type { Step } from "../history/steps.ts";
+import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
 import { nsPerMs } from "../../time-units.ts";
@@ -25,44 +25,67 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
     "busy-sessions",
     "A session does not expire while it is being served.",
   );
-  const { events, closings } = history;
-  // The sessions to skip: those that a client tried to close, and those whose expiry was already checked.
-  const ended = new Set(closings.map(({ session }) => session));
-  const timeouts = new Map<string, number>();
-  // For each session: the index of the last event at which a server is known to have served it.
-  const served = new Map<string, number>();
-  const checkExpiry = (session: string, index: number): void => {
-    const last = served.get(session);
-    if (last === undefined || ended.has(session)) return;
-    ended.add(session);
+  const { events } = history;
+  // A session that a client tried to close may have ended for that reason.
+  const closedSessions = new Set(history.closings.map(({ session }) => session));
+
+  for (const { session, timeoutMs, servedAt, expiredAt } of findExpiries(history)) {
+    if (closedSessions.has(session)) continue;
     guarantee.checked();
-    const afterMs = (events.timeAt(index) - events.timeAt(last)) / nsPerMs;
-    if (afterMs < (timeouts.get(session) ?? shortestTimeoutMs) / 2)
+    const afterMs = (events.timeAt(expiredAt) - events.timeAt(servedAt)) / nsPerMs;
+    if (afterMs < timeoutMs / 2) {
+      const server = events.at(servedAt).server ?? unknownServer;
       guarantee.broken({
         kind: "live-session-expired",
-        details: { case: "busy-session-expired", session, afterMs, server: events.at(last).server ?? "" },
-        at: new EventReference(events, index),
-        with: [new EventReference(events, last)],
+        details: { case: "busy-session-expired", session, afterMs, server },
+        at: new EventReference(events, expiredAt),
+        with: [new EventReference(events, servedAt)],
         blame: unknownBlame,
         doubt: "unseen-partition",
       });
-  };
-
-  for (const moment of inOrderOfEvents(history)) {
-    if ("other" in moment) served.set(moment.other.session, moment.index);
-    else if ("answered" in moment) {
-      const { session, error, invokedAt } = moment.answered;
-      if (error === "SessionExpired") checkExpiry(session, moment.index);
-      // The server served it some time after the invocation. Counting from there can only overstate the
-      // silence.
-      else served.set(session, invokedAt);
-    } else if ("sessionEvent" in moment) {
-      if (moment.sessionEvent.f === "connect")
-        timeouts.set(moment.sessionEvent.session, moment.sessionEvent.timeoutMs);
-      if (moment.sessionEvent.f === "session-expired") checkExpiry(moment.sessionEvent.session, moment.index);
     }
   }
   return guarantee.verdict("sessions expire only after a silence", "expired sessions");
+}
+
+interface Expiry {
+  readonly session: string;
+  readonly timeoutMs: number;
+  /** The index of the last event at which a server is known to have served the session. */
+  readonly servedAt: number;
+  /** The index of the event that reports the expiry. */
+  readonly expiredAt: number;
+}
+
+/** For each session that was served and then expired: the first report of that expiry. In order. */
+function findExpiries(history: ZookeeperHistory): Iterable<Expiry> {
+  const expiries = new Map<string, Expiry>();
+  const timeoutsMs = new Map<string, number>();
+  const lastServedAt = new Map<string, number>();
+  const addExpiry = (session: string, expiredAt: number): void => {
+    const servedAt = lastServedAt.get(session);
+    if (servedAt === undefined || expiries.has(session)) return;
+    const timeoutMs = timeoutsMs.get(session) ?? shortestTimeoutMs;
+    expiries.set(session, { session, timeoutMs, servedAt, expiredAt });
+  };
+
+  for (const moment of inOrderOfEvents(history)) {
+    if ("other" in moment) {
+      // This is the response to a ping, or to a read that no check uses.
+      lastServedAt.set(moment.other.session, moment.index);
+    } else if ("answered" in moment) {
+      // The server served the request some time after its invocation. Counting from the invocation can only
+      // overstate the silence.
+      const { session, error, invokedAt } = moment.answered;
+      if (error === "SessionExpired") addExpiry(session, moment.index);
+      else lastServedAt.set(session, invokedAt);
+    } else if ("sessionEvent" in moment) {
+      const event = moment.sessionEvent;
+      if (event.f === "connect") timeoutsMs.set(event.session, event.timeoutMs);
+      if (event.f === "session-expired") addExpiry(event.session, moment.index);
+    }
+  }
+  return expiries.values();
 }
 
 /**
@@ -100,8 +123,10 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
       });
   }
 
-  const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
-  guarantee.notChecked(why, vanished.length);
+  if (vanished.length > 0) {
+    const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
+    guarantee.notChecked(why, vanished.length);
+  }
   return guarantee.verdict("no epoch repeats a sequential name", "created znodes");
 }
 

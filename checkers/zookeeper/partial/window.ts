@@ -3,7 +3,11 @@ import { fieldsOf } from "../../../model/json.ts";
 import { sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
 import { getOrCreate, sumBy } from "../../collections.ts";
 
-/** The shares of a full window that stay: its newest events, and chosen older ones. */
+/**
+ * What `forget` leaves of a full window, as shares of its size:
+ *
+ *     | old events: some operations are chosen, up to 1/4 | newest events: 1/8 |
+ */
 const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
 /** The effect of these operations depends on all later watch events, so the window never retains them. */
 const longLivedWatchOps: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
@@ -25,6 +29,7 @@ export class HistoryWindow {
   /** How many operations were evicted, and how many of their watches may still have been pending. */
   readonly forgotten: { operations: number; watches: number } = { operations: 0, watches: 0 };
   readonly #size: number;
+  /** The total `weightOf` the events. */
   #weight = 0;
   /** The processes whose open invocation was forgotten. */
   readonly #orphans = new Set<Event["process"]>();
@@ -52,39 +57,41 @@ export class HistoryWindow {
     const old = this.events.slice(0, firstNewest);
     const newestEvents = this.events.slice(firstNewest);
 
-    this.events = this.#selectRetained(operationsNewestFirst(old, newestEvents));
+    this.events = this.#retainOrEvict(operationsNewestFirst(old, newestEvents));
     this.#weight = sumBy(this.events, weightOf);
     // They pass through `add` again, which drops the completions whose invocations were just evicted.
     for (const event of newestEvents) this.add(event);
   }
 
   /**
-   * Selects from newest to oldest, so that a retained operation keeps the later ones that may explain it.
+   * Retains or evicts each old operation, and returns the retained events in order. It goes from newest to
+   * oldest, so that a retained operation keeps the later ones that may explain it.
    */
-  #selectRetained(operations: Iterable<OldOperation>): Event[] {
-    // The `retentionKeys` of the later operations.
-    const seenKeys = new Set<string>();
+  #retainOrEvict(operations: Iterable<OldOperation>): Event[] {
+    const keysOfLaterOperations = new Set<string>();
     const chosenEvents: Event[] = [];
     let capacity = retainedShares.chosen * this.#size;
 
     for (const operation of operations) {
-      const { invocation, completion, watch } = operation;
-      const keys = capacity > 0 && completion !== undefined ? retentionKeys(completion) : [];
-      const isLastOfItsKind = keys.some((key) => !seenKeys.has(key));
-      for (const key of keys) seenKeys.add(key);
-
-      const isRetained = capacity > 0 && isWorthRetaining(operation, isLastOfItsKind);
-      if (!isRetained) {
+      if (capacity <= 0) {
         this.#evict(operation);
         continue;
       }
 
-      const events = completion === undefined ? [invocation] : [invocation, completion];
-      for (const event of events) {
-        chosenEvents.push(watch === "waiting" ? event : withoutWatch(event));
+      const keys = operation.completion === undefined ? [] : retentionKeys(operation.completion);
+      const isLastOfItsKind = keys.some((key) => !keysOfLaterOperations.has(key));
+      for (const key of keys) keysOfLaterOperations.add(key);
+      if (!isWorthRetaining(operation, isLastOfItsKind)) {
+        this.#evict(operation);
+        continue;
+      }
+
+      for (const event of eventsToRetain(operation)) {
+        chosenEvents.push(event);
         capacity -= weightOf(event);
       }
-      if (watch === "untraceable") this.forgotten.watches++;
+      // The operation stays, but `eventsToRetain` has removed a watch that may still be pending.
+      if (operation.watch === "untraceable") this.forgotten.watches++;
     }
     return chosenEvents.sort((a, b) => a.index - b.index);
   }
@@ -112,8 +119,11 @@ interface OldOperation {
   /** Undefined unless it is among the old events, too. */
   readonly completion: Event | undefined;
   /**
-   * Whether its one-shot watch has yet to fire. A request that was sent before the reply to its handshake
-   * names another session than its watch events do. They cannot be matched, so its watch is "untraceable".
+   * The state of its one-shot watch:
+   * - "none": it has set no watch, or the watch may have ended.
+   * - "waiting": the watch has yet to fire.
+   * - "untraceable": the request was sent before the reply to its handshake. So it names another session than
+   *   its watch events do, and the window cannot tell whether the watch has fired.
    */
   readonly watch: "none" | "waiting" | "untraceable";
 }
@@ -135,10 +145,20 @@ function* operationsNewestFirst(
     }
 
     const completion = completions.get(event.process);
-    const finalSession = (completion ?? later.get(event.process))?.session;
-    const watchIfWaiting = event.session === finalSession ? "waiting" : "untraceable";
-    yield { invocation: event, completion, watch: waitingEvents.has(event) ? watchIfWaiting : "none" };
+    if (!waitingEvents.has(event)) {
+      yield { invocation: event, completion, watch: "none" };
+      continue;
+    }
+    const sessionAtCompletion = (completion ?? later.get(event.process))?.session;
+    const watch = event.session === sessionAtCompletion ? "waiting" : "untraceable";
+    yield { invocation: event, completion, watch };
   }
+}
+
+/** The events of a retained operation. A read becomes a plain one, unless its watch is waiting. */
+function eventsToRetain({ invocation, completion, watch }: OldOperation): readonly Event[] {
+  const events = completion === undefined ? [invocation] : [invocation, completion];
+  return watch === "waiting" ? events : events.map(withoutWatch);
 }
 
 function isWorthRetaining(
@@ -171,6 +191,7 @@ function retentionKeys(completion: Event): readonly string[] {
 
 /** The invocations with a one-shot watch that nothing since can have ended. */
 function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
+  // By session, and then by the kind of read with its path, such as "getData /a".
   const bySession = new Map<string | undefined, Map<string, Event>>();
   for (const event of events) {
     const { process, type, f, session, value } = event;
