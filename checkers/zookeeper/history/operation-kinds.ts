@@ -10,6 +10,7 @@ export interface OperationKind {
   readonly op: Op;
   /** The name in a history: "getData", or "sync+getData" for a read after a sync. */
   readonly f: string;
+  /** True for a name like "sync+getData": the history has a sync and the next request as one operation. */
   readonly isComposite: boolean;
   readonly isWrite: boolean;
   /** True if it reads a node or a node's children. */
@@ -21,36 +22,33 @@ export interface OperationKind {
   readonly isPlain: boolean;
 }
 
-const plain: readonly Op[] = ["check", "getACL", "sync", "delete", "setData", "create"];
-const reads: readonly Op[] = ["exists", "getData", "getChildren"];
-const writes: ReadonlySet<Op> = new Set<Op>([
-  "create",
-  "delete",
-  "setData",
-  "check",
-  "setACL",
-  "multi",
-  "reconfig",
-  "closeSession",
-]);
-const others: readonly Op[] = [
-  "setACL",
-  "multi",
-  "addWatch",
-  "removeWatches",
-  "setWatches",
-  "addAuth",
-  "reconfig",
-  "closeSession",
+/** The operations that the checks use. `unknownOperation` lists them in this order. */
+const checkedOperations: readonly Omit<OperationKind, "f" | "isComposite">[] = [
+  { op: "check", isWrite: true, readsTree: false, isPlain: true },
+  { op: "getACL", isWrite: false, readsTree: false, isPlain: true },
+  { op: "sync", isWrite: false, readsTree: false, isPlain: true },
+  { op: "delete", isWrite: true, readsTree: false, isPlain: true },
+  { op: "setData", isWrite: true, readsTree: false, isPlain: true },
+  { op: "create", isWrite: true, readsTree: false, isPlain: true },
+  { op: "exists", isWrite: false, readsTree: true, isPlain: true },
+  { op: "getData", isWrite: false, readsTree: true, isPlain: true },
+  { op: "getChildren", isWrite: false, readsTree: true, isPlain: true },
+  { op: "setACL", isWrite: true, readsTree: false, isPlain: false },
+  { op: "multi", isWrite: true, readsTree: false, isPlain: false },
+  { op: "addWatch", isWrite: false, readsTree: false, isPlain: false },
+  { op: "removeWatches", isWrite: false, readsTree: false, isPlain: false },
+  { op: "setWatches", isWrite: false, readsTree: false, isPlain: false },
+  { op: "addAuth", isWrite: false, readsTree: false, isPlain: false },
+  { op: "reconfig", isWrite: true, readsTree: false, isPlain: false },
+  { op: "closeSession", isWrite: true, readsTree: false, isPlain: false },
 ];
 
+/** Each operation has two entries, such as "getData" and "sync+getData". */
 const byName = new Map<string, OperationKind>();
-for (const op of [...plain, ...reads, ...others]) {
-  const readsTree = reads.includes(op);
-  const isPlain = readsTree || plain.includes(op);
-  const kind = { op, isWrite: writes.has(op), readsTree, isPlain };
-  byName.set(op, { ...kind, f: op, isComposite: false });
-  byName.set(`sync+${op}`, { ...kind, f: `sync+${op}`, isComposite: true });
+for (const operation of checkedOperations) {
+  const { op } = operation;
+  byName.set(op, { ...operation, f: op, isComposite: false });
+  byName.set(`sync+${op}`, { ...operation, f: `sync+${op}`, isComposite: true });
 }
 
 const uncheckedReads: ReadonlySet<string> = new Set([
@@ -69,8 +67,8 @@ export function isUncheckedRead(f: string): boolean {
 }
 
 /**
- * The error for any other operation. It may have written something, and that write would appear to have no
- * request.
+ * The error for an operation that is neither checked nor a known read. It cannot be ignored: it may have
+ * written something, and that write would appear to have no request.
  */
 export function unknownOperation({
   f,
@@ -81,7 +79,7 @@ export function unknownOperation({
   readonly f: string;
   readonly place: string;
 }): EventError {
-  const names = [...plain, ...reads, ...others].join(", ");
+  const names = checkedOperations.map(({ op }) => op).join(", ");
   return new EventError(
     index,
     `ZooKeeper has no operation ${JSON.stringify(f)}; expected ${names}`,
