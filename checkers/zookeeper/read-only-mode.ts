@@ -1,36 +1,58 @@
 import { type Event, parseSessionEvent, plural } from "../../model/index.ts";
 import { appendTo } from "../collections.ts";
-import { GuaranteeCheck } from "../guarantee-check.ts";
+import { type BrokenGuarantee, toFinding, toViolation } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
- * Finds global sessions that a server in read-only mode has accepted. The leader does not hear of them, and
- * expires them while their clients are connected. A refusal leaves no trace in a history, so there is a
- * verdict only if one was accepted.
+ * Finds global sessions that a server in read-only mode has accepted. Such a server has no leader. So the
+ * leader does not hear of these sessions, and expires them while their clients are connected.
  *
- * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a session counts only
- * if the server must have known it: its client had seen a zxid, and a server with a leader resumed it later,
- * which shows that it had not ended.
+ * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a connection counts
+ * only if the server must have known its session: the client had seen a zxid, and a server with a leader
+ * resumed the session later, which shows that it had not ended.
+ *
+ * A refusal leaves no trace in a history, so no case can show that the guarantee was kept:
+ *
+ *     connections to servers without a leader   result
+ *     none                                      no verdict
+ *     some, but none counts                     holds, but is vacuous
+ *     at least one counts                       violated
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
   const { acceptedCount, ofLiveSessions } = findLeaderlessConnections(events);
   if (acceptedCount === 0) return [];
 
-  const guarantee = new GuaranteeCheck(
-    "read-only-mode",
-    "A server without a leader accepts no global session.",
-  );
-  guarantee.count("accepted without a leader", acceptedCount);
-  for (const { server, session, event } of ofLiveSessions)
-    guarantee.broken({ kind: "leaderless-session", details: { server, session }, at: event });
+  const observations = ofLiveSessions.toSorted((a, b) => a.event.index - b.event.index).map(toObservation);
+  return [
+    {
+      name: "read-only-mode",
+      meaning: "A server without a leader accepts no global session.",
+      ...conclude(observations, acceptedCount),
+      findings: observations.map(toFinding),
+      coverage: { examined: observations.length, skipped: acceptedCount - observations.length },
+      // `checked` is always 0 here. The connections that count are in `violations`.
+      counts: { checked: 0, violations: observations.length, "accepted without a leader": acceptedCount },
+    },
+  ];
+}
 
-  // Every connection that can be checked is a violation. So no sentence for a checked success is needed.
-  const examined = ofLiveSessions.length;
-  const coverage = { examined, skipped: acceptedCount - examined };
-  const verdict = { ...guarantee.verdict("", "sessions"), coverage };
-  if (examined > 0) return [verdict];
-  const detail = `Not checked: ${plural(acceptedCount, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
-  return [{ ...verdict, detail }];
+function toObservation({ server, session, event }: LeaderlessConnection): BrokenGuarantee {
+  return { kind: "leaderless-session", details: { server, session }, at: event };
+}
+
+function conclude(
+  observations: readonly BrokenGuarantee[],
+  acceptedCount: number,
+): Pick<Verdict, "verdict" | "vacuous" | "detail" | "violation"> {
+  const [first, ...others] = observations;
+  if (first === undefined) {
+    const detail = `Not checked: ${plural(acceptedCount, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
+    return { verdict: "holds", vacuous: true, detail };
+  }
+
+  const violation = toViolation(first);
+  const aboutOthers = others.length === 0 ? "" : ` (and ${others.length} more like it)`;
+  return { verdict: "violated", detail: violation.summary + aboutOthers, violation };
 }
 
 interface LeaderlessConnection {

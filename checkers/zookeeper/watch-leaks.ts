@@ -22,12 +22,23 @@ interface SessionWatch {
   readonly path: string;
 }
 
+/**
+ * The watches in `wchc` whose session is missing from `cons`. Here, session 0x2 has a leaked watch on /b:
+ *
+ *     cons                                           wchc
+ *      /10.0.0.1:42560[1](queued=0,...,sid=0x1,...)  0x1
+ *                                                    <tab>/a
+ *                                                    0x2
+ *                                                    <tab>/b
+ */
 function leakedWatches({ cons, wchc }: WatchLists): readonly SessionWatch[] {
   const connected = new Set([...cons.matchAll(/\bsid=(0x[\da-f]+)/g)].map(([, session]) => session));
   const watches: SessionWatch[] = [];
+  // The session whose paths follow. It is undefined after a line that is not a session id.
   let session: string | undefined;
   for (const line of wchc.split(/\r?\n/)) {
-    if (!line.startsWith("\t")) session = /^0x[\da-f]+$/.exec(line)?.[0];
+    const isPathLine = line.startsWith("\t");
+    if (!isPathLine) session = /^0x[\da-f]+$/.exec(line)?.[0];
     else if (session !== undefined && !connected.has(session)) watches.push({ session, path: line.slice(1) });
   }
   return watches;
@@ -75,16 +86,17 @@ export function checkWatchLeaks(
     coverage: { examined: lists.length, skipped: skipped.length },
   };
   if (leaks.length > 0) return { ...common, ...violatedWith(leaks.map(describeFinding).join("; ")) };
-  const reason = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
-  if (lists.length === 0)
-    return { ...common, verdict: "holds", vacuous: true, detail: `No server's watches were read. ${reason}` };
-  const detail = `At the end, ${lists.map(({ server }) => server).join(", ")} had data watches only for open connections.`;
-  return skipped.length === 0
-    ? { ...common, verdict: "holds", detail }
-    : {
-        ...common,
-        verdict: "holds",
-        detail: `${detail} Not checked: ${skipped.join(", ")}. ${reason}`,
-        counts: { "not checked": skipped.length },
-      };
+
+  const whySkipped = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
+  if (lists.length === 0) {
+    const detail = `No server's watches were read. ${whySkipped}`;
+    return { ...common, verdict: "holds", vacuous: true, detail };
+  }
+
+  const servers = lists.map(({ server }) => server).join(", ");
+  const noLeaks = `At the end, ${servers} had data watches only for open connections.`;
+  if (skipped.length === 0) return { ...common, verdict: "holds", detail: noLeaks };
+
+  const detail = `${noLeaks} Not checked: ${skipped.join(", ")}. ${whySkipped}`;
+  return { ...common, verdict: "holds", detail, counts: { "not checked": skipped.length } };
 }
