@@ -59,6 +59,12 @@ export const captureEnded = "the capture ended";
  * can begin anywhere, so each `MessageStream` first searches for the start of a message, unless `align` tells
  * it that one comes next.
  *
+ * The handshake has no xid, and its response has no header. So the decoder tracks it apart from the requests:
+ *
+ *     the connection's first message may come next   `#mayBeHandshake` is true
+ *     that message was a handshake                   `#pendingHandshake` holds it; the next reply answers it
+ *     the server has accepted it                     `#sessionId` is known, and stays so after a gap
+ *
  * A capture at a proxy has each request twice: on the *leg* from the client, and on the leg to the server.
  * `ProxyLegs` recognizes the repeated handshake or write, and the decoder of the second leg then stops.
  */
@@ -69,25 +75,24 @@ export class ConnectionDecoder {
   readonly #connectionName: string;
   /** Undefined until a handshake has succeeded. The capture may lack the handshake. */
   #sessionId: string | undefined;
-  readonly #requests = new MessageStream((head, isFirst) => {
-    this.#mayBeHandshake = isFirst && beginsHandshake(head);
-    return this.#mayBeHandshake || beginsRequest(head);
-  });
+  readonly #requests: MessageStream = new MessageStream((head, isFirst) =>
+    this.#recognizeRequest(head, isFirst),
+  );
   /** The search for a reply accepts only the xid of a request in flight. */
   readonly #replies = new MessageStream((head) =>
     beginsReply(head, (xid) => this.#inFlight.some((request) => request.xid === xid)),
   );
-  /** True if the next request is the connection's first message. */
+  /** True if the next request is the connection's first message, and so may be a handshake. */
   #mayBeHandshake = false;
   /** Identifies this connection in `ProxyLegs`, which assigns the number at the first message. */
   #connectionNumber: number | undefined;
   /** SASL is not recorded, but its reply counts as decoded. */
   #saslXid: number | undefined;
   /** A handshake that waits for its response. */
-  #handshake: ConnectRequest | undefined;
+  #pendingHandshake: ConnectRequest | undefined;
   #inFlight: InFlight[] = [];
-  /** True if the history has something of this connection since its last gap. */
-  #isOpen = false;
+  /** True if something was recorded since the last gap. Only then does `end` record a disconnect. */
+  #needsDisconnect = false;
 
   // `Flow` reads the following fields to find the server's end, and to account for the connection's bytes.
   decodedBytes = 0;
@@ -128,18 +133,21 @@ export class ConnectionDecoder {
     });
   }
 
-  /** Records the end of the connection, or a gap in it. Requests in flight stay unanswered. */
+  /**
+   * Records the end of the connection, or a gap in it. Requests in flight stay unanswered. The reasons
+   * `missingPackets` and `captureEnded` mean that the connection may continue. Any other counts as its close.
+   */
   end(reason: string): void {
     for (const request of this.#inFlight.splice(0)) {
       this.#complete(request, { outcome: "unknown", reason, xid: request.xid });
     }
-    if (this.#isOpen) this.#record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
-    this.#isOpen = false;
+    if (this.#needsDisconnect) this.#record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
+    this.#needsDisconnect = false;
 
     // A server refuses a handshake by closing the connection without a response.
     const wasClosed = reason !== missingPackets && reason !== captureEnded;
-    if (this.#handshake !== undefined && wasClosed) this.#onRefusedHandshake(this.#handshake);
-    this.#handshake = undefined;
+    if (this.#pendingHandshake !== undefined && wasClosed) this.#onRefusedHandshake(this.#pendingHandshake);
+    this.#pendingHandshake = undefined;
 
     this.#requests.reset();
     this.#replies.reset();
@@ -161,10 +169,10 @@ export class ConnectionDecoder {
 
   #onRefusedHandshake({ session, lastZxidSeen }: ConnectRequest): void {
     // All clients without a session send the same handshake, so a repetition of that one proves nothing.
-    this.isSecondLeg =
-      session !== noSession && this.#reportHandshake({ kind: "refused", session }) === "second";
-    if (!this.isSecondLeg)
-      this.#recording.options.account?.addRefusal({ session, server: this.#server, lastZxidSeen });
+    const leg = session === noSession ? "first" : this.#reportHandshake({ kind: "refused", session });
+    this.isSecondLeg = leg === "second";
+    if (this.isSecondLeg) return;
+    this.#recording.options.account?.addRefusal({ session, server: this.#server, lastZxidSeen });
   }
 
   #endAsSecondLeg(): void {
@@ -187,12 +195,18 @@ export class ConnectionDecoder {
     }
   }
 
+  /** True if a message of the client begins here. Tells `#decodeRequest` whether it is a handshake. */
+  #recognizeRequest(head: Buffer, isFirst: boolean): boolean {
+    this.#mayBeHandshake = isFirst && beginsHandshake(head);
+    return this.#mayBeHandshake || beginsRequest(head);
+  }
+
   #decodeRequest(frame: Buffer): void {
     // A handshake has its protocol version, 0, where any other request has its xid.
     const isHandshake = this.#mayBeHandshake && new JuteReader(frame).i32("protocolVersion") === 0;
     this.#mayBeHandshake = false;
     if (isHandshake) {
-      this.#handshake = readConnectRequest(new JuteReader(frame));
+      this.#pendingHandshake = readConnectRequest(new JuteReader(frame));
       this.hasHandshake = true;
       // The server sends nothing before the handshake, so its next byte begins a frame.
       return this.#replies.align();
@@ -206,7 +220,7 @@ export class ConnectionDecoder {
 
     const request = this.#recording.disguise(sent);
     const process = this.#recording.takeProcess();
-    this.#isOpen = true;
+    this.#needsDisconnect = true;
     this.#inFlight.push({ xid, type, request, process });
     this.#record(
       Object.assign(znodeInvocation(process, request), { session: this.#session, server: this.#server }),
@@ -215,15 +229,15 @@ export class ConnectionDecoder {
 
   #decodeReply(frame: Buffer): FrameResult {
     const reader = new JuteReader(frame);
-    if (this.#handshake !== undefined) {
-      this.#onConnectResponse(this.#handshake, readConnectResponse(reader));
+    if (this.#pendingHandshake !== undefined) {
+      this.#onConnectResponse(this.#pendingHandshake, readConnectResponse(reader));
       return "decoded";
     }
 
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
       const event = this.#recording.disguise(readWatchEvent(reader, header.zxid));
-      this.#isOpen = true;
+      this.#needsDisconnect = true;
       this.#record(watchEventDraft(event, this.#origin));
       return "decoded";
     }
@@ -306,7 +320,8 @@ export class ConnectionDecoder {
     { session, password, timeoutMs }: ConnectResponse,
   ): void {
     const { passwords } = this.#recording;
-    this.#handshake = undefined;
+    this.#pendingHandshake = undefined;
+    // A server answers the handshake of an expired session with a timeout of 0.
     const isExpired = timeoutMs <= 0;
     const outcome: HandshakeOutcome = isExpired
       ? { kind: "expired", session: requestedSession }
@@ -327,7 +342,7 @@ export class ConnectionDecoder {
 
     passwords.set(session, password);
     this.#sessionId = session;
-    this.#isOpen = true;
+    this.#needsDisconnect = true;
     this.#record(
       sessionEventDraft({
         f: "connect",
