@@ -14,11 +14,20 @@ export class EmbeddedEnsemble implements ServerContext {
   readonly clock: VirtualClock = new VirtualClock();
   readonly settings: EnsembleSettings;
   readonly servers: readonly EmbeddedServer[];
+  /** Draws the travel time of one message between a client and a server, in ns. */
   readonly clientLatency: () => number;
+  /** The links between leaders and learners, for tests. `#addLink` drops those that are fully closed. */
+  readonly links: Set<LearnerLink> = new Set();
+  /** A link gets this listener when it is made, so set it before the start. */
+  onMessage: SeeMessage | undefined;
+  /** By sender, then by receiver. */
   readonly #routes: readonly (readonly Route[])[];
-  readonly #latency: () => number;
+  /** Draws the travel time of one message between two servers, in ns. */
+  readonly #serverLatency: () => number;
+  /** The passwords of sessions are derived from it, so all servers know them without storing them. */
   readonly #secret: string;
   #onSteps: ((steps: readonly TracedAction[]) => void) | undefined;
+  /** The steps of the protocol that `#onSteps` has not been given yet. */
   #steps: TracedAction[] = [];
 
   constructor(settings: EnsembleSettings, seed: number | string) {
@@ -26,7 +35,7 @@ export class EmbeddedEnsemble implements ServerContext {
     const random = new Random(seed);
     const { serverLatencyUs, clientLatencyUs, slowShare, retransmitMs } = settings.timing;
     this.#secret = random.fork("passwords").hex(16);
-    this.#latency = durations(random.fork("network"), serverLatencyUs, slowShare);
+    this.#serverLatency = durations(random.fork("network"), serverLatencyUs, slowShare);
     this.clientLatency = durations(random.fork("clients"), clientLatencyUs, slowShare);
     const ids = Array.from({ length: settings.voters + settings.observers }, (_, id) => id);
     const retransmissions = random.fork("retransmissions");
@@ -34,14 +43,10 @@ export class EmbeddedEnsemble implements ServerContext {
     this.servers = ids.map((id) => new EmbeddedServer(this, id, random.fork(`server ${id}`)));
   }
 
-  /** Set before the start. */
-  onMessage: SeeMessage | undefined;
-
-  /** The links between leaders and learners that are open on at least one end. */
-  readonly links: Set<LearnerLink> = new Set();
-
+  /** The network from one server to another. */
   readonly route = (from: ServerId, to: ServerId): Route => this.#routes[from]?.[to] as Route;
 
+  /** Tries once to connect a learner to the leader `to`. A failure is silent, and the caller tries again. */
   dial(from: EmbeddedServer, to: ServerId, caller: Learner): void {
     const leader = this.servers[to]!;
     const toLeader = this.route(from.id, to);
@@ -54,27 +59,29 @@ export class EmbeddedEnsemble implements ServerContext {
         leader,
         from,
         { toLeader, toLearner },
-        this.#latency,
+        this.#serverLatency,
         this.onMessage,
       );
       if (!leader.accepts(link)) return;
-      this.#keep(link);
+      this.#addLink(link);
       caller.onConnected(link);
     };
     const extraNs = toLeader.extraNs() + toLearner.extraNs();
-    this.clock.schedule(this.#latency() + extraNs, { fire: connect }, leader.host);
+    this.clock.schedule(this.#serverLatency() + extraNs, { fire: connect }, leader.host);
   }
 
+  /** Sends an election's datagram. It is lost if the route is closed on arrival, and waits if it is held. */
   notify(from: ServerId, to: ServerId, notification: Notification): void {
     const server = this.servers[to]!;
     const route = this.route(from, to);
     const extraNs = route.extraNsOfDatagram();
-    if (extraNs === undefined) return;
+    const isLost = extraNs === undefined;
+    if (isLost) return;
     const arrive = (): void => {
       if (route.holds(["NOTIFICATION"])) route.stall({ fire: arrive });
       else if (!route.isClosed) server.receiveNotification(notification);
     };
-    this.clock.schedule(this.#latency() + extraNs, { fire: arrive }, server.host);
+    this.clock.schedule(this.#serverLatency() + extraNs, { fire: arrive }, server.host);
   }
 
   passwordOf(session: string): string {
@@ -95,7 +102,7 @@ export class EmbeddedEnsemble implements ServerContext {
     this.clock.afterEvent = () => this.settleSteps();
   }
 
-  /** Reports the steps since the last call. */
+  /** Reports the steps since the last call. Code that causes steps outside an event must call this itself. */
   settleSteps(): void {
     if (this.#steps.length === 0) return;
     const steps = this.#steps;
@@ -103,7 +110,7 @@ export class EmbeddedEnsemble implements ServerContext {
     this.#onSteps?.(steps);
   }
 
-  #keep(link: LearnerLink): void {
+  #addLink(link: LearnerLink): void {
     for (const old of this.links) if (!old.leaderOpen && !old.learnerOpen) this.links.delete(old);
     this.links.add(link);
   }

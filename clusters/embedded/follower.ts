@@ -55,7 +55,7 @@ export class Follower extends Learner {
     else this.link?.inbox.push(message);
   }
 
-  /** Also completes the current write. */
+  /** Only followers are servers of the model, so only they report this step. */
   protected override leave(): void {
     super.leave();
     this.server.traceStep("leaves", this.server.id);

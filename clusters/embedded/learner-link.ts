@@ -1,7 +1,7 @@
 import type { ServerName } from "../../model/server-names.ts";
 import type { Host } from "./event-queue.ts";
 import { wireTypesOf, type LinkMessage, type ZabMessage } from "./messages.ts";
-import { Pipe, type PipeOptions, type Route } from "./network.ts";
+import { Pipe, type Route } from "./network.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 import type { ServerId } from "./zab-state.ts";
 
@@ -32,8 +32,8 @@ export type SeeMessage = (
 
 /**
  * The connection between one learner and its leader. Each end closes by itself. The first one to close
- * destroys the messages in both directions (a reset). The other end notices it when the reset arrives, or
- * after a period of silence.
+ * drops the messages in both directions, as a TCP reset does, and sends CLOSE. The other end notices when
+ * CLOSE arrives, or after a period of silence.
  *
  * Differs from TCP, where data that has arrived can still be read after the peer has closed: here, it never
  * arrived. An asynchronous network can behave like that.
@@ -64,19 +64,14 @@ export class LearnerLink {
     latency: () => number,
     onMessage: SeeMessage | undefined,
   ) {
-    const seen = (from: LinkEnd, to: LinkEnd): Pick<PipeOptions<LinkMessage>, "typesOf" | "onMessage"> => ({
-      typesOf: wireTypesOf,
-      ...(onMessage === undefined
-        ? {}
-        : { onMessage: (message, action) => onMessage(from.id, to.id, message, action) }),
-    });
     this.leader = leader;
     this.learner = learner;
     this.toLeader = new Pipe<LinkMessage>({
       clock,
       host: leader.host,
       route: routes.toLeader,
-      ...seen(learner, leader),
+      typesOf: wireTypesOf,
+      onMessage: onMessage && ((message, action) => onMessage(learner.id, leader.id, message, action)),
       latency,
       receive: (message) => leader.receiveFromLearner(this, message),
       reset: () => clock.schedule(latency(), { fire: () => learner.resetFromLeader(this) }, learner.host),
@@ -85,7 +80,8 @@ export class LearnerLink {
       clock,
       host: learner.host,
       route: routes.toLearner,
-      ...seen(leader, learner),
+      typesOf: wireTypesOf,
+      onMessage: onMessage && ((message, action) => onMessage(leader.id, learner.id, message, action)),
       latency,
       receive: (message) => learner.receiveFromLeader(this, message),
       reset: () => clock.schedule(latency(), { fire: () => leader.resetFromLearner(this) }, leader.host),
@@ -94,9 +90,10 @@ export class LearnerLink {
 
   closeByLeader(): void {
     if (!this.leaderOpen) return;
+    // The learner finishes its current write first, because that message is about to be dropped.
     if (this.learnerOpen) this.learner.linkBreaks(this);
     this.leaderOpen = false;
-    this.#destroy();
+    this.#dropMessages();
     this.toLeader.block();
     if (this.learnerOpen) this.toLearner.send({ type: "CLOSE" });
   }
@@ -104,12 +101,12 @@ export class LearnerLink {
   closeByLearner(): void {
     if (!this.learnerOpen) return;
     this.learnerOpen = false;
-    this.#destroy();
+    this.#dropMessages();
     this.toLearner.block();
     if (this.leaderOpen) this.toLeader.send({ type: "CLOSE" });
   }
 
-  #destroy(): void {
+  #dropMessages(): void {
     this.toLeader.clear();
     this.toLearner.clear();
     this.processing = undefined;

@@ -125,7 +125,7 @@ export interface PipeOptions<M> {
   /** The types by which a fault can hold a message. */
   readonly typesOf?: (message: M) => readonly MessageType[];
   /** Called when a message arrives, or is held. */
-  readonly onMessage?: (message: M, action: "pass" | "hold") => void;
+  readonly onMessage?: ((message: M, action: "pass" | "hold") => void) | undefined;
 }
 
 /** One direction of a connection. Messages arrive at most once, in order, after some time. */

@@ -120,14 +120,20 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #appliedCount = 0;
   #snapshot: SavedTree | undefined;
   #halfTicks = 0;
-  /** With `ack-before-log` and `unsynced-log`: the number of transactions that are really on disk. */
+  /**
+   * Matters only if the server `skipsSync`: the number of transactions that are really on disk. `#writeBack`
+   * raises it from time to time, and `#dropUnwritten` cuts the history back to it.
+   */
   #durableCount = 0;
   /** How many syncs a fault has failed or delayed. */
   diskFaultHits = 0;
   #conditions: ServerConditions = goodConditions;
   /** The server's monotonic clock showed `ns` at `sinceNs`, and has run at its rate since then. */
   #monotonicClock = { ns: 0, sinceNs: 0 };
-  /** The reason why the process can no longer start. */
+  /**
+   * Why the process cannot start; undefined if it can. `disk` lasts from a failed sync until the disk is well
+   * again. `log` lasts from a flipped byte in the log until `repairLog`.
+   */
   #bootFailure: "disk" | "log" | undefined;
 
   constructor(ensemble: ServerContext, id: ServerId, random: Random) {
@@ -310,6 +316,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.host.backlog = [];
     this.#election.forget();
     this.service.stop("the server was killed");
+    // With `unsynced-log`, the operating system has the writes, so only a power cut loses them.
     if (this.variant === "ack-before-log" || how === "power") this.#dropUnwritten();
 
     // The disk does not say what was committed, so the next process has to learn that again.
@@ -415,7 +422,8 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     // Servers share their entries as objects. If the last applied one is in its place, so are those before
     // it.
     const lastApplied = this.#appliedCount === 0 ? undefined : this.zab.history[this.#appliedCount - 1];
-    if (lastApplied !== undefined && history[this.#appliedCount - 1] !== lastApplied) this.#discardTree();
+    const losesApplied = lastApplied !== undefined && history[this.#appliedCount - 1] !== lastApplied;
+    if (losesApplied) this.#discardTree();
     this.zab.history = history;
     this.zab.lastCommitted = Math.min(this.zab.lastCommitted, history.length);
     this.#durableCount = history.length;
@@ -462,6 +470,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     else this.link?.toLeader.send({ type: "REQUEST", request });
   }
 
+  /** Asks the leader whether a session is alive. Its answer reaches `service.onRevalidated` with `token`. */
   revalidate(session: string, token: object): void {
     if (this.#leader !== undefined) {
       this.service.onRevalidated(token, this.#leader.revalidate(session, this.id));
