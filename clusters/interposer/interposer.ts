@@ -25,17 +25,30 @@ const relayFlags = ["--single-threaded"];
 
 const responseTimeoutMs = 10_000;
 
+/** A relay prints this, and the id of a table, when it has applied that table (relay-main.ts). */
+const confirmationPrefix = "rules ";
+
+/** A table of rules that was sent to the relays, and that some of them have not confirmed yet. */
+interface UnconfirmedTable {
+  missingConfirmations: number;
+  readonly onConfirmed: () => void;
+}
+
 /**
  * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts individual ones.
  *
  * Servers run unmodified and share one configuration. In each server's network namespace, iptables redirects
  * traffic for ports 2888 and 3888 to a relay that decodes, records and forwards it (relay.ts).
+ *
+ * A `Tap` is the connection to one relay. A *table* is the list of rules of one call of `setRules`.
  */
 export class Interposer {
+  /** By the number of their server. */
   readonly #taps = new Map<number, Tap>();
   readonly #listeners: ((event: MessageEvent) => void)[] = [];
-  /** For each table number: how many servers have yet to apply that table. */
-  readonly #tables = new Map<number, { missing: number; readonly resolve: () => void }>();
+  /** By the id of the table. */
+  readonly #unconfirmedTables = new Map<number, UnconfirmedTable>();
+  /** The descriptor of the file, from `record` until `close`. */
   #recordFile: number | undefined;
   #lastTableId = 0;
 
@@ -72,25 +85,24 @@ export class Interposer {
     checkRules(rules);
     const taps = [...this.#taps.values()].filter(({ open }) => open);
     if (taps.length === 0) return;
-    await new Promise<void>((resolve, reject) => {
+    const confirmed = this.#awaitConfirmations(id, taps.length);
+    for (const tap of taps) tap.send({ do: "set rules", id, rules });
+    await confirmed;
+  }
+
+  /** Rejects with an OperationError if not all relays confirm the table in time. */
+  #awaitConfirmations(tableId: number, relays: number): Promise<void> {
+    return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        this.#tables.delete(id);
-        reject(
-          new OperationError(
-            "messages",
-            "a server's interposer does not answer",
-            "is the machine overloaded?",
-          ),
-        );
+        this.#unconfirmedTables.delete(tableId);
+        const hint = "is the machine overloaded?";
+        reject(new OperationError("messages", "a server's interposer does not answer", hint));
       }, responseTimeoutMs);
-      this.#tables.set(id, {
-        missing: taps.length,
-        resolve: () => {
-          clearTimeout(timer);
-          resolve();
-        },
-      });
-      for (const tap of taps) tap.send({ do: "set rules", id, rules });
+      const onConfirmed = (): void => {
+        clearTimeout(timer);
+        resolve();
+      };
+      this.#unconfirmedTables.set(tableId, { missingConfirmations: relays, onConfirmed });
     });
   }
 
@@ -99,24 +111,27 @@ export class Interposer {
     for (const tap of this.#taps.values()) tap.send({ do: "step", from, to });
   }
 
+  /** Each line of a relay is a message event, or the confirmation of a table. */
   #onLines(lines: string): void {
     // Writes synchronously: a server's next action must not reach the disk before the message that caused it.
     if (this.#recordFile !== undefined) appendFileSync(this.#recordFile, lines);
-    if (this.#listeners.length === 0 && this.#tables.size === 0) return;
+    if (this.#listeners.length === 0 && this.#unconfirmedTables.size === 0) return;
     for (const line of lines.split("\n")) {
       if (line === "") continue;
-      if (line.startsWith("rules ")) this.#onRulesApplied(Number(line.slice("rules ".length)));
+      if (line.startsWith(confirmationPrefix))
+        this.#onRulesApplied(Number(line.slice(confirmationPrefix.length)));
       else if (this.#listeners.length > 0) this.#emit(parseMessageLine(line));
     }
   }
 
   #onRulesApplied(id: number): void {
-    const table = this.#tables.get(id);
+    const table = this.#unconfirmedTables.get(id);
+    // The wait for this table has timed out.
     if (table === undefined) return;
-    table.missing -= 1;
-    if (table.missing > 0) return;
-    this.#tables.delete(id);
-    table.resolve();
+    table.missingConfirmations -= 1;
+    if (table.missingConfirmations > 0) return;
+    this.#unconfirmedTables.delete(id);
+    table.onConfirmed();
   }
 
   #emit(event: MessageEvent): void {

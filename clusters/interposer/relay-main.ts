@@ -14,9 +14,12 @@ import { Relay, type RelayCommand, type RelayOptions } from "./relay.ts";
  * Lines are written in batches, because the Engine spends more on a write than the relay spends on a message.
  */
 const batchMs = 20;
+/** The lines that are not written yet. */
 let batch = "";
+/** False once zabcheck has closed our input or output. */
 let isWatched = true;
 
+/** Adds a line to the batch. An urgent line has the batch written as soon as the current callback returns. */
 function print(line: string, isUrgent: boolean): void {
   if (!isWatched) return;
   if (batch === "") setTimeout(flush, batchMs);
@@ -38,13 +41,14 @@ function letEverythingPass(): void {
 const relay = new Relay(JSON.parse(process.argv[2]!) as RelayOptions, (event, isUrgent) =>
   print(formatMessageLine(event), isUrgent),
 );
-// See redirection.ts.
+// iptables sends the connections for the quorum and election ports to these two (redirection.ts).
 await Promise.all([relay.listen(2888, 12_888), relay.listen(3888, 13_888)]);
 process.stdout.on("error", letEverythingPass);
 createInterface(process.stdin)
   .on("close", letEverythingPass)
   .on("line", (line) => {
     const command = JSON.parse(line) as RelayCommand;
+    // The line leaves with the batch, which is written only after `execute` has put the table in force.
     if (command.do === "set rules") print(`rules ${command.id}`, true);
     relay.execute(command);
   });
