@@ -20,7 +20,7 @@ import {
   logHeaderBytes,
   transactionHeader,
 } from "./log-frames.ts";
-import { readTransaction } from "./transactions.ts";
+import { type DecodedTransaction, readTransaction } from "./transactions.ts";
 
 export interface LogReaderOptions {
   /** Longer records count as torn; 64 MiB by default. */
@@ -40,6 +40,7 @@ export function isEpochLimit(error: unknown): boolean {
   return error instanceof EpochTooLarge;
 }
 
+/** Decoded records, by the `contentKey` of their payload. */
 export type KnownRecords = Map<string, Omit<LoggedTransaction, "offset">>;
 
 const recordBytesMaxDefault = 64 * 1024 * 1024;
@@ -119,9 +120,9 @@ function* readRecords<Record>(
 ): Generator<Record, LogEnd> {
   const headerProblem = findHeaderProblem(source);
   if (headerProblem !== undefined) {
+    if (source.size === 0) return { kind: "torn", isEmpty: true, offset: 0, reason: headerProblem };
     return {
       kind: "torn",
-      ...(source.size === 0 && { isEmpty: true }),
       offset: 0,
       reason: headerProblem,
       ...salvageRecords(source, logHeaderBytes, options),
@@ -152,38 +153,42 @@ function* readRecords<Record>(
   }
 }
 
-/** Decodes a payload. The result's `content` is a key by which the records of two servers are compared. */
+/** Decodes a payload, unless a record with the same bytes is in `knownRecords`. Adds a new one to them. */
 function decode(
   payload: Buffer,
   offset: number,
   knownRecords?: KnownRecords,
 ): LoggedTransaction | ProtocolError {
-  const key = contentKey(payload);
-  const decoded = knownRecords?.get(key);
-  if (decoded !== undefined) return { ...decoded, offset };
+  const payloadKey = contentKey(payload);
+  const known = knownRecords?.get(payloadKey);
+  if (known !== undefined) return { ...known, offset };
   try {
-    const { transaction, digest, contentEnd, binary } = readTransaction(payload);
-    const { header, body } = transaction;
-    // Servers may log the parts of a failed multi differently. None of the parts has an effect, so only the
-    // header is compared.
-    const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
-    // `key` covers all bytes, and serves the cache. `content` leaves out the digest, which is checked
-    // separately.
-    const keyWithoutDigest =
-      contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
-    const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : keyWithoutDigest;
+    const decoded = readTransaction(payload);
+    const { transaction, digest, binary } = decoded;
     const record = {
       transaction,
-      content,
+      content: comparedContent(decoded, payload, payloadKey),
       ...(digest === undefined ? {} : { digest }),
       ...(binary ? { binary } : {}),
     };
-    knownRecords?.set(key, record);
+    knownRecords?.set(payloadKey, record);
     return { ...record, offset };
   } catch (error) {
     if (error instanceof ProtocolError) return error;
     throw error;
   }
+}
+
+/** The key by which the records of two servers are compared. `payloadKey` is that of the whole payload. */
+function comparedContent(decoded: DecodedTransaction, payload: Buffer, payloadKey: string): string {
+  const { header, body } = decoded.transaction;
+  // Servers may log the parts of a failed multi differently. None of the parts has an effect, so only the
+  // header is compared.
+  const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
+  if (hasFailed) return `failed multi ${Object.values(header).join(" ")}`;
+  // The digest is left out, because it is checked separately.
+  const hasDigest = decoded.contentEnd !== payload.length;
+  return hasDigest ? contentKey(payload.subarray(0, decoded.contentEnd)) : payloadKey;
 }
 
 /** Up to this size, a record's bytes are their own key, which is cheaper than a hash. */
@@ -197,7 +202,9 @@ function contentKey(bytes: Buffer): string {
 
 /**
  * Searches for complete records starting at `start`. The work is limited: checksums are computed only for
- * what begins and ends like a record, and over at most four times the number of bytes.
+ * what begins and ends like a record, and over at most four times the number of bytes, plus 1 MiB.
+ *
+ * Returns the field `salvaged` for a `LogEnd`, or no field if the whole search has found nothing.
  */
 function salvageRecords(
   source: ByteSource,

@@ -71,7 +71,8 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
   const logs: LogFile[] = [];
   for (const { path, zxid } of kept) {
     const log = readLogFile(path, zxid, options);
-    if ("end" in log) logs.push(log);
+    const isLog = "end" in log;
+    if (isLog) logs.push(log);
     else malformed.push(log);
   }
 
@@ -222,21 +223,14 @@ function openLog(path: string, options: ServerDiskOptions): ByteSource {
 }
 
 function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions): SnapshotFile {
-  let isSkipped = false;
+  const blank = blankSnapshot(path, zxid);
+  const read = (): Buffer => unpack(path, readFileSync(path), options);
   try {
     const { size } = statSync(path);
     options.onFile?.(path, size);
-    const read = (): Buffer => unpack(path, readFileSync(path), options);
-    isSkipped = isSkippedSnapshot(path);
-    // Even a file that a server skips is read, because its first error says more.
-    const snapshot = { ...blankSnapshot(path, zxid), ...readSnapshot(read()) };
-    if (isSkipped) {
-      return {
-        ...blankSnapshot(path, zxid),
-        isSkipped,
-        invalid: 'seal: expected "/" at the end of the file',
-      };
-    }
+    if (isSkippedSnapshot(path)) return skippedSnapshot(blank, read);
+
+    const snapshot = { ...blank, ...readSnapshot(read()) };
     if (snapshot.nodes > (options.nodesMax ?? Infinity)) return snapshot;
     return {
       ...snapshot,
@@ -245,8 +239,20 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
       readAcls: () => readSnapshotAcls(read()),
     };
   } catch (error) {
-    return failedSnapshot(blankSnapshot(path, zxid), error, isSkipped);
+    return failedSnapshot(blank, error);
   }
+}
+
+/** A snapshot that a server would not try to load. It is read anyway, because its first error says more. */
+function skippedSnapshot(blank: SnapshotFile, read: () => Buffer): SnapshotFile {
+  try {
+    readSnapshot(read());
+  } catch (error) {
+    const failed = failedSnapshot(blank, error);
+    return failed.unread === undefined ? { ...failed, isSkipped: true } : failed;
+  }
+  // The content can be read, so only the last bytes of the file are wrong.
+  return { ...blank, isSkipped: true, invalid: 'seal: expected "/" at the end of the file' };
 }
 
 /** A snapshot of which only the file's name is known. */
@@ -254,16 +260,12 @@ function blankSnapshot(path: string, zxid: Zxid): SnapshotFile {
   return { path, zxid, invalid: undefined, sessions: 0, nodes: 0, newestZxid: 0 };
 }
 
-/**
- * A snapshot is `invalid` if its content is wrong, and `unread` if the failure is ours, such as a size limit.
- * An invalid one `isSkipped` if a server would not even try to load it.
- */
-function failedSnapshot(blank: SnapshotFile, error: unknown, isSkipped: boolean): SnapshotFile {
+/** A snapshot is `invalid` if its content is wrong, and `unread` if the failure is ours, such as a limit. */
+function failedSnapshot(blank: SnapshotFile, error: unknown): SnapshotFile {
   // Damaged bytes can also look like a huge epoch. The epoch is real only if the file's name has it too.
   if (isEpochLimit(error) && !Number.isSafeInteger(blank.zxid)) return { ...blank, unread: epochLimitReason };
   const reason = messageOf(error);
-  if (!(error instanceof ProtocolError)) return { ...blank, unread: reason };
-  return isSkipped ? { ...blank, isSkipped, invalid: reason } : { ...blank, invalid: reason };
+  return error instanceof ProtocolError ? { ...blank, invalid: reason } : { ...blank, unread: reason };
 }
 
 const gzipMagic = Buffer.from([0x1f, 0x8b]);

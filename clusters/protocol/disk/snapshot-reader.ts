@@ -14,6 +14,15 @@ import { JuteReader } from "../jute-reader.ts";
 import { readAcl } from "../records.ts";
 import { adler32 } from "./adler32.ts";
 
+/*
+ * The parts of an uncompressed snapshot (FileSnap). A *seal* is the checksum of everything before it,
+ * followed by "/".
+ *
+ *     all releases   header | sessions | table of ACLs | znodes | seal
+ *     since 3.6      the tree's digest | seal
+ *     since 3.9      the last zxid | seal          (the *last part*, which may be absent)
+ */
+
 export const snapshotMagic = 0x5a4b534e; // "ZKSN"
 
 export type SnapshotContent = Pick<
@@ -22,12 +31,33 @@ export type SnapshotContent = Pick<
 >;
 
 /**
- * Reads a snapshot from its uncompressed bytes (FileSnap), and checks its seals. A seal is the checksum of
- * everything before it, followed by "/". 3.6 adds the tree's digest with a second seal, and 3.9 may add the
- * last zxid with a third. Throws ProtocolError if a server would not load the snapshot.
+ * Reads a snapshot from its uncompressed bytes, and checks its seals. Throws ProtocolError if a server would
+ * not load the snapshot.
  */
 export function readSnapshot(bytes: Buffer): SnapshotContent {
   const reader = afterHeader(bytes);
+  const seals = new Seals(reader);
+  const content = summarizeTree(reader);
+  seals.readAndCheck();
+  // A snapshot without a digest ends after the first seal.
+  if (reader.remaining === 0) return content;
+
+  const digest = {
+    zxid: reader.zxid("digest zxid"),
+    version: reader.i32("digest version"),
+    value: reader.hex64("digest"),
+  };
+  seals.readAndCheck();
+
+  // Releases before 3.9 never read the last part, so damage there is reported and not thrown.
+  const lastPartProblem = readLastPart(reader, seals);
+  if (lastPartProblem !== undefined) content.invalidLastPart = lastPartProblem;
+  if (digest.zxid > 0) content.digest = digest;
+  return content;
+}
+
+/** Reads the sessions, the ACLs and the znodes, but keeps only their summary. */
+function summarizeTree(reader: JuteReader): Mutable<SnapshotContent> {
   const sessions = readSessions(reader).size;
   const content: Mutable<SnapshotContent> & { treeDigest: number } = {
     sessions,
@@ -41,29 +71,22 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
     content.treeDigest += nodeDigest(path, node);
     if (path === "/zookeeper/config" && node.data) content.configuration = node.data;
   }
-  const seals = new Seals(reader);
-  seals.check();
-  // A snapshot without a digest ends after the first seal.
-  if (reader.remaining === 0) return content;
-  const digest = {
-    zxid: reader.zxid("digest zxid"),
-    version: reader.i32("digest version"),
-    value: reader.hex64("digest"),
-  };
-  seals.check();
+  return content;
+}
+
+/** Returns what is wrong with the last part; undefined if it is valid or absent. */
+function readLastPart(reader: JuteReader, seals: Seals): string | undefined {
+  // The last zxid takes 8 bytes. If fewer are left, a server assumes an older snapshot without it.
+  if (reader.remaining < 8) return undefined;
   try {
-    // The last zxid takes 8 bytes. If fewer are left, a server assumes an older snapshot without it. A server
-    // also ignores whatever follows the last seal.
-    if (reader.remaining >= 8) {
-      reader.hex64("lastProcessedZxid");
-      seals.check();
-    }
+    reader.hex64("lastProcessedZxid");
+    seals.readAndCheck();
+    // A server ignores whatever follows the last seal.
+    return undefined;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    // Releases before 3.9 never read this part, so damage here is reported and not thrown.
-    content.invalidLastPart = error.message;
+    return error.message;
   }
-  return digest.zxid > 0 ? { ...content, digest } : content;
 }
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -172,7 +195,8 @@ class Seals {
     this.#reader = reader;
   }
 
-  check(): void {
+  /** Reads the seal at the position of the reader. Throws ProtocolError if its checksum is wrong. */
+  readAndCheck(): void {
     const reader = this.#reader;
     this.#sum = adler32(reader.bytes.subarray(this.#summedBytes, reader.offset), this.#sum);
     this.#summedBytes = reader.offset;

@@ -24,6 +24,9 @@ export interface DecodedTransaction {
   readonly binary: boolean;
 }
 
+/** A part of a multi has at least its type and the length of its data. */
+const multiPartBytesMin = 8;
+/** A digest has its version in 4 bytes, and its value in 8. */
 const digestBytes = 12;
 /**
  * Every release since 3.6 writes this version. It distinguishes a digest from the paths of a closeSession.
@@ -52,7 +55,7 @@ export function readTransaction(bytes: Buffer): DecodedTransaction {
   const body = decoder.body(type);
   const contentEnd = reader.offset;
   const transaction = { header, body };
-  const decoded = { transaction, contentEnd, binary: decoder.binary };
+  const decoded = { transaction, contentEnd, binary: decoder.hasBinaryData };
   if (reader.remaining === 0) return decoded;
   const version = reader.i32("digest version");
   const digest = { version, value: reader.hex64("treeDigest") };
@@ -60,9 +63,14 @@ export function readTransaction(bytes: Buffer): DecodedTransaction {
   return { ...decoded, digest };
 }
 
+/**
+ * Reads the body of one transaction. Each part of a multi is a nested buffer with a reader of its own, so the
+ * methods that also serve such parts take their reader as a parameter.
+ */
 class BodyReader {
   readonly #reader: JuteReader;
-  binary = false;
+  /** True once `#data` has read bytes that are not valid UTF-8. */
+  hasBinaryData = false;
 
   constructor(reader: JuteReader) {
     this.#reader = reader;
@@ -83,7 +91,10 @@ class BodyReader {
           version: reader.i32("version"),
         };
       case opCode.multi:
-        return { type: "multi", transactions: reader.vector("txns", 8, () => this.#multiPart()) };
+        return {
+          type: "multi",
+          transactions: reader.vector("txns", multiPartBytesMin, () => this.#multiPart()),
+        };
       case opCode.reconfig:
         return {
           type: "reconfig",
@@ -96,7 +107,10 @@ class BodyReader {
     }
   }
 
-  /** Absent before 3.6, and if closeSessionTxn.enabled is off. Then a digest may follow at once. */
+  /**
+   * The ephemeral znodes that a closeSession deletes; null if the record has no such list. That is so before
+   * 3.6, and if closeSessionTxn.enabled is off. Then a digest may follow at once.
+   */
   #closedPaths(): string[] | null {
     const reader = this.#reader;
     const left = reader.remaining;
@@ -175,7 +189,7 @@ class BodyReader {
   #data(reader: JuteReader): string | null {
     const bytes = reader.buffer("data");
     if (bytes === null) return null;
-    if (!isUtf8(bytes)) this.binary = true;
+    if (!isUtf8(bytes)) this.hasBinaryData = true;
     return dataText(bytes);
   }
 }
@@ -203,7 +217,8 @@ function writeBody(writer: JuteWriter, body: TransactionBody): void {
     case "createSession":
       return writer.i32(body.timeoutMs);
     case "closeSession":
-      return body.paths === null ? undefined : writeStrings(writer, body.paths);
+      if (body.paths !== null) writeStrings(writer, body.paths);
+      return;
     case "multi":
       return writer.vector(body.transactions, (to, part) => {
         to.i32(typeOf(part));
@@ -221,7 +236,8 @@ function writeBody(writer: JuteWriter, body: TransactionBody): void {
       writeAcl(writer, body.acl);
       if (body.type === "create") writer.bool(body.ephemeral);
       writer.i32(body.parentCversion);
-      return body.type === "createTTL" ? writer.i64(body.ttlMs ?? 0) : undefined;
+      if (body.type === "createTTL") writer.i64(body.ttlMs ?? 0);
+      return;
     case "delete":
     case "deleteContainer":
       return writer.string(body.path);
