@@ -1,8 +1,8 @@
 /**
  * Bytes that violate the protocol: what was expected, what was found, and where.
  *
- * It is not thrown outside this folder. A connection reports it as the reason for its end, and a file reader
- * converts it to an InputError.
+ * Whoever decodes the bytes catches it. A connection reports it as the reason for its end, and the reader of
+ * a disk as damage to a file.
  */
 export class ProtocolError extends Error {
   constructor(message: string) {

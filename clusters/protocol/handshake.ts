@@ -32,6 +32,7 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
     }),
   );
   return new Promise((resolve) => {
+    // The constructor dials. The listeners on its socket keep the handshake alive until it calls `resolve`.
     new Handshake(options, request.take(), resolve);
   });
 }
@@ -104,6 +105,7 @@ class Handshake {
   #handleConnectResponse(response: ConnectResponse): void {
     const { sasl } = this.#options;
     const exchange = sasl === undefined ? undefined : saslExchange(sasl);
+    // The phase changes first, so `#receive` words any ProtocolError from here on as a failure of SASL.
     if (exchange !== undefined) this.#phase = { name: "authenticating", response, exchange };
     if (response.timeoutMs < 0) {
       throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);

@@ -5,25 +5,37 @@ import { FrameReader, frameBytesMaxDefault } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { readConnectResponse } from "./records.ts";
 
-const { ping, auth, createSession, closeSession, error: failure } = opCode;
-const housekeeping: readonly number[] = [ping, auth, createSession, closeSession, failure];
-/** The later forms of a request, such as create2, have the name of the first. */
-const names: ReadonlyMap<number, string> = new Map(
+/** These types are not operations of an application, so they get no `ClientPacket`. */
+const housekeeping: readonly number[] = [
+  opCode.ping,
+  opCode.auth,
+  opCode.createSession,
+  opCode.closeSession,
+  opCode.error,
+];
+/** The name of each other type. A later form of a request has the name of the first: create2 is "create". */
+const namesByType: ReadonlyMap<number, string> = new Map(
   Object.entries(opCode)
     .filter(([, code]) => !housekeeping.includes(code))
     .map(([name, code]) => [code, name.replace(/2$/, "")]),
 );
 
-/** Positions in a frame, which begins with its length. Only requests have a type. */
+/*
+ * The beginning of every frame after the handshake, with sizes in bytes:
+ *
+ *     request          length (4) | xid (4) | type (4) | ...
+ *     reply or event   length (4) | xid (4) | ...
+ */
 const lengthBytes = 4;
 const xidOffset = 4;
 const typeOffset = 8;
+/** The smallest `length`: a ping has only an xid and a type. */
 const frameBytesMin = 8;
 /** These requests end with the flag `watch`. */
 const watchingReads = ["exists", "getData", "getChildren"];
 
 /** The values of `ClientPacket.op` for requests and replies. */
-export const requestNames: readonly string[] = [...new Set(names.values())];
+export const requestNames: readonly string[] = [...new Set(namesByType.values())];
 
 /** A request, its reply, or a watch event, whose `op` is "watch". */
 export interface ClientPacket {
@@ -45,6 +57,7 @@ export interface Piece {
 export class PacketSplitter {
   /** For each sender: the beginning of a frame whose end has not arrived yet. */
   readonly #rest: { client: Buffer; server: Buffer } = { client: Buffer.alloc(0), server: Buffer.alloc(0) };
+  /** The first frame of each sender is its handshake. */
   readonly #frameCounts = { client: 0, server: 0 };
   /** The operations without a reply, by xid. */
   readonly #openOperations = new Map<number, string>();
@@ -77,20 +90,22 @@ export class PacketSplitter {
   #piece(from: "client" | "server", bytes: Buffer): Piece {
     const isHandshake = this.#frameCounts[from]++ === 0;
     if (isHandshake) return { bytes };
-    return { bytes, packet: from === "client" ? this.#request(bytes) : this.#reply(bytes) };
+    return { bytes, packet: from === "client" ? this.#trackRequest(bytes) : this.#trackReply(bytes) };
   }
 
-  #request(bytes: Buffer): ClientPacket | undefined {
-    const op = names.get(bytes.readInt32BE(typeOffset));
+  /** Describes a request, and remembers its operation for the reply, which has only the xid. */
+  #trackRequest(bytes: Buffer): ClientPacket | undefined {
+    const op = namesByType.get(bytes.readInt32BE(typeOffset));
     if (op === undefined) return undefined;
     this.#openOperations.set(bytes.readInt32BE(xidOffset), op);
     return { kind: "request", op, setsWatch: watchingReads.includes(op) && bytes.at(-1) === 1 };
   }
 
-  #reply(bytes: Buffer): ClientPacket | undefined {
+  /** Describes a reply or an event. A reply closes its operation. */
+  #trackReply(bytes: Buffer): ClientPacket | undefined {
     const xid = bytes.readInt32BE(xidOffset);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
-    // The xid is unknown if this answers a request that `#request` skipped, such as a ping.
+    // The xid is unknown if this answers a request that `#trackRequest` skipped, such as a ping.
     const op = this.#openOperations.get(xid);
     this.#openOperations.delete(xid);
     return op === undefined ? undefined : { kind: "reply", op };

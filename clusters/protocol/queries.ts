@@ -13,13 +13,22 @@ import {
   writeMultiHeader,
 } from "./records.ts";
 
+/*
+ * A *query* is one of the later requests that only read: multiRead, getEphemerals, getAllChildrenNumber,
+ * checkWatches and whoAmI. requests.ts and replies.ts encode the others, and call this file for these.
+ */
+
+/** The header of a part has a field for an error code, which only replies use. */
+const unusedError = -1;
+
 /** Writes a query after its header. */
 export function writeQuery(writer: JuteWriter, request: QueryRequest): void {
   switch (request.op) {
     case "multiRead":
       for (const { op, path } of request.operations) {
-        writeMultiHeader(writer, opCode[op], -1);
+        writeMultiHeader(writer, opCode[op], unusedError);
         writer.string(path);
+        // The flag `watch`.
         writer.bool(false);
       }
       return writeMultiEnd(writer);
@@ -39,7 +48,7 @@ export function writeQuery(writer: JuteWriter, request: QueryRequest): void {
 export function readQueryResult(reader: JuteReader, type: number): ZnodeResult | undefined {
   switch (type) {
     case opCode.multiRead:
-      return { reads: readMultiParts(reader, (part) => readRead(reader, part)) };
+      return { reads: readMultiParts(reader, (part) => readReadResult(reader, part)) };
     case opCode.getEphemerals:
       return { ephemerals: readStrings(reader, "ephemerals") };
     case opCode.getAllChildrenNumber:
@@ -56,7 +65,7 @@ export function readQueryResult(reader: JuteReader, type: number): ZnodeResult |
   }
 }
 
-function readRead(reader: JuteReader, type: number): ReadResult {
+function readReadResult(reader: JuteReader, type: number): ReadResult {
   if (type === opCode.getData) return { op: "getData", data: reader.data("data"), stat: readStat(reader) };
   if (type === opCode.getChildren) return { op: "getChildren", children: readStrings(reader, "children") };
   if (type === opCode.error)
@@ -96,8 +105,11 @@ function readSubRead(reader: JuteReader, type: number): SubRead {
   return { op: type === opCode.getData ? "getData" : "getChildren", path };
 }
 
-/** Writes the response to a query. Returns false if the response belongs to another request. */
-export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): boolean {
+/**
+ * Writes the response to a query. Each query has its own field in the result. If the result has
+ * none of them, nothing is written.
+ */
+export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): void {
   const { reads, ephemerals, count, identities } = result;
   if (reads !== undefined) writeReads(writer, reads);
   else if (ephemerals !== undefined) writeStrings(writer, ephemerals);
@@ -107,8 +119,7 @@ export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): boole
       to.string(scheme);
       to.string(id);
     });
-  } else return false;
-  return true;
+  }
 }
 
 function writeReads(writer: JuteWriter, reads: readonly ReadResult[]): void {

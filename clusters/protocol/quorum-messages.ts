@@ -33,6 +33,8 @@ export interface QuorumMessage {
 /** Reads the part with which these bytes begin; undefined if it is not complete yet. Throws ProtocolError. */
 export type PartReader = (bytes: Buffer) => StreamPart | undefined;
 
+/** The longest address that a greeting may have. */
+const addressBytesMax = 65_536;
 const packetBytesMax = 64 * 2 ** 20;
 /** QuorumCnxManager.PACKETMAXSIZE. */
 const notificationBytesMax = 512 * 2 ** 10;
@@ -44,6 +46,7 @@ const bytesMin = { packet: 20, transactionHeader: 32, request: 16, vote: 36 };
 const packetTypes = new Map(
   messageTypes.slice(0, messageTypes.indexOf("GREETING")).map((type, index) => [index + 1, type]),
 );
+/** QuorumPeer.ServerState, in the order of its numbers from 0. */
 const states = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
 
 /** Port 2888, in both directions: QuorumPacket {int type; long zxid; buffer data; vector<Id> authinfo}. */
@@ -51,7 +54,7 @@ export function readPacket(bytes: Buffer): StreamPart | undefined {
   if (bytes.length < bytesMin.packet) return undefined;
   const reader = new JuteReader(bytes);
   const type = reader.named("type", packetTypes, "a type of packet");
-  const zxid = reader.hex64("zxid").slice(2);
+  const zxid = withoutHexPrefix(reader.hex64("zxid"));
   const data = readField(reader, "data", packetBytesMax);
   if (data === undefined || reader.remaining < 4) return undefined;
   // Each Id has two texts: its scheme and its id.
@@ -68,7 +71,7 @@ export function readPacket(bytes: Buffer): StreamPart | undefined {
 /** The part of a packet's data that is needed to follow the protocol. */
 function readDetails(type: MessageType, data: JuteReader): QuorumMessage["details"] {
   const request = (session: string, cxid: number, op: number): QuorumMessage["details"] => ({
-    session: session.slice(2).padStart(16, "0"),
+    session: withoutHexPrefix(session).padStart(16, "0"),
     cxid: String(cxid),
     op: String(op),
   });
@@ -97,8 +100,10 @@ function readSnapshotBytes(bytes: Buffer): StreamPart | undefined {
 }
 
 /**
- * Port 3888: what the caller sends first. Since 3.5, a negative version precedes its number, and its address
- * follows.
+ * Port 3888: what the caller sends first. It has one of two forms, with sizes in bytes:
+ *
+ *     before 3.5   the caller's id (8)
+ *     since 3.5    a negative version (8) | the caller's id (8) | length (4) | the caller's address
  */
 export function readGreeting(bytes: Buffer): StreamPart | undefined {
   if (bytes.length < 8) return undefined;
@@ -108,7 +113,7 @@ export function readGreeting(bytes: Buffer): StreamPart | undefined {
   if (server < 0) {
     if (reader.remaining < 8) return undefined;
     server = reader.bigint("sid");
-    if (readField(reader, "address", 65_536) === undefined) return undefined;
+    if (readField(reader, "address", addressBytesMax) === undefined) return undefined;
   }
   return {
     length: reader.offset,
@@ -128,7 +133,7 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   if (vote.remaining < bytesMin.vote) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
   const state = vote.i32("state");
   const leader = vote.bigint("leader");
-  const zxid = vote.hex64("zxid").slice(2);
+  const zxid = withoutHexPrefix(vote.hex64("zxid"));
   const details = {
     state: states[state] ?? String(state),
     leader: String(leader),
@@ -152,4 +157,9 @@ function readField(reader: JuteReader, field: string, bytesMax: number): JuteRea
   const start = reader.offset;
   reader.offset += Math.max(0, length);
   return new JuteReader(reader.bytes, start, reader.offset);
+}
+
+/** A `MessageEvent` has hexadecimal numbers without "0x". */
+function withoutHexPrefix(hex: string): string {
+  return hex.slice("0x".length);
 }

@@ -195,19 +195,31 @@ function writeSubResults(
   results: readonly SubResult[],
   partTypes: readonly number[],
 ): void {
-  for (const [i, given] of results.entries()) {
-    // The oldest form of create gets no Stat.
-    const isOldest = given.op === "create" && partTypes[i] === opCode.create;
-    const result: SubResult = isOldest ? { op: "create", path: given.path } : given;
-    const error = result.op === "error" && result.error !== "ok" ? errorNumbers[result.error] : 0;
-    writeMultiHeader(writer, subResultType(result), error);
-    // An error code is sent twice: in the part's header, and as its body.
-    if (result.op === "error") writer.i32(error);
-    if (result.op === "create") writer.string(result.path);
-    if (result.op === "create" && result.stat !== undefined) writeStat(writer, result.stat);
-    if (result.op === "setData") writeStat(writer, result.stat);
+  for (const [i, result] of results.entries()) {
+    // A part that was sent as `create`, and not as `create2`, gets no Stat in its result.
+    const omitsStat = result.op === "create" && partTypes[i] === opCode.create;
+    writeSubResult(writer, omitsStat ? { op: "create", path: result.path } : result);
   }
   writeMultiEnd(writer);
+}
+
+function writeSubResult(writer: JuteWriter, result: SubResult): void {
+  const error = result.op === "error" && result.error !== "ok" ? errorNumbers[result.error] : 0;
+  writeMultiHeader(writer, subResultType(result), error);
+  switch (result.op) {
+    case "error":
+      // An error code is sent twice: in the part's header, and as its body.
+      return writer.i32(error);
+    case "create":
+      writer.string(result.path);
+      if (result.stat !== undefined) writeStat(writer, result.stat);
+      return;
+    case "setData":
+      return writeStat(writer, result.stat);
+    case "delete":
+    case "check":
+      return;
+  }
 }
 
 function subResultType(result: SubResult): number {

@@ -1,6 +1,10 @@
-/** A first-in, first-out queue. Each operation takes constant time. */
+/** The used slots are removed only when there are this many, and they make up more than half of the array. */
+const compactionSlotsMin = 1024;
+
+/** A first-in, first-out queue. `shift` only advances an index, so it takes amortized constant time. */
 export class RequestQueue<Item> {
   #items: (Item | undefined)[] = [];
+  /** The index of the first item. The slots before it are used up, and hold undefined. */
   #head = 0;
 
   get length(): number {
@@ -23,7 +27,7 @@ export class RequestQueue<Item> {
     if (this.#head === this.#items.length) {
       this.#items.length = 0;
       this.#head = 0;
-    } else if (this.#head >= 1024 && this.#head * 2 > this.#items.length) {
+    } else if (this.#head >= compactionSlotsMin && this.#head * 2 > this.#items.length) {
       this.#items.splice(0, this.#head);
       this.#head = 0;
     }
