@@ -18,14 +18,14 @@ const version = `${latestFeatures.version}-zabcheck`;
 const responses: { readonly [word: string]: (context: WordContext) => string } = {
   ruok: () => "imok",
   isro: () => "rw",
-  srvr: (context) => serving(context, () => status(context)),
-  stat: (context) => serving(context, () => status(context, `Clients:\n${connections(context)}\n`)),
-  cons: (context) => serving(context, () => `${connections(context)}\n`),
-  conf: (context) => serving(context, () => configuration(context)),
+  srvr: (context) => ifServing(context, () => status(context)),
+  stat: (context) => ifServing(context, () => status(context, `Clients:\n${connections(context)}\n`)),
+  cons: (context) => ifServing(context, () => `${connections(context)}\n`),
+  conf: (context) => ifServing(context, () => configuration(context)),
   envi: () => `Environment:\nzookeeper.version=${version}\nhost.name=localhost\n`,
-  mntr: (context) => serving(context, () => monitored(context)),
-  dump: (context) => serving(context, () => sessions(context)),
-  wchs: (context) => serving(context, () => `Total watches:${context.server.tree.watchCount}\n`),
+  mntr: (context) => ifServing(context, () => monitored(context)),
+  dump: (context) => ifServing(context, () => sessions(context)),
+  wchs: (context) => ifServing(context, () => `Total watches:${context.server.tree.watchCount}\n`),
 };
 
 export const wordBytes = 4;
@@ -38,13 +38,14 @@ export function respondToWord(word: string, context: WordContext): string {
   return responses[word]?.(context) ?? "";
 }
 
-function serving(context: WordContext, respond: () => string): string {
+function ifServing(context: WordContext, respond: () => string): string {
   return context.server.role === "none"
     ? "This ZooKeeper instance is not currently serving requests\n"
     : respond();
 }
 
-function status(context: WordContext, clients = ""): string {
+/** The response to `srvr`. For `stat`, `clientList` comes after its first line. */
+function status(context: WordContext, clientList = ""): string {
   const { server } = context;
   const lines = [
     "Latency min/avg/max: 0/0.0/0",
@@ -56,17 +57,19 @@ function status(context: WordContext, clients = ""): string {
     `Mode: ${server.role}`,
     `Node count: ${nodeCount(server)}`,
   ];
-  return `Zookeeper version: ${version}\n${clients}${lines.join("\n")}\n`;
+  return `Zookeeper version: ${version}\n${clientList}${lines.join("\n")}\n`;
 }
 
+/** One line for each client: " /127.0.0.1:50312[1](queued=0,recved=3,sent=3,sid=0x100,to=4000)". */
 function connections({ clients }: WordContext): string {
-  return [...clients]
-    .map(
-      ({ address, session, timeoutMs, queued, received, sent }) =>
-        ` /${address}[1](queued=${queued},recved=${received},sent=${sent}` +
-        `${session === "" ? "" : `,sid=${session},to=${timeoutMs}`})\n`,
-    )
-    .join("");
+  let text = "";
+  for (const { address, session, timeoutMs, queued, received, sent } of clients) {
+    const fields = [`queued=${queued}`, `recved=${received}`, `sent=${sent}`];
+    const hasSession = session !== "";
+    if (hasSession) fields.push(`sid=${session}`, `to=${timeoutMs}`);
+    text += ` /${address}[1](${fields.join(",")})\n`;
+  }
+  return text;
 }
 
 function configuration({ server, port }: WordContext): string {
@@ -83,6 +86,7 @@ function configuration({ server, port }: WordContext): string {
   ].join("\n");
 }
 
+/** The response to `mntr`, with lines such as "zk_znode_count\t5". */
 function monitored(context: WordContext): string {
   const { server, clients } = context;
   const { tree } = server.tree;
@@ -105,22 +109,29 @@ function monitored(context: WordContext): string {
     .join("");
 }
 
+/**
+ * The response to `dump`:
+ *
+ *     SessionTracker dump:
+ *     Global Sessions(1):
+ *     0x100   4000ms
+ *     ephemeral nodes dump:
+ *     Sessions with Ephemerals (1):
+ *     0x100:
+ *             /lock
+ */
 function sessions({ server }: WordContext): string {
   const { tree } = server.tree;
+  const lines = ["SessionTracker dump:", `Global Sessions(${tree.sessions.size}):`];
+  for (const [session, timeoutMs] of tree.sessions) lines.push(`${session}\t${timeoutMs}ms`);
+
   const owners = [...tree.sessions.keys()].filter((session) => tree.ephemeralsOf(session).size > 0);
-  const lines = owners.flatMap((owner) => [
-    `${owner}:`,
-    ...[...tree.ephemeralsOf(owner)].map((path) => `\t${path}`),
-  ]);
-  return [
-    "SessionTracker dump:",
-    `Global Sessions(${tree.sessions.size}):`,
-    ...[...tree.sessions].map(([session, timeoutMs]) => `${session}\t${timeoutMs}ms`),
-    "ephemeral nodes dump:",
-    `Sessions with Ephemerals (${owners.length}):`,
-    ...lines,
-    "",
-  ].join("\n");
+  lines.push("ephemeral nodes dump:", `Sessions with Ephemerals (${owners.length}):`);
+  for (const owner of owners) {
+    lines.push(`${owner}:`);
+    for (const path of tree.ephemeralsOf(owner)) lines.push(`\t${path}`);
+  }
+  return `${lines.join("\n")}\n`;
 }
 
 /** ZooKeeper counts the root twice. */
