@@ -4,13 +4,14 @@ import type { ClientOptions, Grant, SystemClient } from "./client.ts";
 
 const lock = "lock";
 const register = "register";
+const reconnectMs = 100;
 
-/** Each works only if the key has the expected value. */
-const extend = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("pexpire", KEYS[1], ARGV[2]) or 0`;
-const release = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("del", KEYS[1]) or 0`;
+/** Each script acts only if the lock KEYS[1] still has the owner ARGV[1], and otherwise returns 0. */
+const extendScript = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("pexpire", KEYS[1], ARGV[2]) or 0`;
+const releaseScript = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("del", KEYS[1]) or 0`;
 
-/** A replica's response to a write, even if that replica used to be the master. */
-const isReplica = (error: unknown): boolean => String(error).includes("READONLY");
+/** A replica refuses a write with READONLY, even if that replica used to be the master. */
+const isRefusedByReplica = (error: unknown): boolean => String(error).includes("READONLY");
 
 /**
  * The lock from Redis's documentation (SET NX PX), on the single master that Sentinel names. With `wait=all`,
@@ -20,13 +21,14 @@ export function redisClient(options: ClientOptions): SystemClient {
   const { servers, addresses, firstServer, sessionMs, settings, name } = options;
   const timeoutMs = sessionMs / 2;
   const connections = servers.map((server) => connectionTo(server, timeoutMs));
-  // The first half are the Redis servers, and the second half their Sentinels.
+  // `servers` and `addresses` list all Redis servers first, and then their Sentinels.
   const dataServers = connections.slice(0, addresses.length / 2);
   const sentinels = connections.slice(dataServers.length);
-  const replicas = settings["wait"] === "all" ? dataServers.length - 1 : 0;
+  const awaitedReplicas = settings["wait"] === "all" ? dataServers.length - 1 : 0;
+  /** Each attempt to take the lock has its own owner, so a late release cannot end a newer grant. */
   let attempts = 0;
 
-  /** Asks the Sentinels, the nearest one first. */
+  /** Asks the Sentinels in turn, beginning at `firstServer`. An answer is [address, port] of the master. */
   async function master(): Promise<Redis> {
     for (const i of sentinels.keys()) {
       const sentinel = sentinels[(firstServer + i) % sentinels.length]!;
@@ -36,11 +38,11 @@ export function redisClient(options: ClientOptions): SystemClient {
     throw new Error("no Sentinel answers");
   }
 
-  /** Rejects unless all replicas have this connection's writes. */
-  async function confirm(server: Redis): Promise<void> {
-    if (replicas === 0) return;
-    const count = await server.wait(replicas, timeoutMs / 2);
-    if (count < replicas) throw new Error(`only ${count} of ${replicas} replicas have it`);
+  /** With `wait=all`, rejects unless all replicas have this connection's writes. */
+  async function awaitReplicas(server: Redis): Promise<void> {
+    if (awaitedReplicas === 0) return;
+    const count = await server.wait(awaitedReplicas, timeoutMs / 2);
+    if (count < awaitedReplicas) throw new Error(`only ${count} of ${awaitedReplicas} replicas have it`);
   }
 
   async function take(): Promise<Grant | undefined> {
@@ -48,7 +50,7 @@ export function redisClient(options: ClientOptions): SystemClient {
     const owner = `${name}.${attempts++}`;
     if ((await server.set(lock, owner, "PX", sessionMs, "NX")) === null) return undefined;
     try {
-      await confirm(server);
+      await awaitReplicas(server);
     } catch (error) {
       await unlock(server, owner);
       throw error;
@@ -56,8 +58,8 @@ export function redisClient(options: ClientOptions): SystemClient {
     return {
       giveBack: () => unlock(server, owner),
       async keep() {
-        const isExtended = (await server.eval(extend, 1, lock, owner, sessionMs)) === 1;
-        if (isExtended) await confirm(server);
+        const isExtended = (await server.eval(extendScript, 1, lock, owner, sessionMs)) === 1;
+        if (isExtended) await awaitReplicas(server);
         return isExtended;
       },
     };
@@ -71,15 +73,16 @@ export function redisClient(options: ClientOptions): SystemClient {
     async write(value: Json) {
       const server = await master();
       await server.set(register, String(value));
-      await confirm(server);
+      await awaitReplicas(server);
     },
     lock: take,
   };
 }
 
+/** If the server has become a replica, the lock cannot be deleted there, and is left to expire. */
 async function unlock(server: Redis, owner: string): Promise<void> {
-  await server.eval(release, 1, lock, owner).catch((error: unknown) => {
-    if (!isReplica(error)) throw error;
+  await server.eval(releaseScript, 1, lock, owner).catch((error: unknown) => {
+    if (!isRefusedByReplica(error)) throw error;
   });
 }
 
@@ -90,9 +93,9 @@ function connectionTo(server: string, timeoutMs: number): Redis {
     connectTimeout: timeoutMs,
     commandTimeout: timeoutMs,
     maxRetriesPerRequest: 0,
-    retryStrategy: () => 100,
+    retryStrategy: () => reconnectMs,
   });
-  // Each command reports it, too.
+  // An error of the connection also rejects its commands, so the event can be ignored.
   connection.on("error", () => {});
   return connection;
 }
