@@ -1,7 +1,13 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 
-/** What one end of a channel tells the other. A frame names its type by the position in this list. */
+/**
+ * What one end of a channel tells the other. A frame names its type by the position in this list.
+ *
+ * - `open` asks for a connection to "host:port", and `opened` confirms it.
+ * - `data` carries bytes. `credit` allows the other end to send `creditBytes` more.
+ * - `end`: the sender writes no more. `close`: the sender is gone; before `opened`, that is a refusal.
+ */
 export const frameTypes = ["open", "opened", "data", "credit", "end", "close"] as const;
 
 export type FrameType = (typeof frameTypes)[number];
@@ -16,15 +22,18 @@ const creditBytes = 256 * 1024;
  * the other end.
  *
  * Each channel has its own flow control, as in SSH (RFC 4254, section 5.2). So a frozen server or client
- * neither delays other connections nor fills the memory.
+ * neither delays other connections nor fills the memory. A write sends all its bytes at once, and pays for
+ * them with *credit*. If no credit is left, the write does not finish, so the stream holds back later writes.
+ * The other end returns the credit when its reader asks for more data.
  */
 export class Channel extends Duplex {
   readonly #send: (type: FrameType, bytes?: Buffer) => void;
   #state: "opening" | "open" | "closed";
+  /** How many more bytes this end may send. The last write can make it negative. */
   #credit = 2 * creditBytes;
   /** Bytes that have arrived, and for which the other end has no new credit yet. */
   #uncreditedBytes = 0;
-  /** Ends the write that has used up the credit. */
+  /** The callback of the current write, while that waits for credit. */
   #finishWrite: (() => void) | undefined;
 
   /** It is "opening" at the end that dials. */
@@ -52,7 +61,7 @@ export class Channel extends Duplex {
         return;
       case "credit":
         this.#credit += creditBytes;
-        return this.#continueWriting();
+        return this.#finishWriteIfAllowed();
       case "end":
         this.push(null);
         return;
@@ -61,24 +70,31 @@ export class Channel extends Duplex {
     }
   }
 
+  /** The other end is gone. This end is destroyed only when its reader has taken all data that arrived. */
   #closeAfterData(): void {
     const isRefused = this.#state === "opening";
     this.#state = "closed";
     if (isRefused) return void this.destroy(new Error("the connection was refused"));
-    this.#continueWriting();
-    if (this.readableEnded) this.destroy();
-    else this.once("end", () => this.destroy()).push(null);
+    this.#finishWriteIfAllowed();
+    if (this.readableEnded) return void this.destroy();
+    this.once("end", () => this.destroy());
+    this.push(null);
   }
 
-  #continueWriting(): void {
-    if (this.#credit <= 0 && this.#state !== "closed") return;
+  #finishWriteIfAllowed(): void {
+    // A closed channel gets no more credit, so its writer must not wait for any.
+    const mustWait = this.#credit <= 0 && this.#state !== "closed";
+    if (mustWait) return;
     const written = this.#finishWrite;
     this.#finishWrite = undefined;
     written?.();
   }
 
   override _read(): void {
-    for (; this.#uncreditedBytes >= creditBytes; this.#uncreditedBytes -= creditBytes) this.#send("credit");
+    while (this.#uncreditedBytes >= creditBytes) {
+      this.#send("credit");
+      this.#uncreditedBytes -= creditBytes;
+    }
   }
 
   override _write(bytes: Buffer, _encoding: string, written: () => void): void {
@@ -87,7 +103,7 @@ export class Channel extends Duplex {
       this.#send("data", bytes.subarray(at, at + frameBytesMax));
     this.#credit -= bytes.length;
     this.#finishWrite = written;
-    this.#continueWriting();
+    this.#finishWriteIfAllowed();
   }
 
   override _final(ended: () => void): void {

@@ -20,19 +20,27 @@ const samples = 8;
  * Computing 3, 1989).
  */
 export async function measureClocks(channel: Duplex, signal: AbortSignal): Promise<ClockReading> {
-  let best = { tripMs: Infinity, wallMs: 0, monotonicMs: 0 };
+  let fastestTripMs = Infinity;
+  let ahead: ClockReading = { wallMs: 0, monotonicMs: 0 };
   for (let sample = 0; sample < samples; sample++) {
     const sent = readClocks();
     channel.write("?");
     const far = JSON.parse(String(await once(channel, "data", { signal }))) as ClockReading;
     const back = readClocks();
-    // A local Engine has our own clocks. An estimate would only add an error.
-    const ahead = (clock: keyof ClockReading): number =>
-      sent[clock] <= far[clock] && far[clock] <= back[clock]
-        ? 0
-        : far[clock] - (sent[clock] + back[clock]) / 2;
     const tripMs = back.monotonicMs - sent.monotonicMs;
-    if (tripMs < best.tripMs) best = { tripMs, wallMs: ahead("wallMs"), monotonicMs: ahead("monotonicMs") };
+    if (tripMs >= fastestTripMs) continue;
+    fastestTripMs = tripMs;
+    ahead = {
+      wallMs: estimateAheadMs(sent.wallMs, far.wallMs, back.wallMs),
+      monotonicMs: estimateAheadMs(sent.monotonicMs, far.monotonicMs, back.monotonicMs),
+    };
   }
-  return { wallMs: best.wallMs, monotonicMs: best.monotonicMs };
+  return ahead;
+}
+
+/** Assumes that the far end read `farMs` halfway between our two readings of the same kind of clock. */
+function estimateAheadMs(sentMs: number, farMs: number, backMs: number): number {
+  // A local Engine has our own clocks, so its reading lies between ours. An estimate would only add an error.
+  if (sentMs <= farMs && farMs <= backMs) return 0;
+  return farMs - (sentMs + backMs) / 2;
 }

@@ -7,6 +7,8 @@ import { clockPort, measureClocks } from "./clocks.ts";
 import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
 
 const startMsMax = 60_000;
+/** How much of the output of a far end that fails is quoted in the error. */
+const quotedBytesMax = 300;
 
 /** Starts a command in a container. `stream` is its input, and closes when it ends. */
 type Execute = (
@@ -47,10 +49,10 @@ export class Tunnel {
     });
     // A program that cannot start says why, in place of its first frame.
     let firstOutput = "";
-    output.once(
-      "data",
-      (bytes: Buffer) => (firstOutput = bytes.toString("utf8", 0, 300).replaceAll(/\p{C}+/gu, " ")),
-    );
+    output.once("data", (bytes: Buffer) => {
+      firstOutput = printableBeginning(bytes);
+    });
+    // The measurement also shows that the far end has started: it answers only when its ports are open.
     const clock = multiplexer.dial({ host: loopback, port: clockPort });
     try {
       return new Tunnel(multiplexer, await measureClocks(clock, AbortSignal.timeout(startMsMax)));
@@ -87,4 +89,9 @@ export class Tunnel {
     for (const listener of this.#listeners) listener.close();
     this.#multiplexer.close();
   }
+}
+
+/** The first bytes as one line of text, with a space in place of control characters. */
+function printableBeginning(bytes: Buffer): string {
+  return bytes.toString("utf8", 0, quotedBytesMax).replaceAll(/\p{C}+/gu, " ");
 }
