@@ -11,6 +11,7 @@ import {
   InputError,
   type Event,
   type Fault,
+  type FaultEvent,
   type MessageEvent,
   faultEvents,
   serversOf,
@@ -48,8 +49,10 @@ export function analyzeMessages(input: MessageInput): readonly Verdict[] {
       ...endsByFaults(events, zeroMs),
       ...emptied.flatMap((server) => endByWipedDisk(server, messages)),
     ];
-    const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
-    const verdicts = [checkConformance(messages, { voters, zeroMs, releases, ...(end && { end }) })];
+    const [earliestEnd] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
+    const verdicts = [
+      checkConformance(messages, { voters, zeroMs, releases, ...(earliestEnd && { end: earliestEnd }) }),
+    ];
     if (disks !== undefined && existsSync(disks))
       verdicts.push(checkSyncedAcks(messages, readDiskRecord(disks), zeroMs));
     return verdicts;
@@ -106,40 +109,55 @@ function reportsEmptyDisk({ type, zxid, details }: MessageEvent): boolean {
   return zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING");
 }
 
-/**
- * The times at which a fault or a repair took the ensemble outside the model of Zab.
- *
- * A repair is recorded late, as a "finding" of whichever fault ends next, so it must be dated back. Suppose
- * that fault 1 fills the disk of s2 and is undone at 5 s, and fault 2 is undone at 8 s and reports the repair
- * of s2. That repair may have begun at 5 s, so the check ends there.
- */
+/** The times at which a fault or a repair took the ensemble outside the model of Zab. */
 function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
-  /** By the id of a fault: when its servers began to come back. */
-  const undoTimesMs = new Map<number, number>();
-  /** By server: the id of the last fault that could harm its disk. */
-  const lastDiskFaults = new Map<string, number>();
+  const repairDating = new RepairDating();
   const ends: RecordEnd[] = [];
-  for (const { id, action, fault, repair, time } of faultEvents(events)) {
+  for (const event of faultEvents(events)) {
+    const { action, fault, time } = event;
     const timeMs = zeroMs + time / 1e6;
-    // These faults restart their servers while they are applied, so their first event counts as their undo.
-    const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
-    if ((action === "undo" || restarts) && !undoTimesMs.has(id)) undoTimesMs.set(id, timeMs);
-
-    const reason = fault === undefined ? undefined : beyondModel[fault.kind];
-    if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
-
-    if (fault !== undefined && canHarmDisk(fault))
-      for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
-
-    if (action === "finding") {
-      // Take the earlier of two undos: that of the fault that reports the repair, and that of the last fault
-      // that could harm this disk. An end that is too early only leaves messages unchecked.
-      const diskFaultId = (repair && lastDiskFaults.get(repair.server)) ?? id;
-      const repairMs = Math.min(undoTimesMs.get(id) ?? timeMs, undoTimesMs.get(diskFaultId) ?? timeMs);
-      ends.push({ timeMs: repairMs, reason: repairReason });
+    repairDating.observe(event, timeMs);
+    if (action === "apply" && fault !== undefined) {
+      const reason = beyondModel[fault.kind];
+      if (reason !== undefined) ends.push({ timeMs, reason });
+    } else if (action === "finding") {
+      ends.push({ timeMs: repairDating.earliestStartMs(event, timeMs), reason: repairReason });
     }
   }
   return ends;
+}
+
+/**
+ * Dates a repair back. The history records it late, as a "finding" of whichever fault ends next.
+ *
+ * Suppose that fault 1 fills the disk of s2 and is undone at 5 s, and fault 2 is undone at 8 s and reports
+ * the repair of s2. That repair may have begun at 5 s, so the check ends there.
+ */
+class RepairDating {
+  /** By the id of a fault: when its servers began to come back. */
+  readonly #undoTimesMs = new Map<number, number>();
+  /** By server: the id of the last fault that could harm its disk. */
+  readonly #lastDiskFaults = new Map<string, number>();
+
+  /** Takes each event of a fault, in the order of the history. */
+  observe({ id, action, fault }: FaultEvent, timeMs: number): void {
+    // These faults restart their servers while they are applied, so their first event counts as their undo.
+    const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
+    if ((action === "undo" || restarts) && !this.#undoTimesMs.has(id)) this.#undoTimesMs.set(id, timeMs);
+    if (fault !== undefined && canHarmDisk(fault))
+      for (const server of serversOf(fault)) this.#lastDiskFaults.set(server, id);
+  }
+
+  /**
+   * The earlier of two undos: that of the fault that reports the repair, and that of the last fault that
+   * could harm the repaired disk. A time that is too early only leaves messages unchecked.
+   */
+  earliestStartMs({ id, repair }: FaultEvent, reportedMs: number): number {
+    // A fault that is not undone yet gives no earlier time than the report.
+    const undoMs = (faultId: number): number => this.#undoTimesMs.get(faultId) ?? reportedMs;
+    const diskFaultId = repair === undefined ? undefined : this.#lastDiskFaults.get(repair.server);
+    return diskFaultId === undefined ? undoMs(id) : Math.min(undoMs(id), undoMs(diskFaultId));
+  }
 }
 
 function canHarmDisk({ kind }: Fault): boolean {
