@@ -1,6 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, onTestFinished, test } from "vitest";
 import { job, standIn } from "../testing/jobs.ts";
 import { findMutants } from "../../faults/mutant-files.ts";
@@ -91,9 +94,12 @@ test("a slow job does not get more than the mutant's time", async () => {
   const { sheet, rules } = interrupted();
   const place = { directory: sheet.directory, ...standIn(sheet.directory) };
   const slow = job("slow", ["hangs"], { limitMs: 3_600_000 });
-  expect(await trialsIn(place, new AbortController().signal)(slow, rules, 500)).toMatchObject({
-    caughtBy: [],
-  });
+  const trial = trialsIn(place, new AbortController().signal)(slow, rules, 500);
+  // A time limit that nothing refers to would be collected, and never fire.
+  await setImmediate();
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc()");
+  expect(await trial).toMatchObject({ caughtBy: [] });
 });
 
 test.each([

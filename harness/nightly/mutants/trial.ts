@@ -24,8 +24,11 @@ export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMut
     const name = mutantName(rules);
     const job = { ...ordinary, id: jobId(name, ordinary.id), words: [...ordinary.words, "--mutant", rules] };
     // As in a nightly run, a job ends when the time is up, and what it has done is checked.
-    const end = AbortSignal.any([stop, AbortSignal.timeout(Math.ceil(timeMs))]);
-    const { kind, result } = await doJob(job, environment, end);
+    // `AbortSignal.timeout` would not do: Node 20 collects it if only `AbortSignal.any` refers to it.
+    const deadline = new AbortController();
+    const timer = setTimeout(() => deadline.abort(), timeMs);
+    const end = AbortSignal.any([stop, deadline.signal]);
+    const { kind, result } = await doJob(job, environment, end).finally(() => clearTimeout(timer));
     const run = newestRun(environment.directory, job);
 
     const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
