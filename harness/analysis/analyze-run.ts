@@ -86,6 +86,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const operations = countOperations(events);
 
   progress.stage("comparing the servers' disks");
+  // Other systems than ZooKeeper have no logs that we can read. Then `logs` is undefined.
   const logs = await readLogsOfRun(run);
   const election = electionOf(manifest, options);
   const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
@@ -106,14 +107,18 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const verdicts = [...attribute(newVerdicts, causes).map(storedVerdict), ...oldVerdicts];
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
 
-  const observations = evidence.application && observe(readEvents(events), election?.election);
+  const isOfApplication = evidence.application !== undefined;
+  const observations = isOfApplication ? observe(readEvents(events), election?.election) : undefined;
+  // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
+  const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
+  const warnings =
+    lookup.kind === "found" ? [] : [`the workload's own checks did not run again: ${lookup.problem}`];
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...omitUndefined({ observations, evidence: logs && countExercised(run, logs, verdicts) }),
-    warnings:
-      lookup.kind === "found" ? [] : [`the workload's own checks did not run again: ${lookup.problem}`],
+    ...omitUndefined({ observations, evidence: exercised }),
+    warnings,
   };
 }
 
@@ -187,6 +192,7 @@ async function findWorkload(
 
   try {
     if (origin?.kind === "trace") {
+      // Only a replayed trace needs this code, so other runs do not load it.
       const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
       return { kind: "found", workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
     }

@@ -30,7 +30,11 @@ import { readServerLogs } from "./server-logs.ts";
 
 /*
  * Evidence is whatever a check needs besides the history's events. This file finds out which evidence a run
- * or a history has, and check-table.ts chooses the checks by it.
+ * or a history has, and check-table.ts chooses the checks by it. Each kind of evidence has three states:
+ *
+ *     a value     the checks that need it run
+ *     `Missing`   this run should have had it: those checks say `unknown`, or use their fallback
+ *     undefined   such a run never has it: those checks are left out
  */
 
 /** The kinds of evidence. Those of the type `true` are properties of the history, and carry no data. */
@@ -76,7 +80,7 @@ export interface EvidenceKinds {
   };
 }
 
-/** A kind is undefined if such a run never has it, and `Missing` if this one should have had it. */
+/** The events, and each kind of evidence in one of its three states. */
 export type AvailableEvidence = { readonly events: readonly Event[] } & {
   readonly [kind in keyof EvidenceKinds]?: EvidenceKinds[kind] | Missing | undefined;
 };
@@ -91,8 +95,7 @@ export function evidenceInHistory(
   if (isOfPrograms) return base;
   if (workload?.needsLogs !== true) return { ...base, requests: true, inferableWrites: true };
 
-  // This workload needs a transaction log, which a history lacks. For a run, `commonLogOf` may still find
-  // one.
+  // This workload needs a transaction log, which a history lacks. For a run, `commonLogOf` may find one.
   const commonLog = new Missing("The servers' transaction logs were not given.");
   if (workload.isForeign === true) return { ...base, requests: true, application: true, commonLog };
   return { ...base, requests: true, opaqueWrites: true, commonLog };
@@ -162,28 +165,30 @@ export function evidenceInRun(
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
-    commonLog: commonLogOf(manifest, history, disks),
+    commonLog: commonLogOf(manifest, workload, history, disks),
     watchLists: isControlled ? { folder, servers: cluster.servers } : undefined,
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
 }
 
-/** The log by which responses are checked. Without one, the evidence of the history stays as it is. */
+/** The transaction log by which responses are checked. `history` is the result of `evidenceInHistory`. */
 function commonLogOf(
   { cluster, build }: RunManifest,
+  workload: Workload | undefined,
   history: AvailableEvidence,
   disks: AvailableEvidence["disks"],
 ): AvailableEvidence["commonLog"] {
+  // Without disks or requests, there is nothing to compare. The log stays `Missing` or undefined.
   if (disks === undefined || history.requests === undefined) return history.commonLog;
+
   // Real servers are always compared with the znode model. Embedded servers are built from that model, so
-  // they are compared only if the workload needs the log, which `evidenceInHistory` has marked as `Missing`.
+  // they are compared only if the workload needs the log.
   const hasRealServers = evidenceByCluster[cluster.kind].isControlled;
-  const workloadNeedsLog = history.commonLog !== undefined;
-  if (!hasRealServers && !workloadNeedsLog) return undefined;
+  if (!hasRealServers && workload?.needsLogs !== true) return undefined;
   return withCommonLog(disks, {
     traits: ensembleTraits(cluster.version, build),
-    foreign: history.application && { isRelayed: true },
+    foreign: history.application === undefined ? undefined : { isRelayed: true },
   });
 }
 

@@ -139,13 +139,18 @@ export function isInvoluntaryEnd(event: Event): boolean {
   return session?.f === "disconnect" && !isOwnDeparture(session.reason);
 }
 
+/** The latencies, in ns, of the answered requests that overlap a window. */
+interface LatencySample {
+  readonly window: Window;
+  readonly latencies: number[];
+}
+
 /** Compares responses with those at times without faults. If there are no such times, nothing is counted. */
 function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readonly Event[]): void {
   if (windows.size === 0) return;
 
   const baselineLatencies: number[] = [];
-  // Each copy shares its `effects` with the window, so the last loop writes to the windows.
-  const samples = [...windows.values()].map((window) => ({ ...window, latencies: [] as number[] }));
+  const samples = [...windows.values()].map((window): LatencySample => ({ window, latencies: [] }));
   for (const { process, invocation, completion } of pairOperations(events)) {
     const isRequest = typeof process === "number";
     const isAnswered = completion !== undefined && completion.type !== "info";
@@ -153,7 +158,7 @@ function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readon
 
     const latencyNs = completion.time - invocation.time;
     const overlapping = samples.filter(
-      ({ interval, endNs }) => completion.time >= interval.startNs && invocation.time <= endNs,
+      ({ window }) => completion.time >= window.interval.startNs && invocation.time <= window.endNs,
     );
     for (const { latencies } of overlapping) latencies.push(latencyNs);
     if (overlapping.length === 0) baselineLatencies.push(latencyNs);
@@ -162,10 +167,10 @@ function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readon
   const baselineNs = tailLatency(baselineLatencies);
   if (baselineNs === undefined) return;
   const slowNs = slowFactor * baselineNs;
-  for (const { effects, latencies } of samples) {
+  for (const { window, latencies } of samples) {
     const tailNs = tailLatency(latencies);
     if (tailNs === undefined || tailNs < slowNs) continue;
-    effects.set("slow responses", latencies.filter((latencyNs) => latencyNs >= slowNs).length);
+    window.effects.set("slow responses", latencies.filter((latencyNs) => latencyNs >= slowNs).length);
   }
 }
 

@@ -16,7 +16,12 @@ import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "
 /*
  * Draws the servers' transaction logs side by side. The zxids are cut into columns wherever some server's log
  * begins or ends a range. If s1 has 1:1 to 1:5 and s2 has 1:1 to 1:3, the columns are 1:1–1:3 and 1:4–1:5.
- * Only the few columns around the first lost write are shown.
+ * Only the few columns around the first lost write are shown. Here a client has seen 1:4, and s2 has lost it:
+ *
+ *           1:1–1:3    1:4        2:1–2:6
+ *     s1    on disk    on disk    on disk
+ *     s2    on disk    lost       on disk
+ *     s3    on disk    absent     absent      (s3 is only behind)
  */
 
 /** More columns would not fit into one line. */
@@ -116,10 +121,12 @@ export function withRealNames(
   servers: readonly string[],
   events: readonly Event[],
 ): ModelPicture {
-  // A schedule names servers by letters. `cast` maps these to the model's servers, `letters` to real ones.
-  const letters = [...lettersIn(events, servers)];
-  const players = new Map(letters.map(([letter, server]) => [model.cast[letter], server]));
-  const rename = (text: string): string => text.replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name);
+  // A schedule names servers by letters, which link the two namings. If L is s1 in the model and s3 in the
+  // run, then "s1" becomes "s3".
+  const realNameByLetter = lettersIn(events, servers);
+  const realNames = new Map([...realNameByLetter].map(([letter, server]) => [model.cast[letter], server]));
+  const rename = (text: string): string =>
+    text.replaceAll(/\bs\d+\b/g, (name) => realNames.get(name) ?? name);
   const picture = model.picture.map(({ name, facts = [], ...rest }) => ({
     ...rest,
     name: rename(name),
@@ -129,7 +136,7 @@ export function withRealNames(
     picture: picture.toSorted((one, other) => one.name.localeCompare(other.name)),
     marked: model.marked.map(rename),
     sentence: rename(model.sentence),
-    cast: Object.fromEntries(letters),
+    cast: Object.fromEntries(realNameByLetter),
   };
 }
 

@@ -41,10 +41,16 @@ export function missingFaults(
     result: resultsById.get(timed.length + index),
   }));
 
+  const stepReasons = missingSteps(steps, timed);
+  const failpointReasons = missingFailpoints(timed);
   // A step that failed is the more precise reason, so the families are examined only if there is none.
-  let reasons = missingSteps(steps, timed);
-  if (reasons.length === 0) reasons = missingFamilies(run, timed, { hasReachedFault: resultsById.size > 0 });
-  return [...reasons, ...missingFailpoints(timed)];
+  if (stepReasons.length > 0) return [...stepReasons, ...failpointReasons];
+
+  const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
+  // No step is missing, so the family of the steps counts as applied.
+  if (steps.length > 0) appliedFamilies.add(stepFamily);
+  const hasBegun = appliedFamilies.size > 0 || resultsById.size > 0;
+  return [...missingFamilies(run, timed, { appliedFamilies, hasBegun }), ...failpointReasons];
 }
 
 function isApplied({ result }: ScheduleEntry): boolean {
@@ -80,24 +86,26 @@ function isBarrier(step: ScheduleStep): boolean {
   return step.do === "hold" && step.instead === undefined;
 }
 
+/** How far a run has come in its schedule. */
+interface ScheduleProgress {
+  readonly appliedFamilies: ReadonlySet<string>;
+  /** True if the run has reached some fault, even one that had no effect. */
+  readonly hasBegun: boolean;
+}
+
 /** Each requested family must take effect at least once. With "any", one fault of any family is enough. */
 function missingFamilies(
   run: FaultRequest,
   timed: readonly TimedEntry[],
-  { hasReachedFault }: { readonly hasReachedFault: boolean },
+  { appliedFamilies, hasBegun }: ScheduleProgress,
 ): readonly string[] {
   const { requestedFaults, interrupted } = run;
-  const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
-  // This function runs only if `missingSteps` found nothing, so the steps count as applied.
-  if (run.schedule.steps.length > 0) appliedFamilies.add(stepFamily);
-
   const wanted = requestedFaults === "any" ? [] : requestedFaults;
   const missing = wanted.filter((family) => !appliedFamilies.has(family));
   const isSatisfied = requestedFaults === "any" ? appliedFamilies.size > 0 : missing.length === 0;
   if (isSatisfied) return [];
 
   // Something is missing. The explanations go from the most general to the most specific.
-  const hasBegun = appliedFamilies.size > 0 || hasReachedFault;
   if (interrupted && !hasBegun) return ["The run was interrupted before its first fault: repeat it."];
   if (timed.length === 0) return [explainEmptySchedule(run, wanted)];
   if (requestedFaults === "any") return [`No fault took effect: ${explainNoEffect(timed)}`];

@@ -1,5 +1,12 @@
 import { join } from "node:path";
-import { type ServerDisk, type Transaction, counterOf, hexZxid, redact } from "../../model/index.ts";
+import {
+  type ServerDisk,
+  type Transaction,
+  type Zxid,
+  counterOf,
+  hexZxid,
+  redact,
+} from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
 /** Bounds the work of the page, which replays all transactions when the reader opens the tree. */
@@ -23,12 +30,22 @@ export function readableLogs(disks: readonly ServerDisk[]): readonly (readonly [
 /** A server's transactions up to the first gap, such as the one that a SNAP leaves. */
 function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
   const allTransactions = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
-  const gap = allTransactions.findIndex(({ header: { zxid } }, index) => {
-    const before = allTransactions[index - 1]?.header.zxid ?? 0;
-    if (zxid === before + 1) return false;
-    const beginsEpoch = zxid > before && counterOf(zxid) === 1;
-    // A new epoch makes zxids jump. That is a gap only if a snapshot shows transactions in between.
-    return !beginsEpoch || snapshots.some(({ newestZxid }) => newestZxid > before && newestZxid < zxid - 1);
-  });
-  return gap === -1 ? allTransactions : allTransactions.slice(0, gap);
+  let previousZxid: Zxid = 0;
+  for (const [index, { header }] of allTransactions.entries()) {
+    if (isGap(previousZxid, header.zxid, snapshots)) return allTransactions.slice(0, index);
+    previousZxid = header.zxid;
+  }
+  return allTransactions;
+}
+
+/** True if the log does not continue in order from `previous` to `next`. */
+function isGap(previous: Zxid, next: Zxid, snapshots: ServerDisk["snapshots"]): boolean {
+  if (next === previous + 1) return false;
+  const beginsEpoch = next > previous && counterOf(next) === 1;
+  if (!beginsEpoch) return true;
+
+  // A new epoch makes zxids jump, as from 1:7 to 2:1. That is a gap only if a snapshot shows a transaction in
+  // between, such as 1:9. The zxid 2:0 only marks the start of the epoch.
+  const epochStart = next - 1;
+  return snapshots.some(({ newestZxid }) => previous < newestZxid && newestZxid < epochStart);
 }

@@ -10,17 +10,16 @@ import { duration } from "../terminal/progress.ts";
 import { faultOutcomes } from "./fault-effects.ts";
 import { type FaultRequest, missingFaults } from "./missing-faults.ts";
 
-/*
- * A *search* is a series of trials of a program: its scenarios, and then *singles*, which add one fault to a
- * scenario.
- */
-
 /** What a run was asked to do, and what happened. */
 export interface RunCoverageInput extends FaultRequest {
   readonly events: readonly Event[];
   readonly clients: number;
+  /**
+   * Present if the run was a *search*: a series of trials of a program. A search first tries the program's
+   * scenarios, and then *singles*, which add one fault to a scenario.
+   */
   readonly search?: RunManifest["search"];
-  /** A search ends at its first violation. */
+  /** True if some check has found a violation. This matters only for a search, which ends there. */
   readonly isViolated?: boolean;
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
@@ -70,11 +69,21 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   if (run.search !== undefined)
     return { ...verdictBase, verdict: "holds", detail: describeSearch(run.search), counts };
 
-  const verb = invoked === 1 ? "was" : "were";
-  let detail = `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${verb} answered`;
-  if (planned.length > 0) detail += `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
+  let detail = describeCounts(counts);
   if (limits.length > 0) detail += `. ${limits.join(" ")}`;
   return { ...verdictBase, verdict: "holds", detail, counts };
+}
+
+/** "980 of 1,000 operations were answered, and 3 of 4 faults took effect" */
+function describeCounts({
+  operations,
+  answered,
+  faults,
+  applied,
+}: Record<"operations" | "answered" | "faults" | "applied", number>): string {
+  const verb = operations === 1 ? "was" : "were";
+  const responses = `${answered.toLocaleString("en")} of ${plural(operations, "operation")} ${verb} answered`;
+  return faults === 0 ? responses : `${responses}, and ${applied} of ${plural(faults, "fault")} took effect`;
 }
 
 /**
@@ -119,7 +128,10 @@ function missingResponses(counts: ReadonlyMap<string, Responses>): readonly stri
   return reasons;
 }
 
-/** The share of a run that one outage may take. Below `fromRunMs`, a single fault can fill a whole run. */
+/**
+ * One outage may take `shareMax` of a run. This limit applies only to runs of at least `fromRunMs`, because a
+ * single fault can fill a shorter run.
+ */
 export const outage: { readonly shareMax: number; readonly fromRunMs: number } = {
   shareMax: 0.8,
   fromRunMs: 20_000,
