@@ -41,6 +41,12 @@ export interface RecipeClientOptions<State extends Value, Command extends string
  * events, the loss of the connection and the end of the session, even while somebody else uses the session or
  * sleeps.
  *
+ *     the client is           a watch event    a lost connection          an expiry
+ *     idle                    is reported      is reported                is reported
+ *     about to send           waits            is reported                is reported
+ *     awaiting a response     waits            is the request's outcome   is the request's outcome
+ *     in `crash` or `close`   is dropped       is dropped                 is dropped
+ *
  * @example
  * const client = new RecipeClient(worker, { decisions: lockDecisions("/lock") });
  * client.command("acquire-write", random.hex(16));
@@ -153,6 +159,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#isLeaving = false;
   }
 
+  /** Resets the recipe, and ignores the session's events until the caller clears `#isLeaving`. */
   #leave(): void {
     this.#isLeaving = true;
     this.#pendingEvents = [];
@@ -203,8 +210,14 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#dispatch({ type: "disconnected" });
   }
 
-  /** Lets the recipe decide on an event, and takes over its new state and its next request. */
+  /** Reports an event to the recipe, and then the watch events that have waited for it. */
   #dispatch(event: RecipeEvent<Command>): void {
+    this.#decide(event);
+    this.#deliverWatchEvents();
+  }
+
+  /** Lets the recipe decide on one event, and takes over its new state and its next request. */
+  #decide(event: RecipeEvent<Command>): void {
     const before = this.#state;
     const { state, request } = this.#options.decisions.decide(before, event);
     this.#state = state;
@@ -212,21 +225,19 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#recordClaim();
     this.#options.onDecision?.(state, before, event);
     this.#wake();
-    this.#deliverWatchEvents();
   }
 
   /**
-   * Delivers the waiting watch events until one makes the recipe ask for a request. This method and
-   * `#dispatch` call each other, once for each event. The rest waits for the request's outcome, because
-   * another decision would overwrite `#request`.
+   * Delivers the waiting watch events until one makes the recipe ask for a request. The rest waits for the
+   * request's outcome, because another decision would overwrite `#request`.
    */
   #deliverWatchEvents(): void {
-    if (this.#request !== null || this.#flight !== undefined) return;
-    const event = this.#pendingEvents.shift();
-    if (event === undefined) return;
-    const { type, path } = event;
-    if (isOneShot(type)) this.#dispatch({ type: "event", event: { type, path } });
-    else this.#deliverWatchEvents();
+    while (this.#request === null && this.#flight === undefined) {
+      const event = this.#pendingEvents.shift();
+      if (event === undefined) return;
+      const { type, path } = event;
+      if (isOneShot(type)) this.#decide({ type: "event", event: { type, path } });
+    }
   }
 }
 

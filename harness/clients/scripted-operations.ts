@@ -1,9 +1,16 @@
 import type { ServerName } from "../../model/index.ts";
 
 /**
- * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous
- * writer's znode, or a read of all these znodes. `connect` and `send` move the session of one client, and
- * write and read with it.
+ * What a step of a schedule asks a client to do at a server.
+ *
+ *     do          client                 action
+ *     read        0, the reader          reads the znodes of all other clients
+ *     write       the next writer        writes its own znode
+ *     overwrite   the next writer        writes the znode of the previous writer
+ *     connect     the last, the mover    moves its session to the server
+ *     send        the last, the mover    writes and reads its own znode on its current connection
+ *
+ * Each write or overwrite has a writer of its own: the n-th goes to client n.
  */
 export interface ScriptedOperation {
   readonly do: "write" | "overwrite" | "read" | "connect" | "send";
@@ -14,15 +21,17 @@ export interface ScriptedOperation {
 export const readingClient = 0;
 
 /**
- * Hands the operations of a schedule's steps to clients. The first client does all reads, and the last one
- * `connect` and `send`. The n-th write goes to client n. Each client has a session when the first step
- * begins, so the servers have no transactions but those of the schedule.
+ * Hands the operations of a schedule's steps to clients. The schedule calls `give`, and polls `areReady` and
+ * `isDone`. Each client polls `assignedTo`, and calls `markReady` and `markDone`.
+ *
+ * Each client has a session when the first step begins, so the servers have no transactions but those of the
+ * schedule.
  */
 export class ScriptedOperations {
   readonly clients: number;
   readonly #assignments: { readonly operation: ScriptedOperation; readonly client: number }[] = [];
   readonly #done = new Set<ScriptedOperation>();
-  #ready = 0;
+  #readyClients = 0;
 
   constructor(clients: number) {
     this.clients = clients;
@@ -30,11 +39,12 @@ export class ScriptedOperations {
 
   /** Whether every client has its session. */
   get areReady(): boolean {
-    return this.#ready >= this.clients;
+    return this.#readyClients >= this.clients;
   }
 
-  ready(): void {
-    this.#ready++;
+  /** A client calls this once, when it has its session. */
+  markReady(): void {
+    this.#readyClients++;
   }
 
   give(operation: ScriptedOperation): void {
@@ -53,7 +63,8 @@ export class ScriptedOperations {
     return this.#assignments.filter((each) => each.client === client).map(({ operation }) => operation);
   }
 
-  done(operation: ScriptedOperation): void {
+  /** A client calls this only if the operation has succeeded. */
+  markDone(operation: ScriptedOperation): void {
     this.#done.add(operation);
   }
 

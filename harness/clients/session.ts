@@ -26,6 +26,7 @@ import { departures } from "./departures.ts";
 import { ProcessLanes, mainLane } from "./process-lanes.ts";
 import type { RunContext } from "./run-context.ts";
 import { sendRequest, withUncertainAsUnknown } from "./send-request.ts";
+import { ServerChoice } from "./server-choice.ts";
 
 /**
  * How an operation ended for its caller. `none` means that nothing was sent, because no connection was
@@ -90,6 +91,10 @@ interface Connection {
  *
  * `#connection` is set while it is connected, and `#credentials` while it has a session. An expiry, `crash`
  * and `close` lead back to the start. Nothing reconnects in the background: the next operation does that.
+ *
+ * If the servers have local sessions, each new session is *local*: only the server that opened it knows it.
+ * It becomes *global* when it creates an ephemeral znode. While a session is local, this class does not
+ * resume it, does not record its expiry, and sends no closeSession in `close`.
  */
 export class Session {
   readonly #context: RunContext;
@@ -100,10 +105,9 @@ export class Session {
   readonly #lanes: ProcessLanes;
   #connection: Connection | undefined;
   #credentials: SessionCredentials | undefined;
-  #lastServer: ServerName | undefined;
-  #pinnedServer: ServerName | undefined;
+  readonly #serverChoice: ServerChoice;
   readonly #watches = new ClientWatches();
-  /** True while only the server that opened the session knows it. */
+  /** True while the session is local. The handshake of each new session sets it again. */
   #isLocal = false;
   /** Is in `context.connections` while there is a connection, so that the run can end it. */
   readonly #hangUp = (): void => this.#disconnect(departures.close);
@@ -112,7 +116,8 @@ export class Session {
     this.#context = context;
     this.#options = options;
     this.#lanes = new ProcessLanes(context, options.process);
-    this.#pinnedServer = options.only;
+    this.#serverChoice = new ServerChoice(options.random, options.first);
+    if (options.only !== undefined) this.#serverChoice.pin(options.only);
   }
 
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
@@ -175,7 +180,7 @@ export class Session {
    * Leaves its server, and sends one handshake to this one. Returns false if that is not accepted in time.
    */
   async connectOnce(server: ServerName, timeoutMs: number): Promise<boolean> {
-    this.#pinnedServer = server;
+    this.#serverChoice.pin(server);
     this.move();
     return (await this.#handshake(server, this.#credentials, timeoutMs)) === "connected";
   }
@@ -210,7 +215,7 @@ export class Session {
 
   /** Connects only to this server from now on. */
   moveTo(server: ServerName): void {
-    this.#pinnedServer = server;
+    this.#serverChoice.pin(server);
     if (this.connectedTo !== server) this.move();
   }
 
@@ -285,6 +290,10 @@ export class Session {
     return { type: "fail", error: response.error };
   }
 
+  /**
+   * The current connection, or else a new one that is authenticated and has its watches again. Undefined if
+   * the time or the attempts are used up, or after an expiry with `pausesAtExpiry`.
+   */
   async #ensureConnected(): Promise<Connection | undefined> {
     if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
       throw new OperationError(
@@ -298,11 +307,12 @@ export class Session {
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
 
+      const { servers } = this.#context.cluster;
       const resume = this.#credentials;
       // Only its own server knows a local session, and forgets it when it loses its leader. So we never try
       // to resume one, and treat it as expired.
       const isLost = resume !== undefined && this.#isLocal;
-      const result = isLost ? "expired" : await this.#handshake(this.#nextServer(), resume);
+      const result = isLost ? "expired" : await this.#handshake(this.#serverChoice.next(servers), resume);
       if (result === "connected") {
         // The new connection may have ended again while we awaited the handshake. Then the loop retries.
         const connection = this.#connection;
@@ -322,7 +332,7 @@ export class Session {
     return this.#options.random.between(...retryMs) * (backsOff ? backOff.factor : 1);
   }
 
-  /** Makes one attempt to open a session, or to resume one. A success sets `#connection`. */
+  /** Makes one attempt to resume a session, or without `resume` to open one. A success sets `#connection`. */
   async #handshake(
     server: ServerName,
     resume: SessionCredentials | undefined,
@@ -332,7 +342,7 @@ export class Session {
     let connection: Connection | undefined;
     // Events can arrive before `connect` resolves. They wait, so that the history has the connect first.
     const earlyEvents: WatchEvent[] = [];
-    this.#lastServer = server;
+    this.#serverChoice.recordAttempt(server);
     const probesReadOnly = resume !== undefined && this.#canProbeReadOnly;
     const acceptsReadOnly = this.#options.readOnly === true || probesReadOnly;
 
@@ -414,15 +424,6 @@ export class Session {
   #givesUp(): boolean {
     const { untilNs } = this.#options;
     return untilNs === undefined ? this.#context.stopping : this.#context.cluster.clock.now() > untilNs;
-  }
-
-  #nextServer(): ServerName {
-    const { first, random } = this.#options;
-    if (this.#pinnedServer !== undefined) return this.#pinnedServer;
-    if (first !== undefined && this.#lastServer === undefined) return first;
-    const { servers } = this.#context.cluster;
-    const others = servers.filter((server) => server !== this.#lastServer);
-    return random.pick(others.length === 0 ? servers : others);
   }
 
   /** Authenticates a new connection and sets the watches again. Returns false if one of these fails. */

@@ -9,6 +9,8 @@ import { Session } from "./session.ts";
  */
 const restMs: readonly [min: number, max: number] = [20, 40];
 
+const firstSteadyRange = 2;
+
 /**
  * One session on each server writes its own znode until the run stops, whatever the workload does. Some
  * defects lose only what is being written at one moment, for example when a follower dies. A workload with
@@ -18,19 +20,24 @@ export async function writeSteadily(context: RunContext): Promise<void> {
   await Promise.all(context.cluster.servers.map((server, i) => writeAt(context, server, i)));
 }
 
-async function writeAt(context: RunContext, server: ServerName, number: number): Promise<void> {
+async function writeAt(context: RunContext, server: ServerName, serverIndex: number): Promise<void> {
   const random = context.random(`steady/${server}`);
-  // The final reads use the first range of such numbers.
-  const process = firstFinalProcess(context.options.workers) * (number + 2);
+  // Process numbers are divided into ranges of equal size. The workers use range 0 and the final reads
+  // range 1. Each steady writer gets a range of its own after those.
+  const rangeSize = firstFinalProcess(context.options.workers);
+  const process = rangeSize * (firstSteadyRange + serverIndex);
   const session = new Session(context, { process, random, only: server });
   const path = `/zabcheck-steady-${server}`;
-  let isThere = false;
+  let isCreated = false;
   for (let writes = 0; !context.stopping; writes++) {
     const data = String(writes);
     const performed = await session.perform(
-      isThere ? { op: "setData", path, data, version: -1 } : { op: "create", path, data, mode: "persistent" },
+      isCreated
+        ? { op: "setData", path, data, version: -1 }
+        : { op: "create", path, data, mode: "persistent" },
     );
-    isThere ||= performed.type === "ok" || (performed.type === "fail" && performed.error === "NodeExists");
+    // An earlier create may have taken effect without a response. Then this one fails with NodeExists.
+    isCreated ||= performed.type === "ok" || (performed.type === "fail" && performed.error === "NodeExists");
     await context.sleep(random.between(...restMs));
   }
   await session.close();
