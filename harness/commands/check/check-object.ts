@@ -17,9 +17,9 @@ import {
   withUnknownValue,
 } from "../../../model/sequential/data-types/index.ts";
 import { decideRegister, withoutUnclear } from "./excerpts.ts";
-import { withFailedWrite } from "./failed-write.ts";
+import { explainByFailedWrite, withFailedWrite } from "./failed-write.ts";
 import type { CheckFlags } from "./flags.ts";
-import { type InitialValue, parseInitial } from "./initial-value.ts";
+import type { InitialValue } from "./initial-value.ts";
 import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
 
 /*
@@ -43,18 +43,20 @@ const registers: { readonly [name: string]: (initial: Json) => SequentialSpecifi
   "cas-register": casRegister,
 };
 
-/** Checks whether a history of one object, or of several with keys, is linearizable. */
+/**
+ * Checks whether a history of one object, or of several with keys, is linearizable. `name` is the object's
+ * type. `givenInitial` is the initial value that the user or the file has given, if any.
+ */
 export async function checkObject(
   whole: FileHistory,
   name: string,
-  flags: CheckFlags,
+  givenInitial: Json | undefined,
+  flags: Pick<CheckFlags, "time" | "memory" | "allKeys" | "independentKeys">,
 ): Promise<HistoryAnalysis> {
-  const givenInitial = flags.initial === undefined ? undefined : await parseInitial(flags.initial);
   const specification = specificationNamed(name, givenInitial);
-  const { history, warnings } = withoutUnclear(
-    whole,
-    ({ f, value }) => specification.refuse?.({ f, argument: value, result: undefined }) !== undefined,
-  );
+  const isRefused = ({ f, value }: Event): boolean =>
+    specification.refuse?.({ f, argument: value, result: undefined }) !== undefined;
+  const { history, warnings } = withoutUnclear(whole, isRefused);
   const options = {
     timeMs: flags.time,
     memoryBytes: flags.memory,
@@ -143,10 +145,8 @@ function checkRegisterExcerpt(
     // Suppose that write(3) fails and a read returns 3. That holds if the initial value was 3. But the file
     // of one Jepsen key only looks like an excerpt, and really begins with null. So we check from null too.
     const fromNull = linearizable(events, emptyRegister, options);
-    const explained = withFailedWrite(fromNull, events);
-    // `withFailedWrite` returns its argument itself if it has nothing to add.
-    const readsFailedWrite = explained !== fromNull;
-    if (readsFailedWrite)
+    const explained = explainByFailedWrite(fromNull, events);
+    if (explained !== undefined)
       return downgradeToUnknown(explained, "only an initial value that is not known can explain it");
   }
   return withFailedWrite(verdict, events);

@@ -31,13 +31,14 @@ const hashedData = /"data":"#[\w-]{16}"/;
 
 /** A history that may lack writes. Only `--logs` needs its events. */
 export interface PartialHistory extends Partiality {
+  /** The history as `readEvents` has parsed it: its operations, sessions and watch events. */
   readonly steps: ZookeeperHistory;
   readonly events?: readonly Event[];
 }
 
 /** The options for a partial history. */
 export interface PartialFlags extends Pick<CheckFlags, "election" | "guards" | "logs" | "clockError"> {
-  /** What has replaced the data of a capture. */
+  /** The function that has hashed the znodes' data in a capture. The log's data must be hashed alike. */
   readonly disguise?: ((data: string) => string) | undefined;
 }
 
@@ -54,10 +55,8 @@ export function partialVerdicts(
   { steps, events = [], hasOneClock }: PartialHistory,
   { logs, clockError, disguise, election, guards }: PartialFlags,
 ): readonly Verdict[] {
-  if (logs !== undefined && events.some(({ value }) => hashedName.test(JSON.stringify(value))))
-    throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
-  const disks = logs === undefined ? undefined : readServerDisks(logs);
-  const logged = disks && committedTransactions(steps, disks, logs!.join(", "));
+  const given = logs === undefined ? undefined : readGivenLogs(logs, steps, events);
+  const logged = given?.committed;
 
   const verdicts: Verdict[] = [];
   if (election !== undefined)
@@ -65,11 +64,24 @@ export function partialVerdicts(
   verdicts.push(
     ...analyzePartial(steps, { hasOneClock, logged, clockErrorMs: clockError, reportsSuspicions: true }),
   );
-  if (disks !== undefined) {
+  if (given !== undefined) {
+    const { disks } = given;
     const foreign = { disguise: disguise ?? lostDisguise(events) };
     verdicts.push(...checkResponses({ events, disks, traits: likelyTraits(steps), foreign }));
   }
   return verdicts;
+}
+
+/** Reads the folders of `--logs`. Throws InputError if they cannot be compared with the history. */
+function readGivenLogs(
+  folders: readonly string[],
+  steps: ZookeeperHistory,
+  events: readonly Event[],
+): { readonly disks: readonly ServerDisk[]; readonly committed: readonly Transaction[] } {
+  if (events.some(({ value }) => hashedName.test(JSON.stringify(value))))
+    throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
+  const disks = readServerDisks(folders);
+  return { disks, committed: committedTransactions(steps, disks, folders.join(", ")) };
 }
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */
@@ -89,6 +101,7 @@ function committedTransactions(
     (most, { zxid }) => (sessionByZxid.has(zxid) ? Math.max(most, zxid) : most),
     0,
   );
+  // Only a session with a hexadecimal id can be compared with the sessions in the log.
   const loggedWrites = writesWithZxid.filter(
     ({ zxid, session }) => session.startsWith("0x") && sessionByZxid.has(zxid),
   );

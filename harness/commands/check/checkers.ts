@@ -5,6 +5,7 @@ import type { Partiality } from "../../../model/index.ts";
 import { isModule } from "../../terminal/names.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
+import { parseInitial } from "./initial-value.ts";
 import { countUnchecked, notChecked } from "./not-checked.ts";
 import { type PropertyChecker, resolveType } from "./resolve-type.ts";
 import { workloadOfRun } from "./run-beside.ts";
@@ -51,29 +52,30 @@ interface CheckTask {
   readonly history: FileHistory;
   /** The name of its type, such as "cas-register". */
   readonly name: string;
-  /** Here `initial` is a value or undefined, and never the word "unknown". */
+  /** The value in `--initial`, not parsed yet. Undefined without that option, and for the word "unknown". */
+  readonly initialText: string | undefined;
   readonly flags: CheckFlags;
 }
 
 /** `--initial unknown` makes the history an *excerpt*: one that begins in the middle of a recording. */
 function taskOf(history: FileHistory, name: string, flags: CheckFlags): CheckTask {
-  if (flags.initial !== "unknown") return { history, name, flags };
-  return { history: { ...history, isExcerpt: true }, name, flags: { ...flags, initial: undefined } };
+  if (flags.initial !== "unknown") return { history, name, initialText: flags.initial, flags };
+  return { history: { ...history, isExcerpt: true }, name, initialText: undefined, flags };
 }
 
-async function analyzeObject({ history, name, flags }: CheckTask): Promise<HistoryAnalysis> {
+async function analyzeObject({ history, name, initialText, flags }: CheckTask): Promise<HistoryAnalysis> {
   const { checkObject } = await import("./check-object.ts");
   // A file may declare its own type and initial value. `--as` overrides both, and `--initial` the value.
   const declared = flags.as === undefined ? history.declared?.initial : undefined;
-  const declaredText = declared === undefined ? undefined : JSON.stringify(declared);
-  return checkObject(history, name, { ...flags, initial: flags.initial ?? declaredText });
+  const initial = initialText === undefined ? declared : await parseInitial(initialText);
+  return checkObject(history, name, initial, flags);
 }
 
 async function analyzeProperties(
-  { history, name, flags }: CheckTask,
+  { history, name, initialText, flags }: CheckTask,
   checker: PropertyChecker,
 ): Promise<HistoryAnalysis> {
-  if (flags.initial !== undefined)
+  if (initialText !== undefined)
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
   flags.given.refuse(searchOptions, `a history of the type ${name}`);
 

@@ -2,25 +2,32 @@ import { eventNames } from "../../../checkers/event-names.ts";
 import type { LinearizabilityVerdict, Verdict } from "../../../checkers/index.ts";
 import type { Event, Json } from "../../../model/index.ts";
 
-/**
- * If the unexplained response of a violation shows what a failed operation would have written, this adds that
- * operation to the evidence. Otherwise it returns `verdict` itself.
- */
+/** The verdict as `explainByFailedWrite` extends it, or else unchanged. */
 export function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
-  const { violation } = verdict;
-  const response = violation?.earliest;
-  if (violation === undefined || response === undefined || response.value === null) return verdict;
+  return explainByFailedWrite(verdict, events) ?? verdict;
+}
 
+/**
+ * Suppose that write(3) fails, and a later read returns 3. The violation then names only the read. This adds
+ * the failed write to its summary and its events. Undefined if no failed operation wrote the observed value.
+ */
+export function explainByFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict | undefined {
+  const { violation } = verdict;
+  // The first response that no linearization can explain.
+  const response = violation?.earliest;
+  if (violation === undefined || response === undefined || response.value === null) return undefined;
+
+  // In a history of independent keys, each value is [key value].
   const hasKeys = (verdict as Partial<LinearizabilityVerdict>).objects?.[0]?.isIndependent === true;
   const observed = new Set(observedValues(response, hasKeys).map((value) => JSON.stringify(value)));
   const failure = events
     .filter(({ type, index, f }) => type === "fail" && index < response.index && f !== response.f)
     .findLast((event) => observed.has(JSON.stringify(writtenValue(event, hasKeys))));
-  if (failure === undefined) return verdict;
+  if (failure === undefined) return undefined;
   const invocation = events.findLast(
     ({ index, process }) => index < failure.index && process === failure.process,
   );
-  if (invocation === undefined) return verdict;
+  if (invocation === undefined) return undefined;
 
   const write = `the ${failure.f} of that value (process ${failure.process}, ${eventNames(invocation, failure)})`;
   return {

@@ -46,6 +46,7 @@ export class WindowCheck {
   seconds = 0;
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
+  /** Groups the servers that share a session or a znode. */
   readonly #servers = new ServerGroups();
   /** By the name of a check. */
   readonly #worstVerdicts = new Map<string, Verdict>();
@@ -53,8 +54,7 @@ export class WindowCheck {
   /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
   #closedWindows = 0;
-  #hasNewEvents = false;
-  #nextPreviewMs = 0;
+  readonly #previews = new PreviewPacer();
 
   constructor(options: WindowOptions) {
     this.#options = options;
@@ -68,21 +68,21 @@ export class WindowCheck {
       this.#window.forget();
     }
     if (event.type === "invoke") this.operations++;
-    this.#hasNewEvents = true;
+    this.#previews.onEvent();
     this.#window.add(event);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
   preview(): void {
-    if (this.#hasNewEvents && performance.now() >= this.#nextPreviewMs) this.#evaluate();
+    if (this.#previews.isDue) this.#checkAndAnnounce();
   }
 
   /** `file` names the input in warnings. */
   end(file: string): WindowOutcome {
-    const last = this.#closeWindow();
+    const lastWindow = this.#closeWindow();
     // The result shows the first window with a violation. If that is an earlier one, it is parsed again.
     const events = this.#violatingEvents ?? this.#window.events;
-    const steps = events === this.#window.events ? last : readEvents(events);
+    const steps = events === this.#window.events ? lastWindow : readEvents(events);
 
     const warnings = [...notChecked(file, steps.otherOperationCounts)];
     if (this.#violatingEvents !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
@@ -101,9 +101,9 @@ export class WindowCheck {
     };
   }
 
-  /** Evaluates the window and, unlike a preview, keeps its verdicts for the result. */
+  /** Checks the window and, unlike a preview, keeps its verdicts. Returns its parsed events. */
   #closeWindow(): ZookeeperHistory {
-    const { steps, verdicts } = this.#evaluate();
+    const { steps, verdicts } = this.#checkAndAnnounce();
     this.#closedWindows++;
     // No copy is needed, because `forget` gives the window a new array.
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
@@ -116,7 +116,7 @@ export class WindowCheck {
   }
 
   /** Checks the window, announces new violations, and sets the time of the next preview. */
-  #evaluate(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
+  #checkAndAnnounce(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
     const startMs = performance.now();
     const { events } = this.#window;
     const steps = readEvents(events);
@@ -128,9 +128,7 @@ export class WindowCheck {
 
     const tookMs = performance.now() - startMs;
     this.seconds += tookMs / 1000;
-    // After a check of 1 s, the next preview waits for 4 s, so that reading keeps most of the time.
-    this.#nextPreviewMs = startMs + tookMs / previewTimeShare;
-    this.#hasNewEvents = false;
+    this.#previews.onChecked(startMs, tookMs);
     return { steps, verdicts };
   }
 
@@ -175,6 +173,26 @@ export class WindowCheck {
       findings: [],
       evidence: this.#servers.groups,
     };
+  }
+}
+
+/** Says when a preview is worth its time: there are new events, and the last check is long enough ago. */
+class PreviewPacer {
+  #hasNewEvents = false;
+  #nextPreviewMs = 0;
+
+  get isDue(): boolean {
+    return this.#hasNewEvents && performance.now() >= this.#nextPreviewMs;
+  }
+
+  onEvent(): void {
+    this.#hasNewEvents = true;
+  }
+
+  onChecked(startMs: number, tookMs: number): void {
+    // After a check of 1 s, the next preview waits for 4 s, so that reading keeps most of the time.
+    this.#nextPreviewMs = startMs + tookMs / previewTimeShare;
+    this.#hasNewEvents = false;
   }
 }
 
