@@ -10,31 +10,32 @@ import type { GivenFiles } from "./given-files.ts";
 
 const timelineMax = 20;
 const warningsMax = 20;
+const eventCharactersMax = 160;
 const startCells = { yes: "disk loads", no: "NO", unknown: "unknown" };
 
-/** What is wrong and what to do about it, within the width of the screen. */
+/**
+ * What is wrong and what to do about it, within the width of the screen. It begins like this:
+ *
+ *     8 transactions are missing: zk1 lacks 1:33 to 1:40, which zk2 and zk3 logged.
+ *
+ *     server  id  epoch  acceptedEpoch  last zxid           znodes  last role  will it start
+ *     zk1     1   3      3              3:23 (0x300000017)  25      follower   disk loads (3.9.3)
+ *
+ * The verdicts and the advice follow. A section without lines is left out.
+ */
 export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
   const { summary, remedies, checks } = diagnosis;
+  const unreadNames = unread.map(({ file }) => ({ name: file }));
   return [
     ...paragraph(summary),
     "",
     ...table(serverTable(diagnosis)),
     "",
     ...briefVerdictLines(checks),
-    ...namesLine(
-      "not read",
-      "",
-      unread.map(({ file }) => ({ name: file })),
-    ),
-    ...section(
-      "Before you change anything",
-      cautions(diagnosis).flatMap((caution) => wrap("  ", caution)),
-    ),
+    ...namesLine("not read", "", unreadNames),
+    ...wrappedSection("Before you change anything", cautions(diagnosis)),
     ...stepLines(diagnosis),
-    ...section(
-      "Remedies",
-      remedies.flatMap((remedy) => wrap("  ", remedy)),
-    ),
+    ...wrappedSection("Remedies", remedies),
   ];
 }
 
@@ -51,6 +52,11 @@ function stepLines({ steps }: Diagnosis): readonly string[] {
   );
 }
 
+function wrappedSection(title: string, paragraphs: readonly string[]): readonly string[] {
+  const lines = paragraphs.flatMap((text) => wrap("  ", text));
+  return section(title, lines);
+}
+
 function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines];
 }
@@ -64,6 +70,8 @@ export function diagnosisLines(
   showsAllRows: boolean,
 ): readonly string[] {
   const { summary, remedies, checks, differences, timeline, warnings } = diagnosis;
+  const fileRows = [...files].map(([server, paths]) => [server, describeFiles(paths)]);
+  const unreadLines = unread.map(({ file, reason }) => `${file}: ${reason}`);
 
   return [
     summary,
@@ -77,11 +85,8 @@ export function diagnosisLines(
     ...indentedSection("Znodes that differ", differences),
     ...warningsSection(warnings, showsAllRows ? Infinity : warningsMax),
     ...timelineSection(timeline, showsAllRows ? Infinity : timelineMax),
-    ...indentedSection("Files", table([...files].map(([name, paths]) => [name, describeFiles(paths)]))),
-    ...indentedSection(
-      "Not read",
-      unread.map(({ file, reason }) => `${file}: ${reason}`),
-    ),
+    ...indentedSection("Files", table(fileRows)),
+    ...indentedSection("Not read", unreadLines),
   ];
 }
 
@@ -143,7 +148,11 @@ function serverRow(server: Diagnosis["overview"][number]): readonly string[] {
 }
 
 export function timelineRows(timeline: Diagnosis["timeline"]): readonly (readonly string[])[] {
-  return timeline.map(({ timeMs, server, text }) => [formatTime(timeMs), server, text.slice(0, 160)]);
+  return timeline.map(({ timeMs, server, text }) => [
+    formatTime(timeMs),
+    server,
+    text.slice(0, eventCharactersMax),
+  ]);
 }
 
 export const warningColumns: readonly string[] = ["count", "first", "last", "servers", "warning"];
@@ -163,6 +172,7 @@ function formatTime(timeMs: number | undefined): string {
   return timeMs === undefined ? "-" : new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
 }
 
+/** Pads each column to its widest cell. All rows must have the same number of cells. */
 function table(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   return rows.map((row) =>

@@ -70,17 +70,14 @@ All of it: docs/embedded.md`,
 
 /** `zabcheck embedded`. Serves until the user ends it. Throws OperationError if a port cannot be used. */
 async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
-  const { port, servers, observers } = flags;
   const seed = flags.seed ?? randomBytes(4).readUInt32BE();
   const recorder = await recorderFor(flags.record);
-  const record =
-    recorder && ((event: EventDraft): void => void recorder.append({ time: cluster.clock.now(), ...event }));
-  const cluster: ServedCluster = new ServedCluster({ seed, port, servers, observers, record });
+  const cluster = makeServedCluster(flags, seed, recorder);
   const seenMessages = new SeenMessages(cluster);
-  await withPortError("--port", port, () => cluster.start());
+  await withPortError("--port", flags.port, () => cluster.start());
   const faults = new RequestedFaults(cluster, seenMessages);
   try {
-    const applyRandomFaults = await randomFaults(flags, seed, cluster, faults);
+    const applyRandomFaults = await prepareRandomFaults(flags, seed, cluster, faults);
     const control = await withPortError("--control", flags.control, () =>
       serveControl(faults, flags.control),
     );
@@ -102,7 +99,19 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   }
 }
 
-/** It writes each event at once, so it needs no closing. */
+function makeServedCluster(
+  { port, servers, observers }: EmbeddedFlags,
+  seed: number,
+  recorder: HistoryRecorder | undefined,
+): ServedCluster {
+  // `record` and the cluster refer to each other, because each event gets its time from the cluster's clock.
+  const record =
+    recorder && ((event: EventDraft): void => void recorder.append({ time: cluster.clock.now(), ...event }));
+  const cluster: ServedCluster = new ServedCluster({ seed, port, servers, observers, record });
+  return cluster;
+}
+
+/** The recorder writes each event at once, so it needs no closing. Its code is loaded only for `--record`. */
 async function recorderFor(file: string | undefined): Promise<HistoryRecorder | undefined> {
   if (file === undefined) return undefined;
   if (existsSync(file))
@@ -122,18 +131,21 @@ async function withPortError<T>(option: string, port: number, listen: () => Prom
   }
 }
 
-/** The function that applies the faults of `--faults` until the end; without any, it only waits. */
-async function randomFaults(
+/**
+ * Validates `--faults`, and returns the function that applies them until the end. Without `--faults`, that
+ * function never resolves, so only an interruption ends the command.
+ */
+async function prepareRandomFaults(
   { faults: list }: EmbeddedFlags,
   seed: number,
   cluster: ServedCluster,
-  control: RequestedFaults,
+  requestedFaults: RequestedFaults,
 ): Promise<() => Promise<void>> {
   if (list === undefined) return () => new Promise(() => undefined);
   const note = (line: string): void => void process.stderr.write(`${line}\n`);
   note(`seed ${seed}`);
   const { seededFaults } = await import("./seeded-faults.ts");
-  return seededFaults({ list, seed, cluster, isStopping: () => control.stopping, log: note });
+  return seededFaults({ list, seed, cluster, isStopping: () => requestedFaults.stopping, log: note });
 }
 
 function printAddresses(

@@ -5,6 +5,7 @@ import {
   type Counterexample,
   type ExplorationOptions,
 } from "../../../checkers/exploration/index.ts";
+import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import { worst } from "../../../checkers/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import type { ExplorationLog } from "../../../results/index.ts";
@@ -71,7 +72,7 @@ async function parseRequest(name: string, rest: readonly string[]): Promise<Expl
   // Only the model `zookeeper` has a choice: it may take the bounds that show one known defect.
   const choice = chooseDefect(definition, givenParameters, flags);
   const parameters = choice?.parameters ?? givenParameters;
-  const model = buildModel(definition, { parameters, ...withoutUndefined({ variant: flags.variant }) });
+  const model = buildModel(definition, { parameters, ...omitUndefined({ variant: flags.variant }) });
   const watch = watchOf(model, flags.watch ?? []);
   return { foundModel, flags, choice, parameters, model, watch, commandArguments: [name, ...rest] };
 }
@@ -85,7 +86,8 @@ async function exploreAndReport(request: ExplorationRequest): Promise<void> {
     return;
   }
 
-  // Storing begins before the search, because the stored log follows its progress.
+  // Storing begins before the search, because the stored log follows its progress. With --no-keep, the code
+  // for that is not even loaded.
   const store = flags.keep
     ? (await import("./keep.ts")).startStoring(foundModel, model, flags, commandArguments)
     : undefined;
@@ -161,9 +163,10 @@ async function exploreWithProgress(
   }
 }
 
+/** The engine spreads these options over its defaults, so a flag that was not given must be absent. */
 function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): ExplorationOptions {
   const { definition, code, sourceText = "" } = foundModel;
-  return withoutUndefined({
+  return omitUndefined({
     parameters,
     variant: flags.variant,
     module: code ?? undefined,
@@ -185,15 +188,6 @@ function engineOptions({ foundModel, flags, parameters }: ExplorationRequest): E
     recoverability: flags.recoverability,
     liveness: flags.liveness,
   });
-}
-
-type Defined<Options> = { [Name in keyof Options]?: Exclude<Options[Name], undefined> };
-
-/** Options are spread over defaults, so a flag that was not given must be absent. */
-function withoutUndefined<const Options extends object>(options: Options): Defined<Options> {
-  return Object.fromEntries(
-    Object.entries(options).filter(([, value]) => value !== undefined),
-  ) as Defined<Options>;
 }
 
 function explain(model: Model<unknown>, counterexample: Counterexample): ViolationReason | undefined {

@@ -20,6 +20,10 @@ import type { ShownExploration } from "./histories.ts";
 /*
  * The model `zookeeper` has the known defects of a release, and a fix for each. If the model can show a
  * defect, the defect's record has `explorations`: for some releases, the bounds in which a search finds it.
+ *
+ * The parameters `with` and `without` list fixes, not defects. So `--with 4925` removes the defect 4925, and
+ * `--without 4925` puts it back. To show one defect, `chooseDefect` takes its bounds, and adds the fixes of
+ * the other defects to `with`.
  */
 
 /** The minimum time allowed for finding the defect behind a violation. */
@@ -107,6 +111,7 @@ function defaultDefect(
 /** A defect that the default release has fixed is explored on the release of its first exploration. */
 function defaultReleaseFor(asked: ServerDefect | undefined): string {
   if (asked === undefined || hasDefect(defaultRelease, asked)) return defaultRelease;
+  // `findModelledDefect` returns only defects that have explorations.
   return asked.explorations![0]!.release;
 }
 
@@ -136,6 +141,7 @@ function fixesExcept(
     with: givenParameters["with"] ?? "",
     without: givenParameters["without"] ?? "",
   };
+  // `defects` lists what this code still has. `hasKnownDefects` has checked that the function exists.
   const repaired = definition.defects!(code)
     .map(({ issue }) => issue)
     .filter((id) => !kept.includes(id) && !isListed({ id }, givenParameters["without"]));

@@ -21,19 +21,27 @@ function jsonOf({ name, source, parameters, variants = {} }: ModelDefinition): o
   };
 }
 
+/**
+ * The lines of one model:
+ *
+ *     NAME: its summary
+ *         after its source
+ *         parameters: servers 3, failures 1
+ *         --variant NAME: its summary
+ *             breaks PROPERTY; known from: its source
+ */
 function linesOf({ name, summary, source, parameters, variants = {} }: ModelDefinition): readonly string[] {
   const bounds = Object.entries(parameters).map(
     ([parameter, declaration]) => `${parameter} ${String(declaration.default) || "none"}`,
   );
-  return [
-    `${name}: ${summary}`,
-    ...(source === undefined ? [] : [`    after ${source}`]),
-    `    parameters: ${bounds.join(", ") || "none"}`,
-    ...Object.entries(variants).flatMap(([variant, declared]) => [
-      `    --variant ${variant}: ${declared.summary}`,
-      `        ${verdictOf(declared)}${declared.source === undefined ? "" : `; known from: ${declared.source}`}`,
-    ]),
-  ];
+  const lines = [`${name}: ${summary}`];
+  if (source !== undefined) lines.push(`    after ${source}`);
+  lines.push(`    parameters: ${bounds.join(", ") || "none"}`);
+  for (const [variant, declared] of Object.entries(variants)) {
+    const origin = declared.source === undefined ? "" : `; known from: ${declared.source}`;
+    lines.push(`    --variant ${variant}: ${declared.summary}`, `        ${verdictOf(declared)}${origin}`);
+  }
+  return lines;
 }
 
 function verdictOf({ holds, property }: VariantDeclaration): string {

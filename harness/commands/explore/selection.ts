@@ -26,41 +26,56 @@ export async function exploreSelected(
   if (show !== undefined) {
     if (property !== undefined)
       throw new InputError("--show and --property cannot be combined", "choose one of them");
-    if (options.deadlock === true)
-      throw new InputError("--show and --deadlock cannot be combined", "choose one of them");
-    requireKnownNames(
-      "witness",
-      [show],
-      (model.witnesses ?? []).map(({ name }) => name),
-    );
-    return withoutHistories(
-      shownWitness(await explore(definition, { ...options, properties: [show] }), show),
-    );
+    return withoutHistories(await exploreWitness(definition, model, show, options));
   }
 
   // Guarantees are properties of the histories that the model's clients see, not of single states.
   const guarantees = model.history?.guarantees ?? [];
   if (property !== undefined)
     requireKnownNames("property", property, [...propertiesOf(model), ...guarantees.map(({ name }) => name)]);
-  // Liveness and recoverability are skipped by default in large models. A user who names such a property
-  // wants its verdict, so the check is switched on. `options` come later, so --no-liveness still wins.
-  const isNamed = ({ name }: { readonly name: string }): boolean => property?.includes(name) === true;
-  const selected: ExplorationOptions = {
-    ...(model.temporalProperties?.some(isNamed) === true ? { liveness: true } : {}),
-    ...(model.recoverable?.some(isNamed) === true ? { recoverability: true } : {}),
-    ...options,
-    ...(property === undefined ? {} : { properties: property }),
-  };
+  const isSelected = ({ name }: HistoryGuarantee): boolean =>
+    property === undefined || property.includes(name);
+  const selected = property === undefined ? options : optionsForProperties(model, property, options);
 
-  const checkedGuarantees = property === undefined ? guarantees : guarantees.filter(isNamed);
-  const explored = await exploreChecked(definition, model, checkedGuarantees, flags, selected);
+  const explored = await exploreChecked(definition, model, guarantees.filter(isSelected), flags, selected);
   const others = guarantees
-    .filter((guarantee) => !checkedGuarantees.includes(guarantee))
+    .filter((guarantee) => !isSelected(guarantee))
     .map(({ name }) => notSelected(name));
   return {
     ...explored,
     result: { ...explored.result, notChecked: [...explored.result.notChecked, ...others] },
   };
+}
+
+/**
+ * The options that check only the named properties. By default, the engine skips liveness and recoverability
+ * in large models. A user who names such a property wants its verdict, so that check is switched on.
+ */
+function optionsForProperties(
+  model: Model<unknown>,
+  properties: readonly string[],
+  options: ExplorationOptions,
+): ExplorationOptions {
+  const isNamed = ({ name }: { readonly name: string }): boolean => properties.includes(name);
+  const defaults: { liveness?: boolean; recoverability?: boolean } = {};
+  if (model.temporalProperties?.some(isNamed) === true) defaults.liveness = true;
+  if (model.recoverable?.some(isNamed) === true) defaults.recoverability = true;
+  // The user's own --no-liveness or --no-recoverability still wins.
+  return { ...defaults, ...options, properties };
+}
+
+/** Searches for a shortest path to the witness of `--show`. */
+async function exploreWitness(
+  definition: ModelDefinition,
+  model: Model<unknown>,
+  witness: string,
+  options: ExplorationOptions,
+): Promise<ExplorationResult> {
+  if (options.deadlock === true)
+    throw new InputError("--show and --deadlock cannot be combined", "choose one of them");
+  const witnesses = (model.witnesses ?? []).map(({ name }) => name);
+  requireKnownNames("witness", [witness], witnesses);
+  return shownWitness(await explore(definition, { ...options, properties: [witness] }), witness);
 }
 
 /** Chooses the search: with or without histories, and up to the first violation or beyond it. */

@@ -90,6 +90,15 @@ function nextCommand({ explored, directory, commandArguments }: ExplorationView)
   );
 }
 
+/**
+ * The summary without `--verbose`. It has these parts, in this order:
+ *
+ *     MODEL: its bounds
+ *     variant NAME: what it changes      only with a variant
+ *     the steps of each counterexample   or, without any, what the search has never reached
+ *     the properties that were skipped
+ *     the verdicts
+ */
 function briefLines(view: ExplorationView): readonly string[] {
   const { result } = view.explored;
   const { variant } = view.shown;
@@ -141,7 +150,7 @@ function expressionLines(name: string, { model, explored, shown }: ExplorationVi
   });
 }
 
-/** Beside a violation, the other properties are only counted. */
+/** Beside a violation, the other properties are only counted: "3 hold, 1 not exercised, 2 not decided". */
 function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult): readonly string[] {
   const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
   const { untested } = groupByCause(verdicts);
@@ -170,8 +179,8 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
 }
 
 /**
- * The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what
- * broke.
+ * The verdict with shorter texts. `verdict.brief` omits the bounds, which the summary's first line already
+ * has. A violation is told in the model's own sentence, if the model has one.
  */
 function shortenVerdict(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
   const { name, violation } = verdict;
@@ -189,7 +198,10 @@ function shortenVerdict(verdict: Verdict, { model, explored: { result } }: Explo
   return shortened;
 }
 
-/** What the search never met. After a violation that says little, because the search has ended early. */
+/**
+ * The measures, and the witnesses and actions that the search never met. They are printed only without a
+ * counterexample, because a search that ends early has missed much.
+ */
 function coverageLines({ explored: { result }, shown: { measures } }: ExplorationView): readonly string[] {
   const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
   const idle = result.actions.filter(({ generated }) => generated === 0);
@@ -211,9 +223,9 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: Explorat
   // `joinSteps` joins consecutive steps of one actor, so a step without an actor gets its own line.
   const actorOf = (stepNumber: number): string | undefined => {
     const index = stepNumber - 1;
-    const isFullSentence = details.steps[index]?.explanation !== null;
+    const hasExplanation = details.steps[index]?.explanation !== null;
     const showsChanges = wantsValues || sentences[index] === null;
-    if (isFullSentence || showsChanges) return undefined;
+    if (hasExplanation || showsChanges) return undefined;
     // The first parameter of a step is taken as its actor.
     return JSON.stringify(path.steps[index]!.parameters[0]);
   };

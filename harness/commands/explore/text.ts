@@ -25,7 +25,19 @@ export interface ShownDetails extends StepLabels, StepDetails {
   readonly whyOf: (counterexample: Counterexample) => ViolationReason | undefined;
 }
 
-/** All about an exploration, for `--verbose`. `directory`: where it is kept. */
+/**
+ * All about an exploration, for `--verbose`. `directory` is where the exploration is stored. The text begins
+ * like this, and continues with the verdicts and the paths:
+ *
+ *     MODEL: its bounds
+ *     4 generated, 4 distinct, up to 3 steps deep; 0.1 s, 40 states/s
+ *
+ *     action         generated            new
+ *     Increment              3              3
+ *     Reset                  0              0  never enabled
+ *
+ *     coverage  reached: WITNESS
+ */
 export function linesOf(
   explored: ShownExploration,
   shownDetails: ShownDetails,
@@ -150,16 +162,22 @@ function counterexampleLines(
     "",
     pathHeading(counterexample, mode),
     ...whyLines(shownDetails.whyOf(counterexample)),
-    ...pathLines(
-      counterexample,
-      shownDetails.wordsOf(counterexample),
-      shownDetails,
-      shownDetails.departureOf(counterexample),
-    ),
+    ...stepLines(counterexample, shownDetails),
   ];
 }
 
-/** What is false at the end, and where to read more. */
+function stepLines(path: Counterexample, shownDetails: ShownDetails): readonly string[] {
+  return pathLines(path, shownDetails.wordsOf(path), shownDetails, shownDetails.departureOf(path));
+}
+
+/**
+ * What is false at the end of a counterexample, and where the model defines it:
+ *
+ *     false: now.counter === now.written
+ *       now.counter  1
+ *       now.written  2
+ *     the property: lost-update.js:29; the last step: lost-update.js:21
+ */
 export function whyLines(why: ViolationReason | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
@@ -191,23 +209,19 @@ function exampleLines(
     const what =
       kind === "violation" ? `breaks ${guarantee.name}` : `shows the anomaly ${guarantee.anomaly ?? ""}`;
     const file = files[index];
-    return [
+    const lines = [
       "",
       `a history ${what}: ${describePathLength(counterexample, result.mode)}`,
-      ...pathLines(
-        counterexample,
-        shownDetails.wordsOf(counterexample),
-        shownDetails,
-        shownDetails.departureOf(counterexample),
-      ),
-      `     the history${file === undefined ? " (--history FILE writes it)" : ""}:`,
+      ...stepLines(counterexample, shownDetails),
+      file === undefined ? "     the history (--history FILE writes it):" : "     the history:",
       ...events.map(eventLine),
-      ...(file === undefined ? [] : [`     again: zabcheck check ${file.path}`]),
     ];
+    if (file !== undefined) lines.push(`     again: zabcheck check ${file.path}`);
+    return lines;
   });
 }
 
-/** "       2  ok      getData  {"path":"/x","data":""}  zxid 0x1 of s2": only the plain fields. */
+/** "       2  ok      getData  {"path":"/x","data":""}  zxid 1:1 of s2": only the plain fields. */
 function eventLine({ process, type, f, value, zxid, server }: Event): string {
   const fields = Object.entries(typeof value === "object" && value !== null ? value : { value });
   const plain = fields.filter(([, field]) => typeof field !== "object" || field === null);

@@ -20,6 +20,11 @@ import type { Flags } from "./flags.ts";
 import { writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
 
+/*
+ * The files that options of `zabcheck explore` ask for. Here a `path` is a sequence of a model's steps.
+ * The engine gives random walks the type `Counterexample` too, although they need not break anything.
+ */
+
 /** The most states in a graph that Graphviz can still draw. */
 const dotStatesMax = 2000;
 /** The default length of a random walk, in steps. */
@@ -86,6 +91,7 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
     return;
   }
 
+  // Only the history of a recipe needs this code, so other explorations do not load it.
   const { modelHistory } = await import("../../traces/perform.ts");
   const script = scriptOf(model.recipe as Recipe, states, taken);
   // The history names the checks for it: the recipe's own if its clients claim a role, or else ZooKeeper's.
@@ -94,39 +100,39 @@ async function writePathHistory(model: Model<unknown>, path: Counterexample, fil
 }
 
 /** Throws InputError for a model whose steps no real server takes. */
-async function writeSchedule(result: ExplorationResult, path: string): Promise<readonly string[]> {
+async function writeSchedule(result: ExplorationResult, file: string): Promise<readonly string[]> {
   const { model: name, parameters, counterexample, mode } = result;
   if (name !== zookeeperModel.name)
     throw new InputError(
       `--write-schedule: the model ${name} does not describe stock servers`,
       "use zookeeper",
     );
-  if (counterexample === null) return [`no schedule was written to ${path}: nothing is broken`];
+  if (counterexample === null) return [`no schedule was written to ${file}: nothing is broken`];
 
   const translation = translate(parameters, counterexample);
   const release = String(parameters["release"]);
-  if ("steps" in translation) return writeSteps(translation, release, path);
+  if ("steps" in translation) return writeSteps(translation, release, file);
 
   // A random walk may contain steps that stock servers cannot take, while another path to its defect does
   // not.
   const alternative = mode === "simulation" ? await scheduleNear(result, counterexample) : undefined;
   const obstacle = `stock servers cannot do this, as ${translation.obstacle}`;
-  if (alternative === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
+  if (alternative === undefined) return [`no schedule was written to ${file}: ${obstacle}`];
   return [
     `${obstacle}; the schedule takes another path to the same defect`,
-    ...writeSteps(alternative, release, path),
+    ...writeSteps(alternative, release, file),
   ];
 }
 
 function writeSteps(
   { steps, options }: Extract<Translation, { steps: unknown }>,
   release: string,
-  path: string,
+  file: string,
 ): readonly string[] {
-  write(path, JSON.stringify(steps.map(formatStep), null, 2));
+  write(file, JSON.stringify(steps.map(formatStep), null, 2));
   return [
-    `schedule: ${path}, ${steps.length} steps`,
-    ...commandLines(performingCommand(release, path, options), "perform it: "),
+    `schedule: ${file}, ${steps.length} steps`,
+    ...commandLines(performingCommand(release, file, options), "perform it: "),
   ];
 }
 
@@ -138,8 +144,8 @@ export async function writeTests(
 ): Promise<string[]> {
   const walks = drawWalks(model, flags, flags.tests);
   const base = (flags.trace ?? `${model.name}.json`).replace(/(\.itf)?\.json$/, "");
-  const checking = await withItsGuarantees(model);
-  const lines = walks.map((walk, index) => writeTrace(found, checking, walk, `${base}-${index + 1}.json`));
+  const fullModel = await withItsGuarantees(model);
+  const lines = walks.map((walk, index) => writeTrace(found, fullModel, walk, `${base}-${index + 1}.json`));
   const fewer = `there are only ${walks.length} different walks of this length`;
   return walks.length < flags.tests ? [...lines, fewer] : lines;
 }
@@ -178,11 +184,11 @@ function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexamp
     : `trace: ${file} (zabcheck replay), ${itf} (Apalache's form), ${steps}`;
 }
 
-function write(path: string, text: string): void {
+function write(file: string, text: string): void {
   try {
-    writeFileSync(path, `${text}\n`);
+    writeFileSync(file, `${text}\n`);
   } catch (error) {
     const reason = messageOf(error);
-    throw new OperationError("unwritable", `${path}: ${reason}`, "choose another file", error);
+    throw new OperationError("unwritable", `${file}: ${reason}`, "choose another file", error);
   }
 }
