@@ -44,13 +44,14 @@ export class Quotas {
    * response. Limits of bytes are not followed.
    */
   recordAndPredictRefusal({ op, path }: SubRequest): QuotaRefusal {
-    if (op !== "create" && op !== "setData") return "never";
     const quota = this.#nearestQuota(path);
     if (quota === undefined) return "never";
+    // The count before a delete matters, too: the leader uses it while that delete is in flight.
+    const { least, most } = this.#recordCount(quota.path);
+    if (op !== "create" && op !== "setData") return "never";
     if (/byteHardLimit=\d/.test(quota.limits)) return "maybe";
 
     const limit = Number(/countHardLimit=(\d+)/.exec(quota.limits)?.[1] ?? Infinity);
-    const { least, most } = this.#recordCount(quota.path);
     // A setData adds no znode, so a limit on their number cannot refuse it.
     if (op === "setData" || most < limit) return "never";
     return least >= limit ? "always" : "maybe";
