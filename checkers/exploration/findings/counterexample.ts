@@ -32,10 +32,21 @@ export interface CounterexampleStep {
   readonly state: EncodedValue;
 }
 
+/** What a path shows: the kind of property that it breaks, or that it is a witness or a random walk. */
+export const counterexampleKinds = [
+  "invariant",
+  "step",
+  "deadlock",
+  "recoverable",
+  "temporal",
+  "witness",
+  "walk",
+] as const;
+
 /** A path from an initial state to where a property breaks, or to a witness; or a random walk. */
 export interface Counterexample {
   readonly property: string;
-  readonly kind: "invariant" | "step" | "deadlock" | "recoverable" | "temporal" | "witness" | "walk";
+  readonly kind: (typeof counterexampleKinds)[number];
   /** The number of states up to where the property breaks, with the initial one. */
   readonly length: number;
   readonly initial: EncodedValue;

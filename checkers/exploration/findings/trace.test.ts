@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { disabled, opaque, vocabulary, type Action, type Model } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
-import { replay, traceOf, type Trace, type TraceReplay } from "./trace.ts";
+import { asTrace, replay, traceOf, type Trace, type TraceReplay } from "./trace.ts";
 
 interface State {
   n: number;
@@ -48,4 +48,18 @@ it("does not say that an invariant holds if the model has renamed it", async () 
 
   expect(replayOn(withInvariant("BelowTwo"), trace).outcome).toBe("broken");
   expect(replayOn(withInvariant("Small"), trace).outcome).toBe("changed");
+});
+
+it.each([
+  ["an unknown kind", { kind: "deadlok" }],
+  ["no initial state", { initial: undefined }],
+  ["parameters that are no list", { steps: [{ action: "Count", parameters: 1, state: { n: 1 } }] }],
+])("refuses a trace with %s", async (_, damage) => {
+  const model = counterWith(Count);
+  const { counterexample } = await explore(model, { deadlock: true });
+  const trace = traceOf(model, null, counterexample!);
+
+  expect(asTrace(trace, "trace.json")).toBe(trace);
+  const damaged = { ...trace, counterexample: { ...trace.counterexample, ...damage } };
+  expect(() => asTrace(damaged, "trace.json")).toThrow("trace.json: is damaged");
 });

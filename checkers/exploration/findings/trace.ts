@@ -14,7 +14,13 @@ import { propertiesOf } from "../input/select-properties.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import { isBrokenBy } from "./liveness-violation.ts";
-import { changesBetween, describeKind, type EntryChange, type Counterexample } from "./counterexample.ts";
+import {
+  changesBetween,
+  describeKind,
+  type EntryChange,
+  type Counterexample,
+  counterexampleKinds,
+} from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
 const formatVersion = 1;
@@ -227,12 +233,14 @@ export function asTrace(value: unknown, source: string): Trace {
 
 function isWellFormed(counterexample: Counterexample | undefined): boolean {
   if (!isObject(counterexample)) return false;
-  const { property, steps } = counterexample;
-  return typeof property === "string" && Array.isArray(steps) && steps.every(isStep);
+  const { property, kind, initial, steps } = counterexample;
+  const hasClaim = typeof property === "string" && counterexampleKinds.includes(kind);
+  return hasClaim && initial !== undefined && Array.isArray(steps) && steps.every(isStep);
 }
 
 function isStep(step: unknown): boolean {
-  return isObject(step) && ["action", "parameters", "state"].every((field) => field in step);
+  if (!isObject(step) || !("action" in step) || !("state" in step)) return false;
+  return "parameters" in step && Array.isArray(step.parameters);
 }
 
 function isObject(value: unknown): value is object {
