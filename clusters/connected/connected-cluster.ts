@@ -251,7 +251,12 @@ export class ConnectedCluster implements Cluster {
     if (!result.connected || digest === undefined) return result;
     const outcome = await result.client.request({ op: "addAuth", scheme: "digest", auth: digest });
     if (outcome.outcome === "answered" && outcome.response.error === null) return result;
-    return { connected: false, failure: "closed", reason: "the server rejected the user name or password" };
+    result.client.disconnect();
+    const reason =
+      outcome.outcome === "answered"
+        ? "the server rejected the user name or password"
+        : `no response to the user name and password: ${outcome.reason}`;
+    return { connected: false, failure: "closed", reason };
   }
 
   /**

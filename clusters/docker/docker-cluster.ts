@@ -517,6 +517,8 @@ export class DockerCluster implements Cluster {
     this.#failpoints?.close();
     // This waits for a fault that is being applied. Containers go first: they use the disks and the network.
     await this.#faults.inTurn(async () => {
+      // An overlapping call may have had its turn first. The journal must not be closed twice.
+      if (this.#state === "stopped") return;
       await inParallel([this.#entrance, ...this.#members], (part) => part.remove());
       await this.#disks?.remove();
       if (this.#network !== undefined) await removeNetwork(this.#engine, this.#network);
