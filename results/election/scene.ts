@@ -14,6 +14,17 @@ import {
 import { clientsOfSessions, isWaiting } from "../../model/recipes/index.ts";
 import { shortName, type WinnerRole } from "./sentences.ts";
 
+/*
+ * Besides requests, replies and watch events, the history of an election has these events about a client:
+ *
+ *     session            it has got the session in `value`
+ *     believes           it claims to lead, or to hold the lock; `believes-no-more` ends the claim
+ *     session-ended      the session in `value` has ended, and the client does not know that yet
+ *     session-expired    the client has learned that its session has ended
+ *     frozen, awake      its process is paused, and runs again
+ *     killed             its process is gone
+ */
+
 /** The lane and the box of the servers. */
 export const service = "ZooKeeper";
 
@@ -27,7 +38,9 @@ interface Znode {
 interface Client {
   /** It believes that it leads, or that it holds the lock. */
   claims: boolean;
+  /** It has been asked to lead or to lock, and that operation has not ended. */
   waits: boolean;
+  /** One of the phrases of `conditionAfter`; undefined while nothing is wrong with the client. */
   condition: string | undefined;
   session?: string;
   readonly watches: Set<string>;
@@ -58,14 +71,15 @@ export class ElectionScene {
   readonly znodes: Map<string, Znode> = new Map();
   readonly #clients = new Map<string, Client>();
   /** The process "program-N" of each session. */
-  readonly #owners: ReadonlyMap<string, Event["process"]>;
+  readonly #programsBySession: ReadonlyMap<string, Event["process"]>;
   readonly #endedSessions = new Set<string | undefined>();
+  /** Creates that ended without a reply. Each may explain a znode that a later reply shows. */
   readonly #unansweredCreates: Event[] = [];
   /** The highest zxid that any client has seen so far. A reply with a lower one is *late*. */
   #latestZxid = 0;
 
   constructor(events: readonly Event[]) {
-    this.#owners = clientsOfSessions(events);
+    this.#programsBySession = clientsOfSessions(events);
   }
 
   /** "c1"; undefined for an event of the harness. */
@@ -81,11 +95,11 @@ export class ElectionScene {
   }
 
   #clientOfSession(session: string | undefined): string | undefined {
-    const process = session === undefined ? undefined : this.#owners.get(session);
+    const process = session === undefined ? undefined : this.#programsBySession.get(session);
     return process === undefined ? undefined : nameOfProcess(process);
   }
 
-  /** True if a list is older than what somebody has seen, and has a znode that is gone. */
+  /** True if a reply to getChildren is late, and lists a znode that is gone. */
   isOutdated({ value, zxid = Infinity }: Event): boolean {
     const { path, children } = fieldsOf(value);
     if (zxid >= this.#latestZxid || !Array.isArray(children)) return false;
@@ -97,6 +111,7 @@ export class ElectionScene {
     const name = this.clientOf(event);
     if (name === undefined) return;
     this.#changeClient(this.#ensureClient(name), event);
+
     const { type, f, session, value, zxid = 0 } = event;
     if (f === "session-ended") this.#endSession(String(value));
     else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#endSession(session);
@@ -105,6 +120,7 @@ export class ElectionScene {
     this.#latestZxid = Math.max(this.#latestZxid, zxid);
   }
 
+  /** A box for the service, with a row of znodes for each parent, and a box for each of these clients. */
   picture(clients: readonly string[], role: WinnerRole): Picture {
     const paths = [...this.znodes.keys()].sort((a, b) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
     const rows = [...new Set(paths.map(parentPath))].map((label) => {
@@ -143,7 +159,7 @@ export class ElectionScene {
   #changeZnodes(event: Event): void {
     // With Infinity, an event without a zxid never counts as late.
     const { type, f, value, error, session, zxid = Infinity } = event;
-    const { path, children, stat } = fieldsOf(value);
+    const { path } = fieldsOf(value);
     if (typeof path !== "string") return;
     const isCreated = f === "create" && type === "ok";
     // The reply may be recorded after the end of its session, which has already deleted an ephemeral znode.
@@ -155,8 +171,12 @@ export class ElectionScene {
     const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
     const mayExistAgain = isLate && sequenceNumber(path) === undefined;
     if (isGone && !mayExistAgain) this.znodes.delete(path);
-    if (isLate) return;
+    if (!isLate) this.#learnExistingZnodes(path, event);
+  }
 
+  /** A reply about `path` can show znodes in three ways: by a list, by NodeExists, or by a Stat's owner. */
+  #learnExistingZnodes(path: string, { value, error }: Event): void {
+    const { children, stat } = fieldsOf(value);
     if (Array.isArray(children)) {
       this.#setChildren(path, new Set(children.map((name) => childPath(path, String(name)))));
     }
@@ -174,7 +194,7 @@ export class ElectionScene {
     for (const path of paths) this.#discover(path);
   }
 
-  /** A znode that no reply has announced may come from a create whose reply was lost. */
+  /** Adds a znode if the scene lacks it. Such a znode may come from a create whose reply was lost. */
   #discover(path: string): void {
     if (this.znodes.has(path)) return;
     // A sequential create asks for the path without its ten digits.
@@ -193,6 +213,7 @@ export class ElectionScene {
     this.znodes.set(path, { creation, session: isEphemeral ? creation?.session : undefined });
   }
 
+  /** Removes the ephemeral znodes of a session. */
   #endSession(session: string | undefined): void {
     this.#endedSessions.add(session);
     for (const [path, znode] of this.znodes) if (znode.session === session) this.znodes.delete(path);

@@ -1,0 +1,157 @@
+import type { MessageArrow } from "../../checkers/exploration/index.ts";
+import { type Event, watchesProcess } from "../../model/index.ts";
+import { invocationsOf, pathOf, pauseNs } from "./requests.ts";
+import { type ElectionScene, service } from "./scene.ts";
+import { narrationOf, type WinnerRole } from "./sentences.ts";
+import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
+
+/*
+ * Turns the chosen events of an election into the frames and arrows of a storyboard. A frame has a sentence,
+ * and a picture of the *scene*: the znodes and clients at that moment. A *lane* is the column of one client,
+ * or of the service. The sentences read like these:
+ *
+ *     The state at 1.204 s
+ *     c1 creates n-1.
+ *     c1 reads the list: n-1. c1 is now leading.        (two events, merged into one frame)
+ *     4.0 s later, c1 loses its session, and does not know it yet.
+ */
+
+/** A long storyboard keeps this many events at its start (the cause) and at its end (the symptom). */
+const keptAtEachEnd = 24;
+
+/**
+ * Plays all `events` on the scene, and makes a frame for each of the `chosenEvents`. These must be among the
+ * `events`, in the same order. Each of them must belong to a client, and have a narration.
+ */
+export function buildFrames(
+  events: readonly Event[],
+  chosenEvents: readonly Event[],
+  scene: ElectionScene,
+  role: WinnerRole,
+): Omit<Storyboard, "marked"> {
+  const leftOut = Math.max(0, chosenEvents.length - 2 * keptAtEachEnd);
+  const shownEvents = chosenEvents.toSpliced(keptAtEachEnd, leftOut);
+  const clients = [...new Set(shownEvents.map((event) => scene.clientOf(event)!))].sort();
+  const recorder = new FrameRecorder(scene, clients, role, invocationsOf(events));
+
+  let shownCount = 0;
+  for (const event of events) {
+    if (event !== shownEvents[shownCount]) {
+      recorder.play(event);
+      continue;
+    }
+    if (shownCount === 0) recorder.addCaption(`The state at ${secondsOf(event)}`);
+    if (leftOut > 0 && shownCount === keptAtEachEnd) recorder.addCaption(`${leftOut} events are left out.`);
+    const previous = shownEvents[shownCount - 1] ?? event;
+    recorder.playAndShow(event, event.time - previous.time);
+    shownCount++;
+  }
+  if (shownCount === 0) recorder.addCaption("No client took part.");
+  return { lanes: [...clients, service], arrows: recorder.arrows, frames: recorder.frames };
+}
+
+/** Plays events on a scene, and collects the frames and arrows. A step is a position in `frames`. */
+class FrameRecorder {
+  readonly frames: StoryboardFrame[] = [];
+  readonly arrows: MessageArrow[] = [];
+  readonly #scene: ElectionScene;
+  readonly #clients: readonly string[];
+  readonly #role: WinnerRole;
+  /** The request of each reply. */
+  readonly #invocations: ReadonlyMap<Event, Event | undefined>;
+  /** The step after which each request was sent. Requests from before the first frame have no entry. */
+  readonly #sentSteps = new Map<Event | undefined, number>();
+
+  constructor(
+    scene: ElectionScene,
+    clients: readonly string[],
+    role: WinnerRole,
+    invocations: ReadonlyMap<Event, Event | undefined>,
+  ) {
+    this.#scene = scene;
+    this.#clients = clients;
+    this.#role = role;
+    this.#invocations = invocations;
+  }
+
+  /** Adds a frame that shows the scene as it is now, and belongs to no event. */
+  addCaption(text: string): void {
+    this.frames.push({ text, title: text, lane: service, isFault: false, picture: this.#picture() });
+  }
+
+  /** Advances the scene without a frame. */
+  play(event: Event): void {
+    this.#scene.applyEvent(event);
+    if (event.type === "invoke" && this.frames.length > 0) this.#sentSteps.set(event, this.frames.length - 1);
+  }
+
+  /** Shows a narrated event, `afterNs` after the last shown one. The first frame must be a caption. */
+  playAndShow(event: Event, afterNs: number): void {
+    // The remark describes the scene before the event.
+    const remark = remarkOn(event, this.#scene);
+    this.play(event);
+
+    const lane = this.#scene.clientOf(event)!;
+    const { text, isFault = false } = narrationOf(event, this.#role)!;
+    const title = `event ${event.index} at ${secondsOf(event)}`;
+    const frame = { text: `${lane} ${text}.${remark}`, title, lane, isFault, picture: this.#picture() };
+    // The arrow of a request that was sent before the first frame starts in step 0.
+    const sentStep = this.#sentSteps.get(this.#invocations.get(event)) ?? 0;
+    this.arrows.push(...arrowsOf(event, lane, sentStep, this.frames.length));
+    addOrMergeFrame(this.frames, frame, event, afterNs);
+  }
+
+  #picture(): StoryboardFrame["picture"] {
+    return this.#scene.picture(this.#clients, this.#role);
+  }
+}
+
+/** Remarks on an outdated list, or on the deletion of another client's znode. */
+function remarkOn(event: Event, before: ElectionScene): string {
+  if (event.type !== "ok") return "";
+  if (event.f.endsWith("getChildren") && before.isOutdated(event))
+    return " This reply is late: the list has changed since.";
+  const owner = event.f === "delete" ? before.ownerOf(pathOf(event) ?? "") : undefined;
+  return owner === undefined || owner === before.clientOf(event) ? "" : ` That znode belongs to ${owner}.`;
+}
+
+/** Appends a frame, or merges it into the same client's previous frame if it is an immediate consequence. */
+function addOrMergeFrame(
+  frames: StoryboardFrame[],
+  frame: StoryboardFrame,
+  { f }: Event,
+  afterNs: number,
+): void {
+  const last = frames.at(-1)!;
+  const isConsequence =
+    last.lane === frame.lane && ["believes", "disconnect", "leave", "release"].includes(f);
+  if (afterNs >= pauseNs) {
+    frames.push({ ...frame, text: `${(afterNs / 1e9).toFixed(1)} s later, ${frame.text}` });
+  } else if (isConsequence) {
+    frames[frames.length - 1] = { ...last, text: `${last.text} ${frame.text}`, picture: frame.picture };
+  } else {
+    frames.push(frame);
+  }
+}
+
+/**
+ * The messages of an event that is shown in step `step`: a watch event, or a request with its reply. The
+ * request was sent in step `sent`. Other events, such as a client's claim, have no messages.
+ */
+function arrowsOf(
+  { process, type, f }: Event,
+  lane: string,
+  sent: number,
+  step: number,
+): readonly MessageArrow[] {
+  const reply = { from: service, to: lane, sent: step, taken: step, lost: false, text: f };
+  if (process === watchesProcess) return [reply];
+  if (typeof process !== "number") return [];
+  const request = { ...reply, from: lane, to: service, sent };
+  // A history does not say whether the request or the reply was lost.
+  return type === "info" ? [{ ...request, lost: true, text: `${f}, or its reply` }] : [request, reply];
+}
+
+function secondsOf({ time }: Event): string {
+  return `${(time / 1e9).toFixed(3)} s`;
+}
