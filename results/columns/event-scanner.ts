@@ -139,9 +139,9 @@ export class EventScanner {
     this.process = this.#number;
     if (!this.#consume(separators.type) || !this.#readType() || !this.#consume(separators.f))
       return notRecognised;
-    const name = this.#offset;
+    const nameStart = this.#offset;
     if (!this.#skipString()) return notRecognised;
-    this.f = this.#sharedTexts.functions.internBytes(bytes, name, this.#offset);
+    this.f = this.#sharedTexts.functions.internBytes(bytes, nameStart, this.#offset);
     if (!this.#consume(separators.value)) return notRecognised;
     this.key = noName;
     if (this.type === "invoke" && !this.#readKey()) return notRecognised;
@@ -151,7 +151,10 @@ export class EventScanner {
 
   // The `#read...` methods advance through the line. They return false if it has another form than expected.
 
-  /** Reads the znode at the beginning of a value. False for other objects and lists. */
+  /**
+   * Reads the znode of a value that begins with `{"path":"`. A plain value, such as 7, has no key. Any other
+   * object or list may have one, so the method returns false, and leaves that line to JSON.parse.
+   */
   #readKey(): boolean {
     const bytes = this.#bytes;
     if (!this.#consume(separators.path))
@@ -226,11 +229,18 @@ export class EventScanner {
     this.session = noName;
     let end = lineEnd - 1;
     if (bytes[end] !== closeBrace) return false;
-    // Each round reads one `,"name":content` that ends before `end`.
+    // Each round reads the field that ends before `end`, and then moves `end` to the comma before that field:
+    //
+    //     ,"server":"s1"}
+    //       ^     ^ ^   ^
+    //       |     | |   end
+    //       |     | start
+    //       |     nameEnd
+    //       nameStart
     for (;;) {
       const isText = bytes[end - 1] === quote;
-      // Anything else, such as a closing brace, ends the value or a Stat. So all trailing fields have been
-      // read.
+      // A trailing field is a text or a number. Any other byte is the last one of the value, or of the field
+      // `stat`. `#isStat` tells those two apart after the loop.
       if (!isText && !isDigit(bytes[end - 1])) break;
       const start = isText ? this.#lastIndexOf(quote, end - 2) : this.#lastIndexOf(colon, end - 2) + 1;
       const nameEnd = start - '":'.length;
@@ -250,6 +260,7 @@ export class EventScanner {
       } else if (field === "session" && isText) {
         this.session = this.#sharedTexts.sessions.internBytes(bytes, start + 1, end - 1);
       }
+      // No column needs "error" or "xid", so those fields are only skipped.
       end = nameStart - ',"'.length;
       if (bytes[end] !== comma) return false;
     }
@@ -264,9 +275,11 @@ export class EventScanner {
   }
 
   /**
-   * True if the event's own field `stat` ends here. The backward scan stops at its brace and would miss the
-   * fields before it, so JSON.parse must read such a line. This Stat ends with `"numChildren":0}`, while one
-   * inside the value is followed by a second brace.
+   * True if the event's own field `stat` ends just before `end`. The backward scan stops at the brace of that
+   * field, and would miss the fields before it. So JSON.parse must read such a line.
+   *
+   *     "zxid":5,"stat":{...,"numChildren":0}          true: one brace follows the number
+   *     "value":{...,"stat":{...,"numChildren":0}}     false: this Stat is inside the value
    */
   #isStat(end: number): boolean {
     const bytes = this.#bytes;

@@ -47,7 +47,10 @@ function newColumns(rows: number) {
   };
 }
 
-/** The fields of an event besides its head. Texts are numbers in the `SharedTexts`. */
+/**
+ * What a row needs of an event besides its `EventHead`, which has the index, time, process, type and
+ * function. Texts are numbers in the `SharedTexts`.
+ */
 type NumberedFields = Pick<EventScanner, "f" | "key" | "server" | "session" | "zxid">;
 
 const firstRows = 1 << 14;
@@ -66,6 +69,7 @@ export class HistoryIntake {
   readonly #numbersOfProcesses = new Map<number | string, number>();
   /** The colours of answered operations, by the numbers of their functions. */
   readonly #kindsOfOk: number[] = [];
+  /** The names of functions, by their numbers, so that each is decoded only once. */
   readonly #functions: string[] = [];
   readonly #lines: HistoryLines;
   /** Checks the events. For a completion, it returns the row of the invocation. */
@@ -78,10 +82,12 @@ export class HistoryIntake {
   /** Undefined before the first event. */
   #originNs: number | undefined;
   #lastNs = 0;
+  /** Why a line was not valid. Once it is set, nothing more is read. */
   #problem: string | undefined;
+  /** The sentence about an incomplete last line, which `finish` has found. */
   #torn: string | undefined;
-  /** The event that is being added. One object serves all events, to avoid allocation. */
-  readonly #head: { -readonly [field in keyof EventHead]: EventHead[field] } = {
+  /** `#addScannedLine` fills this one object for every line, to avoid allocation. */
+  readonly #scannedHead: { -readonly [field in keyof EventHead]: EventHead[field] } = {
     index: 0,
     time: 0,
     process: 0,
@@ -111,13 +117,13 @@ export class HistoryIntake {
   /** Takes the next bytes. After a line that is not valid, it ignores the rest. */
   write(chunk: Uint8Array): void {
     this.#bytes += chunk.length;
-    if (this.#problem === undefined) this.#attempt(() => this.#lines.write(chunk));
+    if (this.#problem === undefined) this.#recordingProblem(() => this.#lines.write(chunk));
   }
 
   /** Call it when nothing more will be written to the file. */
   finish(): void {
     if (this.#problem !== undefined) return;
-    this.#attempt(() => {
+    this.#recordingProblem(() => {
       const torn = this.#lines.end();
       if (torn !== undefined) {
         this.#torn = `Line ${torn.line} is torn after ${torn.bytes} bytes and was left out: its writer was cut off.`;
@@ -157,7 +163,7 @@ export class HistoryIntake {
     };
   }
 
-  #attempt(step: () => void): void {
+  #recordingProblem(step: () => void): void {
     try {
       step();
     } catch (error) {
@@ -170,14 +176,15 @@ export class HistoryIntake {
     const scanned = this.#scanner;
     const end = scanned.read(bytes, from);
     if (end === notRecognised) return notRecognised;
-    const head = this.#head;
+    const head = this.#scannedHead;
     head.index = scanned.index;
     head.time = scanned.time;
     head.process = scanned.process;
     head.type = scanned.type;
-    // The scanner reads no `f` from a watch event. The old one does no harm, because that event gets no row.
+    // The scanner reads no `f` from a watch event, and keeps that of an earlier line. That does no harm,
+    // because a watch event gets no row.
     head.f = this.#functionOf(scanned.f);
-    this.#add(scanned);
+    this.#add(head, scanned);
     return end;
   }
 
@@ -185,11 +192,12 @@ export class HistoryIntake {
     return (this.#functions[number] ??= this.#sharedTexts.functions.text(number));
   }
 
+  /** The slow path, for an event that JSON.parse has read. */
   #addParsedEvent(event: Event): void {
     const { index, time, process, type, f, value, server = "", session = "", zxid = unknownZxid } = event;
-    Object.assign(this.#head, { index, time, process, type, f });
+    const head = { index, time, process, type, f };
     const { functions, keys, servers, sessions } = this.#sharedTexts;
-    const isOperation = this.#add({
+    const isOperation = this.#add(head, {
       key: type === "invoke" ? keys.intern(keyOf(value)) : noName,
       f: functions.intern(f),
       server: servers.intern(server),
@@ -199,9 +207,8 @@ export class HistoryIntake {
     if (!isOperation && process !== watchesProcess) this.#otherEvents.push(event);
   }
 
-  /** Adds the event in `#head`, with these fields. Returns false if it belongs to no operation. */
-  #add(fields: NumberedFields): boolean {
-    const head = this.#head;
+  /** An invocation begins a row, and a completion fills it in. Returns false for any other event. */
+  #add(head: EventHead, fields: NumberedFields): boolean {
     this.#originNs ??= head.time >= 0 && head.time < clockOfRunMaxNs ? 0 : head.time;
     this.#events++;
     const completedRow = this.#rules.accept(head);
