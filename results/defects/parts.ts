@@ -8,12 +8,12 @@ const withLetter = /^([A-Z]) \((.+)\)$/;
 
 /** The server that each letter stands for. */
 function serversOf({ servers }: RunExcerpt): ReadonlyMap<string, string> {
-  return new Map(
-    servers.flatMap(({ server }) => {
-      const [, letter, name = ""] = withLetter.exec(server) ?? [];
-      return letter === undefined ? [] : [[letter, name] as const];
-    }),
-  );
+  const names = new Map<string, string>();
+  for (const { server } of servers) {
+    const [, letter, name] = withLetter.exec(server) ?? [];
+    if (letter !== undefined && name !== undefined) names.set(letter, name);
+  }
+  return names;
 }
 
 /** How to read an excerpt. */
@@ -35,19 +35,27 @@ export function placeOf({ file, method, release, line }: SourcePlace): {
   };
 }
 
-/** One line for each step and each message. Messages are indented. */
+/**
+ * One line for each step and each message, with the names of servers in place of their letters. Messages are
+ * indented:
+ *
+ *       1.20 s  a client gets answer 1
+ *       1.25 s      s3 → s1  COMMIT 1:2
+ */
 export function timelineLines(excerpt: RunExcerpt): readonly string[] {
   const servers = serversOf(excerpt);
-  const named = (text: string): string =>
+  const withServerNames = (text: string): string =>
     text.replaceAll(/\b[A-Z]\b/g, (letter) => servers.get(letter) ?? letter);
-  return excerpt.timeline.map(
-    ({ seconds, link, text }) =>
-      `${seconds.toFixed(2).padStart(6)} s  ${link === undefined ? named(happened(text)) : `    ${named(link)}  ${text}`}`,
-  );
+  return excerpt.timeline.map(({ seconds, link, text }) => {
+    const time = `${seconds.toFixed(2).padStart(6)} s`;
+    const isStep = link === undefined;
+    if (isStep) return `${time}  ${withServerNames(describeEndOfWait(text))}`;
+    return `${time}      ${withServerNames(link)}  ${text}`;
+  });
 }
 
-/** A step that waits has the time at which it ended. */
-function happened(step: string): string {
+/** A step that waits is listed at the time when the wait ended. So its line says what happened then. */
+function describeEndOfWait(step: string): string {
   return step
     .replace(/^wait for answer (\d+)$/, "a client gets answer $1")
     .replace(/^wait for break/, "a thread gets to the breakpoint");

@@ -23,7 +23,10 @@ export interface BegunExploration {
   readonly command: string;
 }
 
-/** Lines become less frequent over time, but one is written at least every 30 s as a heartbeat. */
+/**
+ * The interval between two lines is this share of the elapsed time, within these limits. So lines become less
+ * frequent over time, but one is still written every 30 s as a heartbeat.
+ */
 const intervalMsMin = 1000;
 const intervalMsMax = 30_000;
 const intervalShare = 1 / 200;
@@ -48,7 +51,7 @@ export class ExplorationLog {
     return this.#run;
   }
 
-  /** Skip a line that cannot be written. If the result cannot be written either, that raises the error. */
+  /** Writes a line if the next one is due. */
   add(progress: ExplorationProgress, elapsedMs: number): void {
     if (elapsedMs < this.#nextMs) return;
     this.#nextMs = elapsedMs + Math.min(intervalMsMax, Math.max(intervalMsMin, elapsedMs * intervalShare));
@@ -57,7 +60,7 @@ export class ExplorationLog {
       this.#run ??= RunDirectory.create(this.#root, manifestOf(this.#begun));
       appendFileSync(join(this.#run.path, progressFile), `${JSON.stringify(line)}\n`);
     } catch {
-      return;
+      // The exploration continues without this line. If the problem lasts, storing the result reports it.
     }
   }
 
