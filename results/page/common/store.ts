@@ -54,23 +54,15 @@ function openStore(): Store {
   return remoteStore(document.documentElement.dataset["holder"] === "served");
 }
 
-/** Completes a store: adds `text` and `json`, and defaults for what only some sources have. */
-function withReaders(
-  parts: Pick<Store, "kind" | "index" | "listing" | "url" | "tail"> & Partial<Store>,
-): Store {
-  const read = async (id: string, path: string): Promise<Response> => get(await parts.url(id, path), path);
+/** The methods that read a whole file. Every source builds them from its own `url`. */
+function fileReaders(url: Store["url"]): Pick<Store, "text" | "json"> {
+  const text: Store["text"] = async (id, path) => (await get(await url(id, path), path)).text();
   return {
-    link: parts.url,
-    hrefOf: hrefOfEntry,
-    follow: () => () => {},
-    followConnection: () => () => {},
-    // `parts` overrides the four defaults above.
-    ...parts,
-    text: async (id, path) => (await read(id, path)).text(),
+    text,
     json: async <T>(id: string, path: string) => {
-      const text = await (await read(id, path)).text();
+      const content = await text(id, path);
       try {
-        return JSON.parse(text) as T;
+        return JSON.parse(content) as T;
       } catch (error) {
         throw new Error(`${path} is not valid JSON. It may be damaged, or still being written.`, {
           cause: error,
@@ -80,6 +72,12 @@ function withReaders(
   };
 }
 
+/** `follow` and `followConnection` of a source that never changes. There is nothing to unsubscribe from. */
+function followNothing(): () => void {
+  return () => {};
+}
+
+/** Like `fetch`, but every failure rejects with a readable message about `name`. */
 async function get(url: string, name: string, init?: RequestInit): Promise<Response> {
   let response: Response;
   try {
@@ -100,14 +98,19 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
   );
 }
 
+/** The store of `zabcheck serve`, or of a folder of files on any web server. Both have the same addresses. */
 function remoteStore(isServed: boolean): Store {
   const fresh: RequestInit = { cache: "no-cache" };
-  return withReaders({
+  const url: Store["url"] = async (id, path) => new URL(addresses.file(id, path), document.baseURI).href;
+  return {
     kind: isServed ? "served" : "files",
     index: async () =>
       (await get(addresses.index, "The list of results", fresh)).json() as Promise<StoreIndex>,
     listing: async (id) => (await get(addresses.listing(id), id, fresh)).json() as Promise<Listing>,
-    url: async (id, path) => new URL(addresses.file(id, path), document.baseURI).href,
+    url,
+    link: url,
+    hrefOf: hrefOfEntry,
+    ...fileReaders(url),
     async tail(id, path, from) {
       // If the file has not grown, a range from its end gets status 416. So this starts one byte earlier.
       const rangeStart = Math.max(0, from - 1);
@@ -118,8 +121,9 @@ function remoteStore(isServed: boolean): Store {
       const isPartial = response.status === 206;
       return bytes.subarray(isPartial ? from - rangeStart : from);
     },
-    ...(isServed ? { follow: followServer, followConnection } : {}),
-  });
+    follow: isServed ? followServer : followNothing,
+    followConnection: isServed ? followConnection : followNothing,
+  };
 }
 
 /** The self-contained file of each kind of entry. */
@@ -129,7 +133,9 @@ const pageFile = { run: "report.html", exploration: "report.html", nightly: "sum
 function inlinedStore({ index, listings, files }: InlinedData): Store {
   // The map keeps promises, so two requests at the same time unpack a file only once.
   const urls = new Map<string, Promise<string>>();
-  const [own] = index.entries;
+  const [ownEntry] = index.entries;
+  // The page is in the directory of its own entry. It links to what it does not contain by relative paths.
+  const pathOnDisk = (name: string): string => pathBetween(ownEntry?.id ?? "", name);
   const url = (id: string, path: string): Promise<string> => {
     const name = `${id}/${path}`;
     const blobUrl =
@@ -138,9 +144,9 @@ function inlinedStore({ index, listings, files }: InlinedData): Store {
     urls.set(name, blobUrl);
     return blobUrl;
   };
-  return withReaders({
+  return {
     kind: "inlined",
-    ownEntry: own,
+    ownEntry,
     index: async () => index,
     async listing(id) {
       const listing = listings[id];
@@ -148,19 +154,23 @@ function inlinedStore({ index, listings, files }: InlinedData): Store {
       return listing;
     },
     url,
+    ...fileReaders(url),
     async tail(id, path, from) {
       const file = await unpack(files[`${id}/${path}`], path);
       return new Uint8Array(await file.arrayBuffer()).subarray(from);
     },
-    link: async (id, path) =>
-      files[`${id}/${path}`] === undefined ? pathBetween(own?.id ?? "", `${id}/${path}`) : url(id, path),
-    hrefOf(entry, parameters) {
-      if (listings[entry.id] !== undefined) return hrefOfEntry(entry, parameters);
-      return (
-        pathBetween(own?.id ?? "", `${entry.id}/${pageFile[entry.kind]}`) + hrefOfEntry(entry, parameters)
-      );
+    async link(id, path) {
+      const name = `${id}/${path}`;
+      return files[name] === undefined ? pathOnDisk(name) : url(id, path);
     },
-  });
+    hrefOf(entry, parameters) {
+      const hash = hrefOfEntry(entry, parameters);
+      if (listings[entry.id] !== undefined) return hash;
+      return pathOnDisk(`${entry.id}/${pageFile[entry.kind]}`) + hash;
+    },
+    follow: followNothing,
+    followConnection: followNothing,
+  };
 }
 
 /** The relative path from a folder to a file: "../b/report.html" from "runs/a" to "runs/b/report.html". */

@@ -9,7 +9,7 @@ import { count } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
-import { Tabs } from "../common/tabs.tsx";
+import { type Tab, Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
@@ -64,24 +64,15 @@ interface DetailsProps extends Props {
 function Details(props: DetailsProps): ComponentChild {
   const { listing, parameters, exploration } = props;
   const { entry } = listing;
-  const { result, histories = [] } = exploration;
   const paths = useMemo(() => allPathsIn(exploration), [exploration]);
   const shownPath = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
   const otherPaths = paths.filter((path) => path !== shownPath);
   const alternatives = useAlternatives(entry.id, otherPaths);
-  // `Tabs` leaves out each entry that is false, and opens the first of the others.
-  const verdicts = result.verdicts.length > 0 && {
-    name: "verdicts",
-    title: "Verdicts",
-    content: () => <VerdictSection verdicts={result.verdicts} />,
-  };
-  // A simulation that found nothing keeps one walk as an example. The verdicts then come before that path.
-  const isSample = shownPath?.path.kind === "walk";
   return (
     <>
-      {shownPath === undefined || isSample ? (
+      {shownPath === undefined || isSample(shownPath) ? (
         <EntryHead entry={entry}>
-          <span>{count(result.distinct)} distinct states</span>
+          <span>{count(exploration.result.distinct)} distinct states</span>
         </EntryHead>
       ) : (
         <PathHead entry={entry} exploration={exploration} shown={shownPath} paths={paths} />
@@ -89,37 +80,55 @@ function Details(props: DetailsProps): ComponentChild {
       <Tabs
         parameters={parameters}
         aside={<Cause exploration={exploration} shown={shownPath} />}
-        tabs={[
-          isSample && verdicts,
-          shownPath !== undefined && {
-            name: "path",
-            title: pathTitle(shownPath),
-            content: () => <Found key={shownPath.path.property} {...props} shown={shownPath} />,
-          },
-          !isSample && verdicts,
-          histories.length > 0 && {
-            name: "histories",
-            title: "Histories",
-            content: () => <Histories histories={histories} />,
-          },
-          { name: "coverage", title: "Bounds and coverage", content: () => <BoundsAndCoverage {...props} /> },
-          shownPath !== undefined &&
-            alternatives.length > 0 && {
-              name: "compare",
-              title: "Compare",
-              content: () => (
-                <CompareTab shown={shownPath} alternatives={alternatives} parameters={parameters} />
-              ),
-            },
-          {
-            name: "again",
-            title: "Repeat and save",
-            content: () => <RepeatAndSave {...props} shown={shownPath} />,
-          },
-        ]}
+        tabs={tabsOf(props, shownPath, alternatives)}
       />
     </>
   );
+}
+
+/** A simulation that found nothing keeps one random walk as an example. */
+function isSample({ path }: ShownPath): boolean {
+  return path.kind === "walk";
+}
+
+/** The tabs that have something to show. The first one opens by default. */
+function tabsOf(
+  props: DetailsProps,
+  shown: ShownPath | undefined,
+  alternatives: readonly Alternative[],
+): readonly Tab[] {
+  const { result, histories = [] } = props.exploration;
+  const tabs: Tab[] = [];
+  if (result.verdicts.length > 0) {
+    const content = (): ComponentChild => <VerdictSection verdicts={result.verdicts} />;
+    tabs.push({ name: "verdicts", title: "Verdicts", content });
+  }
+  if (shown !== undefined) {
+    const content = (): ComponentChild => <Found key={shown.path.property} {...props} shown={shown} />;
+    const pathTab = { name: "path", title: pathTitle(shown), content };
+    // A counterexample or a witness comes before the verdicts. A mere example comes after them.
+    if (isSample(shown)) tabs.push(pathTab);
+    else tabs.unshift(pathTab);
+  }
+  if (histories.length > 0)
+    tabs.push({ name: "histories", title: "Histories", content: () => <Histories histories={histories} /> });
+  tabs.push({
+    name: "coverage",
+    title: "Bounds and coverage",
+    content: () => <BoundsAndCoverage {...props} />,
+  });
+  if (shown !== undefined && alternatives.length > 0) {
+    const content = (): ComponentChild => (
+      <CompareTab shown={shown} alternatives={alternatives} parameters={props.parameters} />
+    );
+    tabs.push({ name: "compare", title: "Compare", content });
+  }
+  tabs.push({
+    name: "again",
+    title: "Repeat and save",
+    content: () => <RepeatAndSave {...props} shown={shown} />,
+  });
+  return tabs;
 }
 
 function pathTitle({ path: { kind } }: ShownPath): string {
@@ -197,8 +206,8 @@ function PathHead({
               setParameters({ property: currentTarget.value, step: undefined, with: undefined })
             }
           >
-            {paths.map((path) => (
-              <option key={path.path.property}>{path.path.property}</option>
+            {paths.map(({ path: { property } }) => (
+              <option key={property}>{property}</option>
             ))}
           </select>
         )}

@@ -64,6 +64,7 @@ async function loadJournal(
     return { id, topic, state: "done", result: { id, topic, ...result, starts: starts.get(id) ?? 0 } };
   });
   return {
+    // With the ending "ended early", a job that was not run, or was stopped, does not count as a failure.
     failures: failuresOf(plannedRun.jobs, results, startedAt, before, "ended early"),
     // A failure is gone only when all of its jobs have looked for it.
     gone: [],

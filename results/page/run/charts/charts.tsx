@@ -9,7 +9,10 @@ import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
 
-/** People with red-green colour blindness can distinguish violet, grey, yellow and black. */
+/**
+ * One line for each of the `quantiles`, in the same order. The colours are violet, grey, yellow and black,
+ * which people with red-green colour blindness can distinguish.
+ */
 const lines = [
   { name: "median", colour: "var(--other)" },
   { name: "p95", colour: "var(--fail)" },
@@ -18,10 +21,11 @@ const lines = [
 ] as const;
 const colourOfOutcome = { ok: "var(--follows)", fail: "var(--fail)", info: "var(--info)" } as const;
 
-/** While the window moves, the charts are drawn this often. */
+/** While the visible period (`window`) moves, the charts are drawn this often. */
 const everyMs = 120;
-/** The charts of a larger history would cost frames. They wait until the window has rested this long. */
+/** With more operations than this, drawing the charts during a movement would make the timeline stutter. */
 const operationsMax = 100_000;
+/** So the charts of such a history wait until the window has rested this long. */
 const restMs = 400;
 
 /** Latency and rate of the operations that pass the filters, on the same time axis as the timeline above. */
