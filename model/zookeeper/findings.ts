@@ -126,7 +126,8 @@ function describePair(property: string, now: Read, i: Server, j: Server): Breach
       };
     case "ZxidsAreUnique": {
       const peer = now.peer[i];
-      const last = peer.state === "LEADING" ? peer.lastProposed : 0;
+      if (peer.state !== "LEADING") return undefined;
+      const last = peer.lastProposed;
       return aboutZxid(
         marked,
         now.disk[j].log.find((zxid) => zxid > last && epochOf(zxid) === epochOf(last)),

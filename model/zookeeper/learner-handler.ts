@@ -11,14 +11,15 @@ import { epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from 
  * transactions, TRUNC first removes those that the leader lacks, and SNAP sends the whole tree. It chooses by
  * the learner's last zxid, and by `committedLog`, its cache of the latest applied transactions.
  *
- * For example, with zxids as epoch.counter, and the committedLog [1.2, 1.3, 2.1], a leader after 3.4 sends:
+ * For example, with zxids as epoch:counter, and the committedLog [1:2, 1:3, 2:1], a leader of 3.5 or later
+ * sends:
  *
  *     learner at   packets
- *     2.1          an empty DIFF
- *     1.2          DIFF, with 1.3 and 2.1
- *     2.2          TRUNC to 2.1
- *     1.4          SNAP: the leader lacks 1.4, and its next transaction is of another epoch
- *     1.1          SNAP, unless the log files reach back that far
+ *     2:1          an empty DIFF
+ *     1:2          DIFF, with 1:3 and 2:1
+ *     2:2          TRUNC to 2:1
+ *     1:4          SNAP: the leader lacks 1:4, and its next transaction is of another epoch
+ *     1:1          SNAP, unless the log files reach back that far
  *
  * The names are those of the Java code. `code.fixed(id)` is true if the release has the fix of that defect.
  */
@@ -129,7 +130,7 @@ export function firstSyncPacket(
   const packet = syncFollower(constants, leader, { log: [] }, toModelZxid(peerLastZxid)).packets[0]!;
   return {
     type: packet.type,
-    zxid: realZxids.find((zxid) => "zxid" in packet && toModelZxid(zxid) === packet.zxid),
+    zxid: realZxids.find((zxid) => toModelZxid(zxid) === packet.zxid),
   };
 }
 
@@ -169,6 +170,7 @@ function queueCommittedProposals(
     return withProposals({ type: "DIFF", zxid: lastCommittedZxid }, committedLog, peerLastZxid);
   // The leader lacks the learner's last transaction. TRUNC can remove it, but not across epochs.
   if (next === undefined || epochOf(next) !== epochOf(peerLastZxid)) return undefined;
+  // Both callers pass a list that begins at or before `peerLastZxid`, so the -1 is never sent.
   const prevProposalZxid = committedLog.findLast((zxid) => zxid < peerLastZxid) ?? -1;
   return withProposals({ type: "TRUNC", zxid: prevProposalZxid }, committedLog, peerLastZxid);
 }

@@ -28,6 +28,10 @@ import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from ".
  * reach the disk and the database. `code.fixed(id)` selects the code after a fix; each id has a record in
  * model/defects/records.
  *
+ * Two threads can take work from the learner, which then continues without waiting for them (follower.ts).
+ * The *log thread* writes and acknowledges `queuedRequests`. The *commit processor* applies
+ * `committedRequests`.
+ *
  * Most of the fixes change what happens at NEWLEADER:
  *
  *     ZOOKEEPER-3911   proposals are logged now, and not only at UPTODATE
@@ -107,6 +111,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     (now, next, i, j) => {
       const serverConstants = ownConstants(constants, now.isUpgraded, i);
       const { fixed } = serverConstants.code;
+      // Before ZOOKEEPER-3911, NEWLEADER logs nothing. Since ZOOKEEPER-4646, the learner logs by itself.
       const usesLogThread = fixed("ZOOKEEPER-3911") && !fixed("ZOOKEEPER-4646");
       if (!usesLogThread || fixed("ZOOKEEPER-4685")) return disabled;
       const learner = learnerAtNewLeader(now, i, j);
@@ -312,6 +317,7 @@ function newLeader(serverConstants: Constants, learner: Learner): Result {
     queuedRequests: usesLogThread ? history : [],
     pendingTxns: history.filter((zxid) => !committed.includes(zxid)),
     committedRequests: usesCommitProcessor ? committed : [],
+    // Only the invariant ServesWhatItSynchronized needs this. With 0, that invariant does not apply.
     synchronizedZxid: bounds.slowCommits ? (peer.packetsCommitted.at(-1) ?? 0) : 0,
   };
   return {
@@ -346,6 +352,7 @@ function writesAtNewLeader(
     // The fix of ZOOKEEPER-2872 syncs only a snapshot that the leader sent. That of 2310 syncs every one.
     const isSynced =
       code.fixed("ZOOKEEPER-2310") || (peer.syncMode === "SNAP" && code.fixed("ZOOKEEPER-2872"));
+    // An unsynced snapshot may overwrite one with the same zxid. A crash in between then loses both.
     const halfWritten = isSynced ? undefined : duringSnapshot(serverConstants, disk, database);
     if (halfWritten !== undefined) disks.push(halfWritten);
     disks.push(takeSnapshot(serverConstants, disk, database, isSynced));
@@ -372,11 +379,8 @@ function upToDate(serverConstants: Constants, learner: Learner): Result {
     packetsNotLogged: [],
     packetsCommitted: [],
   };
-  const logged = packetsNotLogged.reduce(logRequest, serving);
-  const result = packetsCommitted.reduce(
-    ({ database, peer }, zxid) => commit(serverConstants, database, peer, zxid),
-    { database: learner.database, peer: logged },
-  );
+  let result = { database: learner.database, peer: packetsNotLogged.reduce(logRequest, serving) };
+  for (const zxid of packetsCommitted) result = commit(serverConstants, result.database, result.peer, zxid);
   // What was logged at NEWLEADER without the log thread is acknowledged only now.
   const usesLogThread = !serverConstants.code.fixed("ZOOKEEPER-4646");
   const acks = usesLogThread ? [] : pendingTxns.filter((zxid) => !queuedRequests.includes(zxid));

@@ -239,6 +239,7 @@ function newLeaderPacket({ lastProposed }: Leading): Packet {
   return { type: "NEWLEADER", zxid: makeZxid(epochOf(lastProposed), 0) };
 }
 
+/** These servers without the observers. */
 export function votersIn(now: Read, servers: FiniteSet<Server>): FiniteSet<Server> {
   return setOf(...[...servers].filter((server) => !now.isObserver[server]));
 }

@@ -166,12 +166,12 @@ export interface ZooKeeper {
   client: { readonly connection: number; readonly writes: number };
   /** The zxids that its writes have got. */
   sessionWrites: readonly { readonly write: number; readonly zxid: Zxid }[];
-  // ghosts that properties read
+  // Ghosts: records of what clients have seen. No server has them; they exist for the properties.
   /** Transactions whose success was reported to a client. */
   acknowledged: Transactions;
   /** Transactions that a client could read at a leader. */
   read: Transactions;
-  // what bounds the exploration
+  // How many of each have happened so far. `Bounds` limits these counters, which keeps the model finite.
   transactions: number;
   crashes: number;
   departures: number;
@@ -179,10 +179,12 @@ export interface ZooKeeper {
   snapshots: number;
 }
 
-/** The state before a step, and the one that the step builds. */
+/** The state before a step, `now`, which an action only reads. */
 export type Read = Now<ZooKeeper>;
+/** The state that a step builds, `next`. */
 export type Draft = ZooKeeper;
 
+/** Declares the actions, invariants and witnesses of this model. */
 export const zookeeper: Vocabulary<ZooKeeper> = vocabulary<ZooKeeper>();
 
 /** What a server writes when it starts for the first time. */

@@ -1,3 +1,4 @@
+import { assert } from "../errors.ts";
 import { nameOf, type Now, type Server, type Taken } from "../specification/index.ts";
 import { describePacket } from "./packets.ts";
 import type { Peer, Read } from "./state.ts";
@@ -82,7 +83,8 @@ function describeBroadcast(step: Step): string | undefined {
   switch (step.action) {
     case "Propose": {
       const leader = before.peer[i];
-      const zxid = describeZxid(leader.state === "LEADING" ? leader.lastProposed + 1 : 0);
+      assert(leader.state === "LEADING", "only a leader proposes");
+      const zxid = describeZxid(leader.lastProposed + 1);
       // A leader with a slow disk has only queued the write, and logs it in a later step.
       const logs = queued(after.peer[i]).length > 0 ? "" : "logs it, and ";
       return `a client writes ${zxid}: ${name} ${logs}proposes it`;
@@ -109,11 +111,11 @@ function describeBroadcast(step: Step): string | undefined {
     case "CommitProcessor":
       return `${name} applies what is committed, and has ${data}`;
     case "OrphanedCommitProcessor":
-      return `${name} applies ${describeZxid(before.orphanedCommit[i] ?? 0)} again: the thread is of an earlier term`;
+      return `${name} applies ${threadZxid(before.orphanedCommit[i])} again: the thread is of an earlier term`;
     case "StartSnapshotThread":
-      return `${name} starts to write a snapshot of ${describeZxid(after.snapshotThread[i] ?? 0)}`;
+      return `${name} starts to write a snapshot of ${threadZxid(after.snapshotThread[i])}`;
     case "FinishSnapshotThread": {
-      const zxid = describeZxid(before.snapshotThread[i] ?? 0);
+      const zxid = threadZxid(before.snapshotThread[i]);
       const content = list(after.disk[i].snapshot.transactions);
       return `${name} has written its snapshot of ${zxid}: it holds ${content}`;
     }
@@ -192,6 +194,13 @@ function describeCommits(before: Read, after: Read, leader: Server): string {
   return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client gets its reply`;
 }
 
+/** The zxid that a thread works on. The state has null only while there is no such thread. */
+function threadZxid(zxid: number | null): string {
+  assert(zxid !== null, "the thread that takes a step exists");
+  return describeZxid(zxid);
+}
+
+/** "1:1 1:2", or "nothing". */
 function list(zxids: readonly number[]): string {
   return zxids.map(describeZxid).join(" ") || "nothing";
 }

@@ -3,6 +3,18 @@ import type { Database, Disk, Following, Peer } from "./state.ts";
 import { append, fastForwardDataBase, loadDataBase } from "./zk-database.ts";
 import type { Transactions, Zxid } from "./zxid.ts";
 
+/*
+ * What happens to a server's unfinished work when it stops leading or following, and its process lives on.
+ * There are three kinds of such work:
+ *
+ *     `queuedRequests`      The log thread has not written them. They are *flushed* to the log, or they are
+ *                           *orphaned*: the thread lives on, and writes them at any later time.
+ *     `committedRequests`   The commit processor has not applied them. The first one may be orphaned, too.
+ *     the end of the log    It is not in the database yet. A *fast-forward* applies it.
+ *
+ * `code.fixed(id)` is true if the server's release has the fix of that defect.
+ */
+
 /** What stays when a server goes back to looking for a leader. */
 interface Process {
   readonly disk: Disk;
@@ -30,16 +42,18 @@ function fastForward(constants: Constants, process: Process): Process {
   return { ...process, database: fastForwardDataBase(constants, process.disk, process.database) };
 }
 
+/** The shutdown of a follower that serves clients. */
 function shutdownRunning(constants: Constants, before: Process, peer: Following): Process {
   const { code } = constants;
   const { queuedRequests, committedRequests } = peer;
-  // Nobody waits for the CommitProcessor to finish what it has begun.
+  // Without the fix, nobody waits for the CommitProcessor to finish the transaction that it has begun.
   const orphanedCommit = code.fixed("ZOOKEEPER-3598")
     ? before.orphanedCommit
     : (committedRequests[0] ?? before.orphanedCommit);
   const process = { ...before, orphanedCommit };
   // With the fix, the log is complete before the database catches up with it.
   if (code.fixed("ZOOKEEPER-4712")) return fastForward(constants, flushRequests(process, queuedRequests));
+  // Without it, the database catches up first, and so misses the requests that are logged afterwards.
   const ready = fastForward(constants, process);
   // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops
   // the thread.
@@ -48,7 +62,10 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
     : flushRequests(ready, queuedRequests);
 }
 
-/** `canShutdown()` is false for a server that has not started to serve: its database stays as it is. */
+/**
+ * The shutdown of a follower that still synchronizes. `canShutdown()` is false for such a server, so there is
+ * no fast-forward. In the phase ACKNOWLEDGED, the follower has processed NEWLEADER, but not UPTODATE.
+ */
 function shutdownInitial(constants: Constants, process: Process, peer: Following): Process {
   const { code } = constants;
   const { phase, syncMode, queuedRequests } = peer;

@@ -107,6 +107,7 @@ function withFix(parameters: Parameters, { added, removed }: CodeChoice, id: str
 
 /** Throws InputError for fixes that do not fit the release. */
 function choiceOf(parameters: Parameters): CodeChoice {
+  // A list is a text of short ids with commas between them. This gives the full ids of its defects.
   const idsIn = (list: unknown): readonly string[] =>
     modelledDefects.map(({ id }) => id).filter((id) => String(list).split(",").includes(shortId(id)));
   const { release, upgradeTo } = parameters;
