@@ -36,35 +36,40 @@ export function faultIntervals(
   return [...intervalsById.values()];
 }
 
-/** A short description of a fault: its plan and, if known, the servers that it hit. */
+/**
+ * A short description of a fault. `plan` is what the schedule asked for, and `fault` is what that meant when
+ * it was applied. The label has the family, its variant, and the servers that were hit, if they are known:
+ *
+ *     kill s2                       the variant "one" is left out
+ *     kill majority: s1, s2         a colon follows any other variant
+ *     partition leader-alone: s3    a fault of links names only the leader, if that was its target
+ *     kill L                        a step of a written schedule is already a text
+ */
 export function faultLabel({
   family,
   plan = {},
   fault,
   leader,
 }: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
-  // `plan` is what the schedule asked for, and `fault` what that meant at the time. A step of a written
-  // schedule is already a text, such as "kill L".
   if (typeof plan["step"] === "string") return plan["step"];
   if (family === "failpoints") {
     const server = fault === undefined ? [] : serversOf(fault).slice(0, 1);
     return [plan["action"], ...server, "at", plan["at"]].map(String).join(" ");
   }
-  // Each family has its own key for the variant. "one" is left out: "kill s2", not "kill one: s2".
+
+  // Each family has its own key for the variant.
   const variant = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
   const hasVariant = typeof variant === "string" && variant !== "one";
   // A target such as "client-1" is shown as "c1". Any other text stays.
   const name = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
 
-  // A fault of links lists no servers. It names the leader, if that was its target.
   const servers = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
   const targets = servers.length > 0 ? [servers.join(", ")] : [];
   const targetsLeader = variant === "leader-alone" || plan["around"] === "leader";
   if (targetsLeader && typeof leader === "string") targets.push(leader);
   if (targets.length === 0) return name;
-
-  // No colon after a single word: "kill s2", but "kill majority: s1, s2".
-  return `${name}${hasVariant ? ":" : ""} ${targets.join(": ")}`;
+  const separator = hasVariant ? ": " : " ";
+  return name + separator + targets.join(": ");
 }
 
 /**
