@@ -92,22 +92,22 @@ function optionsOfCommand(command: string): string {
 function setupOf(manifest: Manifest): string {
   if (manifest.kind !== "run") return optionsOfCommand(manifest.command ?? "");
   const { spec, origin, seed } = manifest;
-  const describeOption = (name: string, word = name): readonly string[] => {
+  const parts: string[] = [];
+  const addOption = (name: string, label: string): void => {
     const value = spec[name];
     const text = Array.isArray(value) ? value.map(String).join(",") : value;
-    return typeof text === "string" ? [`${word} ${text}`] : [];
+    if (typeof text === "string") parts.push(`${label} ${text}`);
   };
-  const options = Object.entries(fieldsOf(spec["options"])).map(
-    ([name, value]) => `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`,
-  );
-  return [
-    ...(origin === undefined ? [] : [`${origin.kind} of ${basename(origin.of)}`]),
-    ...describeOption("program"),
-    ...describeOption("app", "application"),
-    ...(spec["schedule"] === undefined ? describeOption("faults", "faults:") : ["a fixed schedule"]),
-    ...options,
-    `seed ${seed}`,
-  ].join(", ");
+
+  if (origin !== undefined) parts.push(`${origin.kind} of ${basename(origin.of)}`);
+  addOption("program", "program");
+  addOption("app", "application");
+  if (spec["schedule"] === undefined) addOption("faults", "faults:");
+  else parts.push("a fixed schedule");
+  for (const [name, value] of Object.entries(fieldsOf(spec["options"])))
+    parts.push(`${name}=${typeof value === "string" ? value : JSON.stringify(value)}`);
+  parts.push(`seed ${seed}`);
+  return parts.join(", ");
 }
 
 /**

@@ -10,6 +10,7 @@ import type { StoreReader } from "./store-reader.ts";
 const leftOut = /^report\.html$|^servers\/.+\/version-2\//;
 /** Beyond this size, a file is compressed less, because full compression would take too long. */
 const thoroughBytesMax = 50_000_000;
+const gzipLevels = { thorough: 6, fast: 3 };
 
 /**
  * The page with the data of one entry inside, as one self-contained file. `text` is for readers without
@@ -26,32 +27,36 @@ export function inlineEntry(
   }
   const index = reader.index();
   const { entry } = listing;
-  const files = listing.files.filter(({ path }) => !leftOut.test(path));
-  const before = entry.kind === "nightly" ? nightlyRunsBefore(index, entry) : [];
-  const paths = [
-    ...partsOf({ ...listing, files }),
-    ...before.map(({ id }) => `${id}/${nightlyFiles.summary}`),
-  ];
-  const packed = paths.flatMap((path) => {
+  const shownListing = { ...listing, files: listing.files.filter(({ path }) => !leftOut.test(path)) };
+  // The page of a nightly run also shows earlier ones of its plan. It needs only their summaries.
+  const earlierRuns = entry.kind === "nightly" ? nightlyRunsBefore(index, entry) : [];
+  const earlierSummaries = earlierRuns.map((run) => `${run.id}/${nightlyFiles.summary}`);
+
+  const files: { [path: string]: string } = {};
+  for (const path of [...pathsToInline(shownListing), ...earlierSummaries]) {
     const file = reader.file(path);
-    if (file === undefined) return [];
-    const content = readFileSync(file);
-    const level = content.length > thoroughBytesMax ? 3 : 6;
-    return [[path, gzipSync(content, { level }).toString("base64")]];
-  });
+    if (file !== undefined) files[path] = pack(readFileSync(file));
+  }
   const data = {
-    index: { ...index, entries: [entry, ...before] },
-    listings: { [id]: { ...listing, files } },
-    files: Object.fromEntries(packed) as { readonly [path: string]: string },
+    index: { ...index, entries: [entry, ...earlierRuns] },
+    listings: { [id]: shownListing },
+    files,
   };
-  return inlinedDocument(page, data, { title: listing.entry.title, text });
+  return inlinedDocument(page, data, { title: entry.title, text });
+}
+
+/** A file's content in the form of `InlinedData.files`. */
+function pack(content: Uint8Array): string {
+  const level = content.length > thoroughBytesMax ? gzipLevels.fast : gzipLevels.thorough;
+  return gzipSync(content, { level }).toString("base64");
 }
 
 /** The files that the view of an entry reads. The page links to the others, which are next to it. */
-function partsOf({ entry, files }: Listing): readonly string[] {
+function pathsToInline({ entry, files }: Listing): readonly string[] {
+  const inEntry = (path: string): string => `${entry.id}/${path}`;
   const paths = files.map(({ path }) => path);
-  const ofNightlyRun = paths.includes(nightlyFiles.summary)
-    ? [nightlyFiles.summary]
-    : [nightlyFiles.nightlyRun, nightlyFiles.journal];
-  return (entry.kind === "nightly" ? ofNightlyRun : paths).map((path) => `${entry.id}/${path}`);
+  if (entry.kind !== "nightly") return paths.map(inEntry);
+  if (paths.includes(nightlyFiles.summary)) return [inEntry(nightlyFiles.summary)];
+  // A nightly run without a summary is shown from its plan and its journal.
+  return [nightlyFiles.nightlyRun, nightlyFiles.journal].map(inEntry);
 }

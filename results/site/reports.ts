@@ -11,7 +11,7 @@ import { columnFile, encodeColumns } from "../columns/column-file.ts";
 import { HistoryIntake } from "../columns/history-intake.ts";
 import { defectMarkdown } from "../defects/markdown.ts";
 import { isExploration, readExploration } from "../exploration/store-exploration.ts";
-import type { CheckedFile, Entry } from "../page/common/data.ts";
+import type { CheckedFile, Entry, InlinedData } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, writeAtomically } from "../store/run-directory.ts";
 import { explorationHeadline, gravest, headlineOf } from "../text/headline.ts";
@@ -50,14 +50,12 @@ function columnsOf(history: Iterable<Uint8Array>): Uint8Array {
   return encodeColumns(intake.history);
 }
 
+/** The text for readers without scripts. That of a reproduction ends with the paths of its runs' reports. */
 function textOfRun(manifest: Manifest): string {
-  const others =
-    manifest.kind === "reproduction" ? manifest.runs.map((run) => `${run}/${runFiles.report}`) : [];
-  const report = manifest.kind === "reproduction" ? manifest.report : undefined;
-  return [
-    report === undefined ? ticketOf(titleOf(manifest), manifest) : defectMarkdown(report),
-    ...others,
-  ].join("\n");
+  if (manifest.kind !== "reproduction") return ticketOf(titleOf(manifest), manifest);
+  const { report, runs } = manifest;
+  const text = report === undefined ? ticketOf(titleOf(manifest), manifest) : defectMarkdown(report);
+  return [text, ...runs.map((run) => `${run}/${runFiles.report}`)].join("\n");
 }
 
 function textOfExploration(directory: string): string {
@@ -88,7 +86,10 @@ export interface CheckedHistory {
   readonly files?: { readonly [path: string]: string };
 }
 
-/** The page about a history that was checked without a run, as one self-contained file. */
+/**
+ * The page about a history that was checked without a run, as one self-contained file. The page can show only
+ * entries of a store. So this makes up a store with one entry, whose files are named like those of a run.
+ */
 export function renderHistory(checkedHistory: CheckedHistory): string {
   const { events, files = {}, ...description } = checkedHistory;
   const {
@@ -99,9 +100,8 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     diagnosis,
     headline = headlineOf(verdicts),
   } = redactData(description);
-  const id = "history";
   const entry: Entry = {
-    id,
+    id: "history",
     kind: "run",
     state: "ended",
     title,
@@ -111,27 +111,35 @@ export function renderHistory(checkedHistory: CheckedHistory): string {
     endedAt: null,
   };
   const facts: CheckedFile = { verdicts, notes, observations, diagnosis };
-  const history = Buffer.concat(
-    [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(redact(line))),
-  );
-  const contents = {
-    [runFiles.manifest]: Buffer.from(JSON.stringify(facts)),
-    [runFiles.history]: history,
-    ...Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(redact(text))])),
-    ...(history.length >= largeHistoryBytes ? { [columnFile]: columnsOf([history]) } : {}),
+  const data = storeWithOneEntry(entry, filesOfHistory(facts, events, files));
+  const text = [title, ...notes, "", headline, ...evidenceOf(gravest(verdicts))].join("\n");
+  return inlinedDocument(readPageFiles(), data, { title, text });
+}
+
+/** The content of each file, by its path. `facts` replace the manifest, and are already redacted. */
+function filesOfHistory(
+  facts: CheckedFile,
+  events: readonly Event[],
+  moreFiles: { readonly [path: string]: string },
+): ReadonlyMap<string, Uint8Array> {
+  const lines = [encodeHeader(), ...events.map(encodeEvent)];
+  const history = Buffer.concat(lines.map((line) => Buffer.from(redact(line))));
+  const contents = new Map<string, Uint8Array>();
+  contents.set(runFiles.manifest, Buffer.from(JSON.stringify(facts)));
+  contents.set(runFiles.history, history);
+  for (const [path, text] of Object.entries(moreFiles)) contents.set(path, Buffer.from(redact(text)));
+  if (history.length >= largeHistoryBytes) contents.set(columnFile, columnsOf([history]));
+  return contents;
+}
+
+function storeWithOneEntry(entry: Entry, contents: ReadonlyMap<string, Uint8Array>): InlinedData {
+  const listed = [...contents].map(([path, content]) => ({ path, bytes: content.length }));
+  const packed: { [path: string]: string } = {};
+  for (const [path, content] of contents)
+    packed[`${entry.id}/${path}`] = gzipSync(content).toString("base64");
+  return {
+    index: { zabcheck: "", folder: "", entries: [entry] },
+    listings: { [entry.id]: { entry, inner: [], files: listed } },
+    files: packed,
   };
-  const packed = Object.entries(contents).map(([path, bytes]) => ({
-    path,
-    bytes: bytes.length,
-    content: gzipSync(bytes).toString("base64"),
-  }));
-  return inlinedDocument(
-    readPageFiles(),
-    {
-      index: { zabcheck: "", folder: "", entries: [entry] },
-      listings: { [id]: { entry, inner: [], files: packed.map(({ path, bytes }) => ({ path, bytes })) } },
-      files: Object.fromEntries(packed.map(({ path, content }) => [`${id}/${path}`, content])),
-    },
-    { title, text: [title, ...notes, "", headline, ...evidenceOf(gravest(verdicts))].join("\n") },
-  );
 }

@@ -59,6 +59,15 @@ function portOf(server: Server): number {
   return (server.address() as AddressInfo).port;
 }
 
+/**
+ * Checks the host and the method, and responds to these addresses:
+ *
+ *     /, /app.js, /app.css    the page
+ *     /index.json             the list of entries
+ *     /changes?id=<id>        server-sent events about changes
+ *     /listing/<id>.json      one entry, and the names of its files
+ *     /store/<id>/<path>      a file of an entry
+ */
 function handleRequest(
   { reader, page, server }: Served,
   request: IncomingMessage,
@@ -77,11 +86,9 @@ function handleRequest(
     return sendText(response, 405, "Only GET is allowed.");
 
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
-  // The path is split before it is decoded, so that "%2F" cannot add a level. `reader` refuses "..".
-  const parts = path.slice(1).split("/").map(decode);
-  if (parts.some((part) => part === undefined || part.includes("/")))
-    return sendText(response, 400, "Not a valid address.");
-  const [first = "", ...rest] = parts as string[];
+  const segments = decodeSegments(path);
+  if (segments === undefined) return sendText(response, 400, "Not a valid address.");
+  const [first = "", ...rest] = segments;
   const name = rest.join("/");
   if (rest.length === 0) {
     switch (first) {
@@ -107,9 +114,13 @@ function handleRequest(
   sendFile(file, request, response);
 }
 
-function decode(part: string): string | undefined {
+/** ["store", "a b"] for "/store/a%20b"; undefined if the path is not valid. `StoreReader` refuses "..". */
+function decodeSegments(path: string): readonly string[] | undefined {
   try {
-    return decodeURIComponent(part);
+    // The path is split before it is decoded, so that "%2F" cannot add a level.
+    const encoded = path.slice(1).split("/");
+    const segments = encoded.map((segment) => decodeURIComponent(segment));
+    return segments.some((segment) => segment.includes("/")) ? undefined : segments;
   } catch {
     return undefined;
   }
