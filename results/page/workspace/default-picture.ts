@@ -4,6 +4,9 @@ import { entriesOf, stateAt, variableOf, withoutNotation } from "./path.ts";
 
 type Entry = readonly [name: string, value: EncodedValue];
 
+/** The name of the box for the variables without an owner, if there are other boxes. */
+const sharedBox = "shared";
+
 /**
  * Pictures for a model that has none of its own: a box for each identity with its variables, and one for all
  * others. Sequences and sets are rows. What the path never changes is left out, and so are channels.
@@ -31,40 +34,42 @@ function pictureOf(state: Iterable<Entry>, isShown: (variable: string) => boolea
     else byOwner.set(owner, [...(byOwner.get(owner) ?? []), [variable, value]]);
   }
   const parts = [...byOwner].map(([owner, entries]) => partOf(owner, entries));
-  if (sharedEntries.length > 0) parts.push(partOf(parts.length === 0 ? "state" : "shared", sharedEntries));
+  if (sharedEntries.length > 0) parts.push(partOf(parts.length === 0 ? "state" : sharedBox, sharedEntries));
   return parts;
 }
 
 /** The colour of a box is guessed from its role: "LEADING" and "holder" both get that of a leader. */
 const tones = [
-  ["leads", /^(lead|hold|writing)/i],
-  ["follows", /^follow/i],
-  ["looks", /^(look|candidate|wait|prepared)/i],
-  ["down", /^(crash|down)/i],
+  { tone: "leads", pattern: /^(lead|hold|writing)/i },
+  { tone: "follows", pattern: /^follow/i },
+  { tone: "looks", pattern: /^(look|candidate|wait|prepared)/i },
+  { tone: "down", pattern: /^(crash|down)/i },
 ] as const;
 
-/** One box. A text in a variable such as `state` or `zabPhase` becomes its role, except in the shared box. */
+/**
+ * One box. For example, `role = "LEADING"` gives it its role and its colour, `term = 1` becomes a fact, and
+ * `log = <<1, 2>>` becomes a row. Empty collections are left out. The shared box has no role.
+ */
 function partOf(name: string, entries: readonly Entry[]): PicturePart {
-  const state = entries.find(
-    ([variable, value]) => /(state|role|phase)s?$/i.test(variable) && typeof value === "string",
-  );
-  const role = name === "shared" || state === undefined ? undefined : plain(state[1]);
-  const tone = tones.find(([, form]) => form.test(role ?? ""))?.[0];
-  // The entry that gave the role is not repeated. Of the others, single values become facts, and collections
-  // become rows unless they are empty.
-  const otherEntries = entries.filter((entry) => role === undefined || entry !== state);
-  return {
-    name,
-    ...(role === undefined ? {} : { role }),
-    ...(tone === undefined ? {} : { tone }),
-    facts: otherEntries.flatMap(([label, value]) =>
-      elementsOf(value) ? [] : [`${label} = ${plain(value)}`],
-    ),
-    rows: otherEntries.flatMap(([label, value]) => {
-      const elements = elementsOf(value) ?? [];
-      return elements.length === 0 ? [] : [{ label, items: elements.map((each) => ({ text: plain(each) })) }];
-    }),
-  };
+  const roleEntry = name === sharedBox ? undefined : entries.find(holdsRole);
+  const facts: string[] = [];
+  const rows = [];
+  for (const [label, value] of entries.filter((entry) => entry !== roleEntry)) {
+    const items = elementsOf(value)?.map((element) => ({ text: plain(element) }));
+    if (items === undefined) facts.push(`${label} = ${plain(value)}`);
+    else if (items.length > 0) rows.push({ label, items });
+  }
+  if (roleEntry === undefined) return { name, facts, rows };
+
+  const [, roleValue] = roleEntry;
+  const role = plain(roleValue);
+  const tone = tones.find(({ pattern }) => pattern.test(role))?.tone;
+  return tone === undefined ? { name, role, facts, rows } : { name, role, tone, facts, rows };
+}
+
+/** True for a text in a variable such as `state` or `zabPhase`. */
+function holdsRole([variable, value]: Entry): boolean {
+  return /(state|role|phase)s?$/i.test(variable) && typeof value === "string";
 }
 
 /** The elements of a sequence or a set; undefined for any other value. */

@@ -59,7 +59,14 @@ export function Diagram(props: DiagramProps): ComponentChild {
   );
 }
 
-/** Computes the position of everything in the diagram. */
+/**
+ * Computes the position of everything in the diagram:
+ *
+ * - `x(lane)` and `y(step)` are the coordinates of a lane and of a step's row.
+ * - `partAt(step, lane)` is the lane's box in the picture after that step. It has the lane's role and epoch.
+ * - `events` has the dot of each step, and `epochs` the badge of each step that changes a lane's epoch.
+ * - `messages` has the arrows, and `labels` has their texts, where there is space.
+ */
 function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, tops } }: DiagramProps) {
   const pictures = frames.map(({ picture }) => picture);
   // Frame 0 is the initial state, and frame n follows step n. So `steps` and `events` have step n at n - 1.
@@ -68,9 +75,9 @@ function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, top
   const height = tops.at(-1) ?? 0;
   const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
   // Remarks and gaps have rows too, so a step's number is not the index of its row.
-  const middles = new Map(
-    rows.flatMap((row, index) => ("step" in row ? [[row.step, (tops[index]! + tops[index + 1]!) / 2]] : [])),
-  );
+  const middles = new Map<number, number>();
+  for (const [index, row] of rows.entries())
+    if ("step" in row) middles.set(row.step, (tops[index]! + tops[index + 1]!) / 2);
   // The step after the last one has no row. It lies at the bottom edge, where the lanes end.
   const y = (wanted: number): number => middles.get(wanted) ?? height;
 
@@ -140,22 +147,23 @@ function Lanes({ board: { lanes, frames }, layout: { x, y, partAt }, step }: Lay
   );
 }
 
+const titleEndings = { waiting: ", still in flight at the end", lost: ", lost", received: "" };
+
+/** An arrow is highlighted in the step that sends it, and in the step that takes it. */
 function Arrows({ board: { marked }, layout: { messages }, step }: LayerProps): ComponentChild {
   return messages.map(({ x1, y1, x2, y2, kind, sent, taken, text }, index) => (
     <g
       key={index}
       class={`message ${kind} ${taken === step ? "now" : timeClass(step, sent)} ${mentions(text, marked) ? "marked" : ""}`}
     >
-      <title>
-        {visible(capital(text)) +
-          { waiting: ", still in flight at the end", lost: ", lost", received: "" }[kind]}
-      </title>
+      <title>{visible(capital(text)) + titleEndings[kind]}</title>
       <line x1={x1} y1={y1} x2={x2} y2={y2} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
       {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
     </g>
   ));
 }
 
+/** A dot for each step. A step that cuts the connection between two lanes is a broken line between them. */
 function Events({ board: { frames, cuts = [] }, layout: { x, events }, step }: LayerProps): ComponentChild {
   return frames.slice(1).map(({ isFault, title }, index) => {
     const { x: cx, y: cy } = events[index]!;
@@ -204,6 +212,7 @@ function Epochs({ layout: { epochs }, step }: LayerProps): ComponentChild {
   ));
 }
 
+/** A ring at the last step of each lane that the violation is about. */
 function Culprits({ board: { lanes, marked, frames }, layout: { x, y }, step }: LayerProps): ComponentChild {
   const last = frames.length - 1;
   return lanes
@@ -262,6 +271,13 @@ function bundleArrows(arrows: readonly MessageArrow[]): readonly Bundle[] {
   }));
 }
 
+type Fate = "waiting" | "lost" | "received";
+
+function fateOf(taken: MessageArrow["taken"], lost: boolean): Fate {
+  if (taken === null) return "waiting";
+  return lost ? "lost" : "received";
+}
+
 /**
  * A message that is lost or still in flight ends on its way. One that arrives ends before the event's dot.
  * `sent` and `taken` are steps; `taken` is null if the message is still in flight at the end.
@@ -271,13 +287,12 @@ function segmentOf(
   x: (lane: string) => number,
   y: (step: number) => number,
   height: number,
-): LineSegment & { readonly kind: "waiting" | "lost" | "received" } {
+): LineSegment & { readonly kind: Fate } {
   const x1 = x(from);
   const y1 = y(sent);
   const dx = x(to) - x1;
   const dy = (taken === null ? Math.min(height, y1 + inFlightDrop) : y(taken)) - y1;
-  const ending = lost ? "lost" : "received";
-  const kind = taken === null ? "waiting" : ending;
+  const kind = fateOf(taken, lost);
   // The minimum keeps a very short arrow from pointing backwards, and avoids a division by 0.
   const length = Math.max(dotGap, Math.hypot(dx, dy));
   const part = kind === "received" ? 1 - dotGap / length : drawnShares[kind];

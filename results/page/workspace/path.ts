@@ -30,33 +30,37 @@ export type DiagramRow =
  * A `departure` is the first step in which a seeded defect differs from the correct model. Its remark borrows
  * the tone "loop", because it is not the violation itself.
  */
-export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
-  const { steps, length, trap, loop, kind } = path;
+export function rowsOf(shownPath: ShownPath): readonly DiagramRow[] {
+  const { steps, length, trap, loop } = shownPath.path;
+  const departure = shownPath.details?.departure;
+  // `length` counts the states up to the violation, including the initial one.
+  const violationStep = length - 1;
   const rows: DiagramRow[] = [];
   for (let step = 0; step <= steps.length; step++) {
     rows.push({ step });
-    if (details?.departure?.step === step) rows.push({ remark: details.departure.sentence, tone: "loop" });
-    // `length` counts the states up to the violation, including the initial one. So the violation is at step
-    // `length - 1`. A path with a trap has more steps after that.
-    if (trap !== undefined && step === length - 1 && step < steps.length) {
+    if (departure?.step === step) rows.push({ remark: departure.sentence, tone: "loop" });
+    // The next two remarks announce further steps.
+    if (step === steps.length) break;
+    if (trap !== undefined && step === violationStep)
       rows.push({ remark: "From here on, the goal is unreachable. The next steps show why.", tone: "bad" });
-    }
-    if (loop !== undefined && loop.at === step && step < steps.length) {
-      rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
-    }
+    if (loop?.at === step) rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
   }
-  // The closing remark. A plain walk that found nothing has none.
-  if (trap !== undefined) rows.push({ remark: ends[trap], tone: "bad" });
-  else if (loop !== undefined) {
-    rows.push({ remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" });
-  } else if (kind !== "walk" || details?.finding !== undefined) {
-    const remark = `${details?.finding?.sentence ?? describeKind(path)}.`;
-    rows.push({ remark, tone: kind === "witness" ? "end" : "bad" });
-  }
+  const closing = closingRemark(shownPath);
+  if (closing !== undefined) rows.push(closing);
   return rows;
 }
 
-const ends: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
+/** The row that says how a path ends. A plain walk that found nothing has none. */
+function closingRemark({ path, details }: ShownPath): DiagramRow | undefined {
+  const { steps, trap, loop, kind } = path;
+  if (trap !== undefined) return { remark: trapEndings[trap], tone: "bad" };
+  if (loop !== undefined) return { remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" };
+  if (kind === "walk" && details?.finding === undefined) return undefined;
+  const sentence = details?.finding?.sentence ?? describeKind(path);
+  return { remark: `${sentence}.`, tone: kind === "witness" ? "end" : "bad" };
+}
+
+const trapEndings: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
   stuck: "Here nothing can happen any more.",
   repeats: "From here on, the same states repeat forever.",
   cut: "Too many states follow to show why.",

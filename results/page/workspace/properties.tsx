@@ -4,12 +4,19 @@ import { Data } from "../common/text.tsx";
 import type { ShownPath } from "./path.ts";
 import "./properties.css";
 
-const marks = {
-  invariant: { true: ["✓", "holds"], false: ["✕", "violated"] },
-  step: { true: ["✓", "holds"], false: ["✕", "violated"] },
-  goal: { true: ["●", "reached"], false: ["○", "not reached"] },
-  witness: { true: ["●", "reached"], false: ["○", "not reached"] },
-} as const;
+interface Status {
+  readonly mark: string;
+  readonly word: string;
+}
+
+/** What the reader sees of a property in one state. Its value is null if the state does not exercise it. */
+function statusOf(property: CheckedProperty, step: number): Status {
+  const value = property.values[step] ?? null;
+  if (value === null) return { mark: "–", word: "not exercised" };
+  if (isSafetyProperty(property))
+    return value ? { mark: "✓", word: "holds" } : { mark: "✕", word: "violated" };
+  return value ? { mark: "●", word: "reached" } : { mark: "○", word: "not reached" };
+}
 
 /**
  * What each property says about the state after a step. The path's own property and the broken ones come
@@ -43,17 +50,18 @@ function isSafetyProperty({ kind }: CheckedProperty): boolean {
 }
 
 function Property({
-  property: { name, meaning, kind, values, broken },
+  property,
   step,
 }: {
   readonly property: CheckedProperty;
   readonly step: number;
 }): ComponentChild {
-  const value = values[step] ?? null;
-  const [mark, word] = value === null ? ["–", "not exercised"] : marks[kind][`${value}`];
+  const { name, meaning, broken } = property;
+  const { mark, word } = statusOf(property, step);
+  const statusClass = word.replaceAll(" ", "-");
   const why = broken[step];
   return (
-    <div class={`property ${word.replaceAll(" ", "-")}`}>
+    <div class={`property ${statusClass}`}>
       <p>
         <b>
           <span aria-hidden="true">{mark}</span> <Data text={name} />
@@ -70,7 +78,11 @@ function Property({
   );
 }
 
-/** What is false, and the values that it is about. */
+/**
+ * Why a property is violated. `part` is the piece of its condition that is false, and `values` are the
+ * expressions in that piece with their values. Without a `part`, the table names the property's parameters
+ * (`of`, such as "s1, s2"), unless it has none.
+ */
 function Why({ why: { of, part, values = [] } }: { readonly why: BrokenFor }): ComponentChild {
   return (
     <table class="why">

@@ -16,9 +16,9 @@ export function ValueView({ value }: { readonly value: EncodedValue }): Componen
         <Data text={`${text.slice(0, charactersMax)}…`} />
       </summary>
       <ul>
-        {parts.map(([name, part], index) => (
+        {parts.map(({ label, part }, index) => (
           <li key={index}>
-            {name === "" ? null : <b>{name} </b>}
+            {label === "" ? null : <b>{label} </b>}
             <ValueView value={part} />
           </li>
         ))}
@@ -27,15 +27,29 @@ export function ValueView({ value }: { readonly value: EncodedValue }): Componen
   );
 }
 
-/** The elements of a set or a sequence, or the fields of a record. */
-function partsOf(value: EncodedValue): readonly (readonly [string, EncodedValue])[] {
+interface LabelledPart {
+  /** A position such as "1.", the name of a field, or a key. "" for an element of a set. */
+  readonly label: string;
+  readonly part: EncodedValue;
+}
+
+type TableEntry = readonly [key: EncodedValue, entry: EncodedValue];
+
+/** The elements of a sequence or a set, or the fields of a record and the entries of a table. */
+function partsOf(value: EncodedValue): readonly LabelledPart[] {
   if (typeof value !== "object" || value === null) return [];
   if (Array.isArray(value))
-    return (value as readonly EncodedValue[]).map((part, index) => [`${index + 1}.`, part]);
+    return (value as readonly EncodedValue[]).map((part, index) => ({ label: `${index + 1}.`, part }));
+
+  // Keys that begin with "#" come from `encodeValue`, and are not fields. A set is `{"#set": [1, 2]}`, and a
+  // table is `{"#map": [[key, entry], ...]}`.
   const record = value as { readonly [name: string]: EncodedValue };
   const { "#set": set, "#map": map } = record;
-  if (Array.isArray(set)) return (set as readonly EncodedValue[]).map((part) => ["", part]);
-  const fields = Object.entries(record).filter(([name]) => !name.startsWith("#"));
-  const entries = Array.isArray(map) ? (map as readonly (readonly [EncodedValue, EncodedValue])[]) : [];
-  return [...fields, ...entries.map(([key, part]) => [showValue(key), part] as const)];
+  if (Array.isArray(set)) return (set as readonly EncodedValue[]).map((part) => ({ label: "", part }));
+  const table = Array.isArray(map) ? (map as readonly TableEntry[]) : [];
+  const fields = Object.entries(record)
+    .filter(([name]) => !name.startsWith("#"))
+    .map(([label, part]) => ({ label, part }));
+  const entries = table.map(([key, part]) => ({ label: showValue(key), part }));
+  return [...fields, ...entries];
 }
