@@ -80,33 +80,14 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
   const opened = useRunHistory(listing);
   const logs = useLogPictures(listing);
-  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
-  const finding = electionFindingOf(verdict, verdicts);
   const observations = "observations" in facts ? (facts.observations ?? []) : [];
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
-  const counterexampleTab: Tab | false = verdict !== undefined &&
-    finding !== undefined && {
-      name: "counterexample",
-      title: "Counterexample",
-      content: () => (
-        <WithHistory opened={opened}>
-          {(history) => (
-            <Counterexample
-              verdict={verdict}
-              history={history}
-              finding={finding}
-              verdicts={verdicts}
-              parameters={parameters}
-            />
-          )}
-        </WithHistory>
-      ),
-    };
+  // `Tabs` skips each entry that is false.
   return (
     <Tabs
       parameters={parameters}
       tabs={[
-        counterexampleTab,
+        counterexampleTab(opened, props),
         { name: "timeline", title: "Timeline", content: timeline },
         verdicts.length > 0 && {
           name: "verdicts",
@@ -124,6 +105,31 @@ function RunWithHistoryFile(props: ContentProps): ComponentChild {
       ]}
     />
   );
+}
+
+/** The steps that lead to the violation in focus. False unless that is about an election or a lock. */
+function counterexampleTab(opened: OpenedHistory, { facts, parameters }: ContentProps): Tab | false {
+  const { verdicts } = facts;
+  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
+  const finding = electionFindingOf(verdict, verdicts);
+  if (verdict === undefined || finding === undefined) return false;
+  return {
+    name: "counterexample",
+    title: "Counterexample",
+    content: () => (
+      <WithHistory opened={opened}>
+        {(history) => (
+          <Counterexample
+            verdict={verdict}
+            history={history}
+            finding={finding}
+            verdicts={verdicts}
+            parameters={parameters}
+          />
+        )}
+      </WithHistory>
+    ),
+  };
 }
 
 /** What the faults did, and the latency of the operations. False if the run has neither. */

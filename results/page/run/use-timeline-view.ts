@@ -10,7 +10,7 @@ import { type RunFiles, type Servers, useServers } from "./servers/use-servers.t
 import { type Band, faultBands, roleBands } from "./timeline/bands.ts";
 import { countWorkers, type Grouping, groupings } from "./timeline/groups.ts";
 import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
-import { type Search, useFound } from "./timeline/search.tsx";
+import { type Search, useSearch } from "./timeline/search.tsx";
 import { type Period, TimeWindow } from "./timeline/time-window.ts";
 import type { TimelineView } from "./timeline/timeline.tsx";
 import { noRow } from "../../columns/operation-table.ts";
@@ -56,7 +56,7 @@ export function useTimelineView(run: RunProps): RunView {
     // `filter` is a new object in each render, so its fields are listed instead.
     [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
-  const search = useFound(history, parameters.get("find") ?? "");
+  const search = useSearch(history, parameters.get("find") ?? "");
 
   const servers = useServers(files, history);
   const bands = useBands(run, servers);
@@ -86,6 +86,7 @@ export function useTimelineView(run: RunProps): RunView {
   };
 }
 
+/** The rows above the operations: the faults, the clients' roles, and the servers. */
 function useBands({ history, verdicts, files }: RunProps, servers: Servers): readonly Band[] {
   const { read } = history;
   // An application does not record when it leads, so the worker infers these claims from its requests.
@@ -105,12 +106,14 @@ function useBands({ history, verdicts, files }: RunProps, servers: Servers): rea
 }
 
 function readFilter(parameters: URLSearchParams): Filter {
-  const given = (["process", "key", "server"] as const).flatMap((name) => {
+  const filter: { -readonly [name in keyof Filter]: Filter[name] } = {};
+  for (const name of ["process", "key", "server"] as const) {
     const value = parameters.get(name);
-    return value === null ? [] : [[name, value]];
-  });
+    if (value !== null) filter[name] = value;
+  }
   const outcome = outcomes.find((each) => each === parameters.get("outcome"));
-  return { ...Object.fromEntries(given), ...(outcome === undefined ? {} : { outcome }) };
+  if (outcome !== undefined) filter.outcome = outcome;
+  return filter;
 }
 
 /** The address follows the time window after this many ms without a movement. */
@@ -124,7 +127,8 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
   const [window] = useState(() => new TimeWindow(spanNs));
   useEffect(() => window.grow(spanNs), [spanNs]);
 
-  // The last period that this hook wrote or applied. Without it, each write would move the window again.
+  // The last period that this hook wrote or applied, in the form of `inAddress`: "2.500000 3.000000". Without
+  // it, each write to the address would move the window again.
   const written = useRef<string | undefined>(undefined);
   const inAddress = `${parameters.get("from")} ${parameters.get("to")}`;
   // From the address, which has seconds, to the window, which has ns.

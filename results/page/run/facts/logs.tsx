@@ -1,11 +1,11 @@
 import type { ComponentChild } from "preact";
-import type { LogPictures } from "../../../store/log-pictures.ts";
+import type { LogPictures, ModelPicture } from "../../../store/log-pictures.ts";
 import { StatePicture } from "../../common/state-picture.tsx";
 import { Data } from "../../common/text.tsx";
 
 /**
- * The servers' logs at the end, beside those of the model if the run follows a counterexample. `isBrief`
- * shows only logs.
+ * The servers' logs at the end, beside those of the model if the run follows a counterexample. With
+ * `isBrief`, each box of the model's picture keeps only its first row.
  */
 export function Logs({
   logs: { servers, model },
@@ -14,9 +14,6 @@ export function Logs({
   readonly logs: LogPictures;
   readonly isBrief?: boolean;
 }): ComponentChild {
-  const picture = model?.picture.map((part) =>
-    isBrief ? { ...part, rows: part.rows?.slice(0, 1) ?? [] } : part,
-  );
   return (
     <section class={isBrief ? "logs brief" : "logs"}>
       <div>
@@ -28,9 +25,13 @@ export function Logs({
           <h2>
             The model: <Data text={model.sentence} />
           </h2>
-          <StatePicture picture={picture ?? []} marked={model.marked} />
+          <StatePicture picture={isBrief ? withFirstRowsOnly(model) : model.picture} marked={model.marked} />
         </div>
       )}
     </section>
   );
+}
+
+function withFirstRowsOnly({ picture }: ModelPicture): ModelPicture["picture"] {
+  return picture.map((part) => ({ ...part, rows: part.rows?.slice(0, 1) ?? [] }));
 }

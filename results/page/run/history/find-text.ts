@@ -35,18 +35,27 @@ export async function findText(
   return Int32Array.from(new Set(rows)).sort();
 }
 
-/** The starts of the lines that contain the text in or after their value. Names of fields do not count. */
+/**
+ * The starts of the lines that contain the text in or after their value. Names of fields do not count. So in
+ *
+ *     {"index":7,"f":"getData","value":{"path":"/a"},"server":"s1"}
+ *
+ * it finds "/a" and "s1", but neither "getData" nor "path". It jumps from match to match, and does not split
+ * the text into lines.
+ */
 function* matchingLines(lines: string, wanted: string): Generator<number> {
   let match = lines.indexOf(wanted);
   while (match !== -1) {
     const lineStart = lines.lastIndexOf("\n", match) + 1;
     const valueStart = lines.indexOf('"value":', lineStart);
     if (valueStart === -1) return;
-    if (match <= valueStart || isName(lines, match + wanted.length)) {
+    const isBeforeValue = match <= valueStart;
+    if (isBeforeValue || isName(lines, match + wanted.length)) {
       match = lines.indexOf(wanted, Math.max(match + 1, valueStart));
       continue;
     }
     yield lineStart;
+    // One match is enough, so the search continues in the next line.
     const lineEnd = lines.indexOf("\n", match);
     if (lineEnd === -1) return;
     match = lines.indexOf(wanted, lineEnd + 1);

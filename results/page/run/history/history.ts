@@ -21,7 +21,11 @@ export interface HistoryDetails {
   claims(application: ElectionOptions): Promise<readonly Event[]>;
 }
 
-/** What is known of a history at one time. */
+/**
+ * The part of a history that has been read so far. Each operation is a *row* in the *columns* of
+ * `operations`, which are arrays of numbers. A text is a position in a list of names, so row 7 is about the
+ * znode `keys.at(operations.key[7])`. The columns lack the operations' values; `file` reads those on demand.
+ */
 export class History {
   readonly file: HistoryDetails;
   readonly read: ReadHistory;

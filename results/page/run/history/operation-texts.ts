@@ -48,19 +48,23 @@ export class OperationTexts {
     this.#onChange = changed;
   }
 
-  /** "getData /a → 5, version 3"; without request and response until they have been read. */
+  /**
+   * "getData /a → 5, version 3". If that text has not been read yet, this orders it for the next batch, and
+   * returns the stand-in "getData /a". The caller asks again when it is told of the change.
+   */
   textOf(operation: number): string {
     const known = this.#texts.get(operation);
     if (known !== undefined) return known;
     if (this.#wanted.size < readMax) this.#wanted.add(operation);
-    void this.#read();
+    void this.#readBatch();
     const { operations, functions, keys } = this.#history;
     return visible(
       `${functions.at(operations.f[operation]!)} ${keys.at(operations.key[operation]!).slice(0, charactersMax)}`,
     );
   }
 
-  async #read(): Promise<void> {
+  /** Reads the wanted texts. While a batch is under way, further ones wait for a later call of `textOf`. */
+  async #readBatch(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
     await new Promise((resolve) => setTimeout(resolve, batchMs));
@@ -72,7 +76,7 @@ export class OperationTexts {
       wanted.forEach((operation, index) => this.#texts.set(operation, visible(textOf(pairs[index]!))));
       this.#onChange();
     } catch {
-      // The short texts stay. Opening an operation shows why it cannot be read.
+      // The stand-ins stay. Opening an operation shows why it cannot be read.
     }
     this.#isReading = false;
   }

@@ -24,6 +24,7 @@ export interface Arrow {
   readonly label: string;
 }
 
+/** A period within a band. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -37,7 +38,10 @@ export interface Span {
   readonly isShading?: true;
 }
 
-/** The faults of a run. Letters in steps are replaced with the names of the `servers`. */
+/**
+ * The faults of a run. A step of a written schedule calls a server by a letter, as in "kill L". Its label
+ * gets the real name from `servers`: "kill s2".
+ */
 export function faultBands(
   events: readonly Event[],
   originNs: number,
@@ -48,7 +52,7 @@ export function faultBands(
   const spans = faultIntervals(events, originNs + spanNs).map(
     ({ family, label: step, startNs, endNs }): Span => {
       const label = withServerNames(step, letters);
-      // The name comes from a history, so it may be anything.
+      // A family's colour is the CSS variable of its name. A history may have any text as a family.
       const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
       return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
     },
@@ -56,6 +60,7 @@ export function faultBands(
   return inRows("faults", spans);
 }
 
+/** A period in which a client waited to lead or to lock. `f` is the operation, such as "lead". */
 type Wait = {
   readonly process: Event["process"];
   readonly f: string;
@@ -63,11 +68,7 @@ type Wait = {
   readonly to: number;
 };
 
-/** The periods in which clients waited to lead or to lock: recorded operations, then `implied` ones. */
-function waitsIn(
-  { operations, functions, processes, read }: History,
-  implied: readonly Event[],
-): readonly Wait[] {
+function recordedWaits({ operations, functions, processes }: History): readonly Wait[] {
   const waits: Wait[] = [];
   for (let row = 0; row < operations.count; row++) {
     const f = functions.at(operations.f[row]!);
@@ -75,13 +76,17 @@ function waitsIn(
     const to = operations.end[row]!;
     if (isWaiting(f)) waits.push({ process: processes.at(operations.process[row]!), f, from, to });
   }
-  // Implied events are not in the table. So they are paired here, and their times are made relative to the
-  // start.
-  const since = new Map<Event["process"], number>();
+  return waits;
+}
+
+/** Implied events are not in the table of operations, so this pairs their invocations and completions. */
+function impliedWaits(implied: readonly Event[], originNs: number): readonly Wait[] {
+  const waits: Wait[] = [];
+  const waitingSince = new Map<Event["process"], number>();
   for (const { process, type, f, time } of implied.filter((event) => isWaiting(event.f))) {
-    const to = time - read.originNs;
-    if (type === "invoke") since.set(process, to);
-    else waits.push({ process, f, from: since.get(process) ?? to, to });
+    const at = time - originNs;
+    if (type === "invoke") waitingSince.set(process, at);
+    else waits.push({ process, f, from: waitingSince.get(process) ?? at, to: at });
   }
   return waits;
 }
@@ -95,7 +100,7 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
   // A tenure is a period in which one client claims to lead or to hold the lock.
   const tenures = tenuresIn([...others, ...implied]);
   if (tenures.length === 0) return [];
-  const waits = waitsIn(history, implied);
+  const waits = [...recordedWaits(history), ...impliedWaits(implied, originNs)];
   const role = waits.some(({ f }) => f !== "lead") ? "holds the lock" : "leads";
   const spans = waits.map(({ process, from, to }) => {
     const client = nameOfProcess(process);

@@ -10,30 +10,38 @@ export interface Search {
   readonly error: unknown;
 }
 
-/** Searches the requests and responses of a history for a text. */
-export function useFound(history: History, text: string): Search {
-  const [result, setResult] = useState<{
-    readonly text: string;
-    readonly rows?: Int32Array;
-    readonly error?: unknown;
-  }>();
+/** How the search for one text has ended. */
+type Completion =
+  | { readonly state: "found"; readonly text: string; readonly rows: Int32Array }
+  | { readonly state: "failed"; readonly text: string; readonly error: unknown };
+
+/** Searches the requests and responses of a history for a text. "" means that there is no search. */
+export function useSearch(history: History, text: string): Search {
+  const [lastCompletion, setLastCompletion] = useState<Completion>();
   useEffect(() => {
     if (text === "") return undefined;
-    let isOver = false;
+    let isObsolete = false;
+    const complete = (completion: Completion): void => {
+      if (!isObsolete) setLastCompletion(completion);
+    };
     history.file.find(text, history.operations).then(
-      (rows) => isOver || setResult({ text, rows }),
-      (error: unknown) => isOver || setResult({ text, error }),
+      (rows) => complete({ state: "found", text, rows }),
+      (error: unknown) => complete({ state: "failed", text, error }),
     );
     return () => {
-      isOver = true;
+      isObsolete = true;
     };
   }, [history, text]);
-  const rows = text !== "" && result?.text === text ? result.rows : undefined;
+
+  // The result for an earlier text does not count. That for an earlier state of a growing history does.
+  const current = lastCompletion?.text === text ? lastCompletion : undefined;
+  const rows = current?.state === "found" ? current.rows : undefined;
+  const error = current?.state === "failed" ? current.error : undefined;
   const searchHits = useMemo(() => {
     if (rows === undefined) return undefined;
     const flags = new Uint8Array(history.operations.count);
     for (const row of rows) flags[row] = 1;
     return flags;
   }, [history, rows]);
-  return { text, rows, searchHits, error: result?.text === text ? result.error : undefined };
+  return { text, rows, searchHits, error };
 }

@@ -194,19 +194,23 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
   drawMoment(sheet, window, moment);
 }
 
-/**
- * Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time.
- */
-function useLaneScroller(
-  { history, lanes, marked, focus, selected }: TimelineView,
-  laneHeight: number,
-): RefObject<HTMLDivElement | null> {
+/** The selected operation, or else the violation's last one, or else the first one from its time on. */
+function operationToReveal({ history, marked, focus, selected }: TimelineView): number {
+  if (selected !== noRow) return selected;
+  const lastMarked = [...marked.keys()].at(-1);
+  if (lastMarked !== undefined) return lastMarked;
+  if (focus === undefined) return noRow;
+  // Without a match, `findIndex` gives -1, which is `noRow`.
+  return history.operations.start.findIndex((at) => at >= focus.timeNs);
+}
+
+/** A ref for the element in which the lanes scroll. The hook brings `operationToReveal` into view. */
+function useLaneScroller(view: TimelineView, laneHeight: number): RefObject<HTMLDivElement | null> {
+  const { lanes, selected } = view;
   const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    const atViolation =
-      focus === undefined ? noRow : history.operations.start.findIndex((at) => at >= focus.timeNs);
-    const ofViolation = [...marked.keys()].at(-1) ?? atViolation;
-    const lane = lanes.laneOf[selected === noRow ? ofViolation : selected] ?? noLane;
+    // `noRow` has no entry in `laneOf`.
+    const lane = lanes.laneOf[operationToReveal(view)] ?? noLane;
     const box = scroller.current;
     if (lane === noLane || box === null) return;
     const y = lane * laneHeight;
@@ -216,7 +220,8 @@ function useLaneScroller(
   return scroller;
 }
 
-function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: TimelineView): void {
+function handleKey(event: KeyboardEvent, view: TimelineView): void {
+  const { window } = view;
   const stepNs = (window.to - window.from) / 4;
   const actions: { readonly [key: string]: () => void } = {
     ArrowLeft: () => window.glideTo(window.from - stepNs, window.to - stepNs),
@@ -224,17 +229,7 @@ function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: T
     "+": () => window.zoomSmoothly(0.5),
     "-": () => window.zoomSmoothly(2),
     Home: () => window.glideTo(0, window.spanNs),
-    // Selects the next operation in view that passes the filters.
-    Enter() {
-      const { start, end, index } = history.operations;
-      const isSeen = (row: number): boolean =>
-        lanes.laneOf[row] !== noLane && end[row]! >= window.from && start[row]! <= window.to;
-      selectOperation(
-        history,
-        // After the last one, this gives -1, which is `noRow`.
-        index.findIndex((_, row) => row > selected && isSeen(row)),
-      );
-    },
+    Enter: () => selectOperation(view.history, nextVisibleOperation(view)),
   };
   const action = event.ctrlKey || event.altKey || event.metaKey ? undefined : actions[event.key];
   if (action === undefined) return;
@@ -242,6 +237,15 @@ function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: T
   action();
 }
 
+/** The first operation after the selected one that is in view and passes the filters; `noRow` at the end. */
+function nextVisibleOperation({ history, lanes, window, selected }: TimelineView): number {
+  const { start, end, index } = history.operations;
+  const isVisible = (row: number): boolean =>
+    lanes.laneOf[row] !== noLane && end[row]! >= window.from && start[row]! <= window.to;
+  return index.findIndex((_, row) => row > selected && isVisible(row));
+}
+
+/** A tooltip at a point of the browser's window: about an operation, or with a text about the bands. */
 type Tip = { readonly x: number; readonly y: number } & (
   | { readonly operation: number }
   | { readonly text: string }

@@ -14,7 +14,7 @@ type WatchKind = "data" | "children";
  * or ends has Infinity as that zxid.
  */
 export class ObservedTree {
-  readonly #observations: TreeSighting[] = [];
+  readonly #sightings: TreeSighting[] = [];
   readonly #watches: Watch[] = [];
   /** The watches that have not fired, by `keyOf`. */
   readonly #waiting = new Map<string, Watch>();
@@ -32,6 +32,7 @@ export class ObservedTree {
     // An `exists` that finds nothing still sets its watch.
     const isAnswered = type === "ok" || (op === "exists" && error === "NoNode");
     if (process === "watches") {
+      // This process records the watch events that clients get. `f` is the type, such as "NodeDeleted".
       this.#fire(f, value, session, zxid ?? this.#latest);
     } else if (f === "session-expired" || (f === "closeSession" && type === "ok")) {
       this.#endSession(session, zxid ?? this.#latest);
@@ -42,7 +43,7 @@ export class ObservedTree {
   }
 
   get changes(): readonly Change[] {
-    return impliedChanges(this.#observations);
+    return impliedChanges(this.#sightings);
   }
 
   get watches(): readonly TimedWatch[] {
@@ -50,26 +51,14 @@ export class ObservedTree {
   }
 
   #takeResponse(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
-    const { path, data, stat, watch, children } = fields;
+    const { path, watch } = fields;
     if (typeof path !== "string") return;
-    if (watch === true && session !== undefined)
-      this.#addWatch(op === "getChildren" ? "children" : "data", {
-        path,
-        session,
-        setAt: zxid,
-        firedAt: Infinity,
-      });
-    const author = session === undefined ? {} : { session };
-    if (op === "delete") this.#observations.push({ ...deletion(path, zxid), ...author });
-    if (!isStat(stat)) return;
-    const znode = { zxid, path, data: typeof data === "string" ? data : null, stat };
-    if (op === "create") this.#observations.push({ ...znode, ...author, kind: "created" });
-    else if (op === "setData") this.#observations.push({ ...znode, ...author, kind: "written" });
-    else if (op === "getData") this.#observations.push({ ...znode, kind: "seen" });
-    else if (Array.isArray(children)) {
-      // The list has been the same since the last change of the children, so it is dated by that `pzxid`.
-      this.#observations.push({ kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat });
+    if (watch === true && session !== undefined) {
+      const kind = op === "getChildren" ? "children" : "data";
+      this.#addWatch(kind, { path, session, setAt: zxid, firedAt: Infinity });
     }
+    const sighting = sightingOf(op, path, fields, zxid, session);
+    if (sighting !== undefined) this.#sightings.push(sighting);
   }
 
   /** A server holds one watch for each key, so setting it again before it fires changes nothing. */
@@ -83,7 +72,7 @@ export class ObservedTree {
   #fire(type: string, { path, watchZxid }: Fields, session: string | undefined, zxid: Zxid): void {
     // Only newer servers say which transaction fired a watch.
     if (type === "NodeDeleted" && typeof watchZxid === "number" && watchZxid > 0)
-      this.#observations.push(deletion(String(path), watchZxid));
+      this.#sightings.push(deletion(String(path), watchZxid));
     for (const kind of kindsFiredBy(type)) {
       const key = keyOf(kind, String(path), session);
       const watch = this.#waiting.get(key);
@@ -97,8 +86,29 @@ export class ObservedTree {
     // An end may be reported several times. The first report is the closest to it.
     if (session === undefined || this.#ends.has(session)) return;
     this.#ends.set(session, zxid);
-    this.#observations.push({ kind: "ended", zxid, session });
+    this.#sightings.push({ kind: "ended", zxid, session });
   }
+}
+
+/** What the response to one operation shows of the znode at `path`; undefined if it shows nothing. */
+function sightingOf(
+  op: string,
+  path: string,
+  { data, stat, children }: Fields,
+  zxid: Zxid,
+  session: string | undefined,
+): TreeSighting | undefined {
+  const author = session === undefined ? {} : { session };
+  if (op === "delete") return { ...deletion(path, zxid), ...author };
+  if (!isStat(stat)) return undefined;
+
+  const znode = { zxid, path, data: typeof data === "string" ? data : null, stat };
+  if (op === "create") return { ...znode, ...author, kind: "created" };
+  if (op === "setData") return { ...znode, ...author, kind: "written" };
+  if (op === "getData") return { ...znode, kind: "seen" };
+  if (!Array.isArray(children)) return undefined;
+  // The list has been the same since the last change of the children, so it is dated by that `pzxid`.
+  return { kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat };
 }
 
 function kindsFiredBy(eventType: string): readonly WatchKind[] {

@@ -29,15 +29,16 @@ export function hasZnodes(files: RunFiles, { operations, functions }: History): 
   return operations.zxid.some((zxid, row) => zxid > 0 && showsZnode.test(functions.at(operations.f[row]!)));
 }
 
+/** The operations from which the responses can show a znode. */
 const showsZnode = /^(?:create|setData|multi|(?:sync\+)?getData)$/;
 
-/** The source that is not the name of a server. */
+/**
+ * The pane reads the znodes from one *source*: a server's transaction log, or the clients' responses. The
+ * first kind of source has the name of its server, and the second has this name.
+ */
 const responses = "responses";
 
-/**
- * The servers whose logs can be read here, the longest log first; and the clients' responses, which show lost
- * writes, too.
- */
+/** The logs, the longest first, and then the responses. These also show writes that were lost. */
 function sourcesOf({ listing }: RunFiles): readonly string[] {
   const logs = listing.files.filter(({ path }) => /^servers\/[^/]+\/log\.jsonl$/.test(path));
   return [
@@ -57,10 +58,10 @@ async function readTree(files: RunFiles, history: History, wanted: string | unde
   if (source === responses) return observed;
   const logged = await readLog(files, source, observed.watches);
   // The default is the longest log, unless even that log lacks the last write that clients saw.
-  return wanted === undefined && endsEarly(logged, observed) ? observed : logged;
+  return wanted === undefined && lacksLastWrite(logged, observed) ? observed : logged;
 }
 
-function endsEarly(logged: TreeHistory, observed: TreeHistory): boolean {
+function lacksLastWrite(logged: TreeHistory, observed: TreeHistory): boolean {
   // Plain reads do not count, because their zxid can be the start of an epoch, which is in no log.
   const lastWrite = observed.changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
   return (logged.zxids.at(-1) ?? 0) < lastWrite;
@@ -126,7 +127,8 @@ function TreeAt({
   const { changes, watches, source, zxids } = tree;
   const zxid = moment.zxid ?? zxids.at(-1)!;
   const since = comparedZxid(parameters);
-  // The first zxid of an epoch, such as 2:0, is not a transaction.
+  // A log may lack a transaction that a client saw. The first zxid of an epoch, such as 2:0, is not a
+  // transaction, so it is never missing.
   const isMissing = source !== responses && counterOf(zxid) > 0 && !zxids.includes(zxid);
   const znodes = useMemo(() => [...treeAt(changes, zxid).values()], [changes, zxid]);
   return (
