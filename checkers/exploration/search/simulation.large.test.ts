@@ -15,23 +15,19 @@ it.each<[string, Parameters]>([
   ["ZOOKEEPER-2310", {}],
   ["torn-record", {}],
   ["truncation", {}],
-])(
-  "walks with all faults find %s in four of five seeds, and shorten it",
-  { timeout: 900_000 },
-  async (id, bounds) => {
-    const parameters = { ...allFaults, ...bounds, with: repairs("3.9.5", [id]) };
-    const lengths: number[] = [];
-    for (const seed of [1, 2, 3, 4, 5]) {
-      const { counterexample } = await explore(zookeeperModel, {
-        mode: "simulation",
-        symmetry: true,
-        walksMax,
-        seed,
-        parameters,
-      });
-      if (counterexample !== null) lengths.push(counterexample.length);
-    }
-    expect(lengths.length).toBeGreaterThanOrEqual(4);
-    expect(Math.max(...lengths)).toBeLessThanOrEqual(1.3 * defectRows.find((row) => row.id === id)!.states);
-  },
-);
+])("walks with all faults find %s in four of five seeds, and shorten it", async (id, bounds) => {
+  const parameters = { ...allFaults, ...bounds, with: repairs("3.9.5", [id]) };
+  const lengths: number[] = [];
+  for (const seed of [1, 2, 3, 4, 5]) {
+    const { counterexample } = await explore(zookeeperModel, {
+      mode: "simulation",
+      symmetry: true,
+      walksMax,
+      seed,
+      parameters,
+    });
+    if (counterexample !== null) lengths.push(counterexample.length);
+  }
+  expect(lengths.length).toBeGreaterThanOrEqual(4);
+  expect(Math.max(...lengths)).toBeLessThanOrEqual(1.3 * defectRows.find((row) => row.id === id)!.states);
+});
