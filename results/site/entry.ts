@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { messageOf } from "../../model/errors.ts";
 import { fieldsOf, type Json } from "../../model/json.ts";
@@ -34,7 +34,8 @@ export function stampOfEntry(directory: string): string | undefined {
   if (files === undefined) return undefined;
   return [files.head, ...files.later]
     .map((name) => {
-      const stat = statSync(join(directory, name), { throwIfNoEntry: false });
+      // A link is not followed, because it may form a loop. `describeEntry` refuses links anyway.
+      const stat = lstatSync(join(directory, name), { throwIfNoEntry: false });
       // A manifest is replaced by renaming a new file, so its inode changes even if its time and size do not.
       return stat === undefined ? "" : `${stat.mtimeMs} ${stat.size} ${stat.ino}`;
     })

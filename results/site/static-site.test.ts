@@ -10,6 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { nightlyFiles } from "../nightly/index.ts";
 import { manifestFor } from "../page/testing/store.ts";
 import { writeSite } from "./static-site.ts";
 import { StoreReader } from "./store-reader.ts";
@@ -54,4 +55,12 @@ test("does not overwrite somebody else's site that has an index.json, too", () =
   writeFileSync(join(site, "index.html"), "<html>my blog</html>");
   expect(() => write(site)).toThrow("holds other files");
   expect(readFileSync(join(site, "index.html"), "utf8")).toBe("<html>my blog</html>");
+});
+
+test("a nightly run whose journal is a loop of links does not spoil the list of entries", () => {
+  const nightlyRun = join(store, "nightly", "1");
+  mkdirSync(nightlyRun, { recursive: true });
+  writeFileSync(join(nightlyRun, nightlyFiles.nightlyRun), "{}");
+  symlinkSync(nightlyFiles.journal, join(nightlyRun, nightlyFiles.journal));
+  expect(new StoreReader(store, "0.1.0").index().entries).toHaveLength(2);
 });

@@ -19,7 +19,7 @@ it("begins with the worst verdict, whatever their order", () => {
 });
 
 it("counts only properties that were tested", () => {
-  expect(headlineOf([holds, { ...holds, vacuous: true }])).toContain("All 1 properties");
+  expect(headlineOf([holds, { ...holds, vacuous: true }])).toContain("The one property");
   expect(headlineOf([{ ...holds, vacuous: true }])).toBe("No property was exercised.");
   expect(headlineOf([])).toBe("Nothing has been checked yet.");
 });

@@ -29,9 +29,9 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
       return `Inconclusive${worst.name === "run-coverage" ? "" : ` (${worst.name})`}: ${worst.detail}`;
     case "holds": {
       const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
-      return tested === 0
-        ? "No property was exercised."
-        : `All ${tested} properties that this run exercised hold.`;
+      if (tested === 0) return "No property was exercised.";
+      if (tested === 1) return "The one property that this run exercised holds.";
+      return `All ${tested} properties that this run exercised hold.`;
     }
   }
 }

@@ -51,6 +51,7 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
   const response = await fetch(address, { cache: "no-cache" });
+  if (!response.ok) throw new Error(`The server responds with status ${response.status}.`);
   try {
     for await (const chunk of chunksOf(response)) lines.write(chunk);
   } catch {
