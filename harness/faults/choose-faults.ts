@@ -40,11 +40,13 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
 export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
   // Faults of clients are not families. They are taken out first, so they may stand beside a group.
+  // A plain "all" includes all of them.
   const ofClients = clientFaults.filter((name) => list === "all" || names.has(name));
   for (const name of ofClients) names.delete(name);
-  const group = [...groups.keys()].find((name) => names.has(name));
   if (names.has(failpointFamily.name) && list !== failpointFamily.name)
     throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");
+
+  const group = [...groups.keys()].find((name) => names.has(name));
   if (group === undefined)
     return {
       families: [...names].map((name) => lookUpByName("fault", name, allFamilies)),
@@ -58,7 +60,9 @@ export function chooseFaults(list: string): ChosenFaults {
       `the faults '${group}' cannot be part of a list`,
       `use ${group} alone, or name single faults`,
     );
-  return { families: groups.get(group)!, clientFaults: ofClients, isOpen: groups.get(group)!.length > 0 };
+  const ofGroup = groups.get(group)!;
+  // An empty group, such as "none", has no family that could be left out.
+  return { families: ofGroup, clientFaults: ofClients, isOpen: ofGroup.length > 0 };
 }
 
 /** A family, and whether an ensemble supports it. */

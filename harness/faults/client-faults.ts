@@ -15,7 +15,7 @@ export type ClientFault = (typeof clientFaults)[number];
 
 /** How long a client is frozen or cut off, in session timeouts: often too short to lose the session. */
 const lengths: readonly [min: number, max: number] = [0.2, 3];
-/** All sessions expire when all clients are frozen. */
+/** How long all clients are frozen together, in session timeouts: long enough for every session to expire. */
 const allFrozen: readonly [min: number, max: number] = [2, 4];
 /** The time between two faults of one client, in session timeouts. */
 const pauses: readonly [min: number, max: number] = [1, 5];
@@ -59,6 +59,7 @@ export function drawClientFaults(
 ): readonly TimedClientFault[] {
   const draw = (stream: readonly ClientFault[], target: string | undefined): readonly TimedClientFault[] => {
     const chosen = stream.filter((name) => among.includes(name));
+    // This name decides what a seed draws. For all clients, it must stay "freeze-clients/undefined".
     const random = new Random(seed).fork(`${stream[0]}/${target}`);
     return chosen.length === 0 ? [] : drawStream(random, chosen, target, { time, sessionTimeout });
   };

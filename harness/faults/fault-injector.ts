@@ -1,3 +1,4 @@
+import { nsPerMs } from "../../checkers/time-units.ts";
 import type { AppliedFault } from "../../clusters/index.ts";
 import {
   OperationError,
@@ -34,16 +35,32 @@ export interface ResolvedFault {
  * "undone". An OperationError of the cluster is recorded as "skipped" or "failed", and is not thrown.
  */
 export class FaultInjector {
-  /** The number of faults that took effect. Callers add to it, because one fault can have several parts. */
-  appliedCount = 0;
-  /** The number of faults that could not be applied or undone. */
-  failedCount = 0;
+  #appliedCount = 0;
+  #failedCount = 0;
   readonly #context: FaultContext;
   /** The number of the cluster's repairs that are in the history. */
   #recordedRepairs = 0;
 
   constructor(context: FaultContext) {
     this.#context = context;
+  }
+
+  /** The number of faults that took effect: those given to `countApplied`, less the unfired ones. */
+  get appliedCount(): number {
+    return this.#appliedCount;
+  }
+
+  /** The number of faults that could not be applied or undone. */
+  get failedCount(): number {
+    return this.#failedCount;
+  }
+
+  /**
+   * Counts one entry of the schedule as applied. `apply` cannot do that itself, because a targeted fault
+   * applies several parts and counts only once.
+   */
+  countApplied(): void {
+    this.#appliedCount++;
   }
 
   /** Has the cluster apply a fault. Undefined if it could not be applied. */
@@ -79,9 +96,15 @@ export class FaultInjector {
     this.record({ family, id, action: "skipped", plan, error: reason });
   }
 
-  /** Records that an applied fault had no effect, and no longer counts it. */
-  recordUnfired({ family, id }: NumberedPlan, reason: string): void {
-    this.appliedCount--;
+  /** Records and counts a step at which a script had to stop. */
+  failStep({ family, id, plan }: NumberedPlan, reason: string): void {
+    this.#failedCount++;
+    this.record({ id, action: "failed", family, plan, error: reason });
+  }
+
+  /** Takes back `countApplied` for a fault whose trigger has never fired, and records the reason. */
+  retractUnfired({ family, id }: NumberedPlan, reason: string): void {
+    this.#appliedCount--;
     this.record({ family, id, action: "unfired", error: reason });
   }
 
@@ -99,7 +122,7 @@ export class FaultInjector {
    */
   async #applyWithRetry(fault: Fault): Promise<AppliedFault> {
     const { cluster } = this.#context;
-    const untilNs = cluster.clock.now() + refusedMsMax * 1e6;
+    const untilNs = cluster.clock.now() + refusedMsMax * nsPerMs;
     for (;;) {
       try {
         return await cluster.apply(fault);
@@ -111,6 +134,7 @@ export class FaultInjector {
     }
   }
 
+  /** Undefined if `step` throws OperationError. */
   async #recordingErrors<T>(entry: NumberedPlan, step: () => Promise<T>): Promise<T | undefined> {
     try {
       return await step();
@@ -119,7 +143,7 @@ export class FaultInjector {
       // A fault that does not fit the current state of the ensemble has done nothing.
       if (error.code === "fault") this.recordSkipped(entry, error.message);
       else {
-        this.failedCount++;
+        this.#failedCount++;
         this.record({ family: entry.family, id: entry.id, action: "failed", error: error.message });
       }
       return undefined;

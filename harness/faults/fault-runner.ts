@@ -3,7 +3,7 @@ import type { FaultContext } from "../clients/run-context.ts";
 import { type ClientFault, type StrikeClients, isClientFault } from "./client-faults.ts";
 import { isAwaited, parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
-import { type Arrival, type Inject, Striker } from "./failpoints/striker.ts";
+import { type Arrival, type StrikeRecorder, Striker } from "./failpoints/striker.ts";
 import type { TargetedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
 import {
@@ -23,9 +23,7 @@ import { watchTrigger } from "./triggers.ts";
 /** How long clients work undisturbed before a targeted fault that has had to wait for the previous one. */
 const workMs = 3000;
 
-/**
- * How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault.
- */
+/** How often to look for a leader, once in each `sliceMs`. That takes as long as a refused fault may wait. */
 const leaderAttempts = refusedMsMax / sliceMs;
 
 /** A timed fault, with its position in the schedule as its id. */
@@ -70,7 +68,7 @@ export class FaultRunner {
     this.#injector = new FaultInjector(context);
     this.#steps = new StepRunner(context, this.#injector, schedule);
     const { failpoints } = context.cluster;
-    this.striker = failpoints && new Striker(context, failpoints, this.#inject);
+    this.striker = failpoints && new Striker(context, failpoints, this.#strikeRecorder);
   }
 
   /** The number of faults that took effect. */
@@ -125,11 +123,11 @@ export class FaultRunner {
     const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seenMessages);
     const handle = await this.#injector.apply(entry, resolved);
     if (handle === undefined) return;
-    this.#injector.appliedCount++;
+    this.#injector.countApplied();
 
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * nsPerMs);
     const whyUnfired = await trigger?.conclude();
-    if (whyUnfired !== undefined) this.#injector.recordUnfired(entry, whyUnfired);
+    if (whyUnfired !== undefined) this.#injector.retractUnfired(entry, whyUnfired);
     await this.#injector.undo(entry, handle);
   }
 
@@ -167,14 +165,21 @@ export class FaultRunner {
     this.#injector.recordSkipped(entry, `no thread reached ${strike.at}`);
   }
 
-  readonly #inject: Inject = async (id, plan, fault, undo) => {
-    const entry = { id, family: failpointFamily.name, plan };
-    // A strike that brings its own `undo` applies itself, and the injector only records it.
-    if (undo !== undefined) this.#injector.recordApplied(entry, fault);
-    const handle = undo === undefined ? await this.#injector.apply(entry, { fault }) : { fault, undo };
-    if (handle === undefined) return undefined;
-    this.#injector.appliedCount++;
-    return () => this.#injector.undo(entry, handle);
+  /** How the striker gets its faults into the history. */
+  readonly #strikeRecorder: StrikeRecorder = {
+    apply: async (id, plan, fault) => {
+      const entry = { id, family: failpointFamily.name, plan };
+      const handle = await this.#injector.apply(entry, { fault });
+      if (handle === undefined) return undefined;
+      this.#injector.countApplied();
+      return () => this.#injector.undo(entry, handle);
+    },
+    recordApplied: async (id, plan, handle) => {
+      const entry = { id, family: failpointFamily.name, plan };
+      this.#injector.recordApplied(entry, handle.fault);
+      this.#injector.countApplied();
+      return () => this.#injector.undo(entry, handle);
+    },
   };
 
   async #runClientFault(entry: TimedEntry & { readonly family: ClientFault }): Promise<void> {
@@ -184,7 +189,7 @@ export class FaultRunner {
     await this.#clients.strike?.(entry, () => {
       if (hasBegun) return;
       hasBegun = true;
-      this.#injector.appliedCount++;
+      this.#injector.countApplied();
       this.#injector.record({ family, id, action: "apply", plan });
       this.#injector.record({ family, id, action: "applied" });
     });

@@ -25,6 +25,7 @@ export type TakeProgramStep = (step: ProgramStep, struck: () => void) => Promise
 
 const copy = String.raw`c(?<client>\d)`;
 const packets = `(?:${requestNames.join("|")}) (?:request|reply)|watch event`;
+// Such as "c1 joins", "expire c0", "outage" and "lose create reply 2 of c1".
 const forms = [
   `${copy} (?<act>joins|leaves|dies)`,
   `(?<act>expire|disconnect|resume) ${copy}`,
@@ -36,9 +37,10 @@ const forms = [
 export function parseProgramStep(text: string): ProgramStep | undefined {
   const found = forms.map((form) => form.exec(text)?.groups).find((groups) => groups !== undefined);
   if (found === undefined) return undefined;
-  const { client, nth, ...words } = found;
-  const numbers = { ...(client && { client: Number(client) }), ...(nth && { nth: Number(nth) }) };
-  return { do: "program", ...words, ...numbers } as ProgramStep;
+  // Each form captures exactly the fields of one member of `ProgramStep`, so the cast below is safe.
+  const step: Record<string, string | number> = { do: "program", ...found };
+  for (const field of ["client", "nth"]) if (field in found) step[field] = Number(found[field]);
+  return step as unknown as ProgramStep;
 }
 
 export function formatProgramStep(step: ProgramStep): string {
@@ -53,7 +55,7 @@ export function isProgramFault(step: ProgramStep): boolean {
   return "packet" in step || ["dies", "expire", "disconnect", "outage"].includes(step.act);
 }
 
-/** How many copies these steps need. */
+/** How many copies of the program these steps need. They are numbered from 0, and any step needs one. */
 export function copiesIn(steps: readonly ProgramStep[]): number {
   return Math.max(0, ...steps.map((step) => ("client" in step ? step.client + 1 : 1)));
 }

@@ -101,6 +101,7 @@ export class Script {
         return this.#apply(id, faultOfStep(step, targets, run.cluster), targets);
       }
       case "hold": {
+        // The fault has links in place of `from` and `to`, and keeps the step's other fields.
         const { do: kind, from: _from, to: _to, ...which } = step;
         return this.#apply(id, { kind, links: await this.#servers.resolveLinks(step), ...which });
       }
@@ -139,7 +140,11 @@ export class Script {
       case "await message":
       case "await role":
         return waits.waitFor(step);
-      default:
+      case "undo":
+      case "release":
+      case "release thread":
+      case "continue":
+      case "release all":
         return this.#endFaults(step);
     }
   }
@@ -174,6 +179,7 @@ export class Script {
     }
   }
 
+  /** `targets` matters only for faults that `undo`, `continue` or `wait for break` look up by server. */
   async #apply(id: number, fault: Fault, targets: readonly ServerName[] = []): Promise<void> {
     if (await this.#context.apply(id, fault, this.#servers.letters.get("L")))
       this.#activeFaults.push({ id, fault, targets });
@@ -185,6 +191,7 @@ export class Script {
     for (const { id } of ending.toReversed()) await this.#context.undo(id);
   }
 
+  /** These steps act at once on the connected programs, and leave no fault to undo. */
   #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
     const { cluster } = this.#context.run;
     assert(cluster instanceof ServedCluster, "an ensemble that serves programs");

@@ -18,66 +18,64 @@ import type { FaultStep, MessageSelection, ScheduleStep, StepFault } from "./ste
 
 /* Reads and writes the parts of a schedule's step: a fault with its amount, a breakpoint, and messages. */
 
-/**
- * What may follow the server in the step of a fault: a time, a percentage within bounds, or one of some
- * words.
- */
-const argumentsOfFaults: {
-  readonly [kind in StepFault]?: {
-    /** The word before an amount. */
-    readonly word?: "by" | "to";
-    /** Present if the amount is a percentage. Otherwise it is a time. */
-    readonly percent?: readonly [min: number, max: number];
-    readonly modes?: readonly string[];
-    readonly example: string;
-  };
-} = {
-  loss: { word: "by", percent: [0, 100], example: "by 20%" },
-  delay: { word: "by", example: "by 200ms" },
-  "cpu-throttle": { word: "to", percent: [1, 100], example: "to 5%" },
-  "slow-disk": { word: "by", example: "by 5s" },
-  clock: { word: "by", example: "by -1h" },
-  "clock-rate": { word: "to", percent: [10, 1000], example: "to 150%" },
-  "disk-error": { modes: ["write", "fsync"], example: "fsync" },
-  "corrupt-log": { modes: ["torn", "flipped"], example: "flipped" },
+/** What may follow the server in the step of a fault. `word` stands before an amount. */
+type FaultArgument = { readonly example: string } & (
+  | { readonly is: "time"; readonly word: "by" }
+  | { readonly is: "percentage"; readonly word: "by" | "to"; readonly min: number; readonly max: number }
+  | { readonly is: "mode"; readonly modes: readonly string[] }
+);
+
+/** The other faults take no argument. */
+const argumentsOfFaults: { readonly [kind in StepFault]?: FaultArgument } = {
+  loss: { is: "percentage", word: "by", min: 0, max: 100, example: "by 20%" },
+  delay: { is: "time", word: "by", example: "by 200ms" },
+  "cpu-throttle": { is: "percentage", word: "to", min: 1, max: 100, example: "to 5%" },
+  "slow-disk": { is: "time", word: "by", example: "by 5s" },
+  clock: { is: "time", word: "by", example: "by -1h" },
+  "clock-rate": { is: "percentage", word: "to", min: 10, max: 1000, example: "to 150%" },
+  "disk-error": { is: "mode", modes: ["write", "fsync"], example: "fsync" },
+  "corrupt-log": { is: "mode", modes: ["torn", "flipped"], example: "flipped" },
 };
 
 /** Reads a step such as "delay A by 200ms", of which `rest` is the part after the server. */
 export function parseFault(kind: StepFault, target: string, rest: string | undefined): ScheduleStep {
   if (rest === undefined) return build.fault(kind, target);
-  const { modes = [], example } = argumentsOfFaults[kind] ?? {};
-  if (modes.includes(rest)) return { do: "fault", kind, server: target, mode: rest };
+  const argument = argumentsOfFaults[kind];
+  if (argument?.is === "mode" && argument.modes.includes(rest))
+    return { do: "fault", kind, server: target, mode: rest };
   const amount = parseAmount(kind, rest);
   if (amount !== undefined) return build.fault(kind, target, amount);
 
-  const expected = example === undefined ? "nothing" : `words such as '${example}'`;
+  const expected = argument === undefined ? "nothing" : `words such as '${argument.example}'`;
   throw new InputError(`'${kind} ${target} ${rest}' is not a step`, `expected ${expected} after the server`);
 }
 
 /** Reads "by 200ms" as 200, and "to 5%" as 5. Undefined if this kind of fault takes no such amount. */
 function parseAmount(kind: StepFault, text: string): number | undefined {
-  const { word, percent } = argumentsOfFaults[kind] ?? {};
+  const argument = argumentsOfFaults[kind];
+  if (argument === undefined || argument.is === "mode") return undefined;
   const [, firstWord, amount] = /^(\S+) (\S+)$/.exec(text) ?? [];
-  if (amount === undefined || firstWord !== word) return undefined;
-  if (percent === undefined) {
+  if (amount === undefined || firstWord !== argument.word) return undefined;
+  if (argument.is === "time") {
     const setsClockBack = kind === "clock" && amount.startsWith("-");
     return setsClockBack ? -parseTime(amount.slice(1)) : parseTime(amount);
   }
 
-  const [min, max] = percent;
   // Any other text gives NaN, which fails both comparisons.
   const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
-  return share >= min && share <= max ? share : undefined;
+  return share >= argument.min && share <= argument.max ? share : undefined;
 }
 
 /** The inverse of `parseFault`. */
 export function formatFault({ kind, server: target, amount, mode }: FaultStep): string {
   // The user's own fault command names no server.
   if (kind === "command") return kind;
-  const { word, percent } = argumentsOfFaults[kind] ?? {};
+  const argument = argumentsOfFaults[kind];
   const head = `${kind} ${target}`;
-  if (amount === undefined) return mode === undefined ? head : `${head} ${mode}`;
-  return `${head} ${word} ${percent === undefined ? formatDuration(amount) : `${amount}%`}`;
+  if (amount !== undefined && argument?.is === "time")
+    return `${head} ${argument.word} ${formatDuration(amount)}`;
+  if (amount !== undefined && argument?.is === "percentage") return `${head} ${argument.word} ${amount}%`;
+  return mode === undefined ? head : `${head} ${mode}`;
 }
 
 /** Makes a breakpoint throw. Throws InputError unless a real disk can fail there in that way. */

@@ -1,8 +1,7 @@
 import { type Breakpoint, type DiskFailure, faultKinds } from "../../model/index.ts";
+import * as build from "./build-steps.ts";
 import { parseFailure, parseFault, parseSelection, parseTime } from "./step-arguments.ts";
 import type { AwaitedRole, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
-
-import * as build from "./build-steps.ts";
 
 /*
  * The grammar of a schedule's steps, such as "hold ACK from A to L" (docs/schedules.md). A new kind of step
@@ -23,7 +22,13 @@ const method = String.raw`([A-Z][\w$]*\.\w+)`;
 /** The optional limit of a wait: " or 5s". */
 const orTime = String.raw`(?: or (\S+))?`;
 
-/** The groups that a pattern has captured. An optional group is undefined, whatever its type says. */
+/**
+ * The groups that a pattern has captured, in their order. "wait until A serves or 5s" gives "A", "serves" and
+ * "5s". The type does not know which groups a pattern makes optional with `(?:...)?`. Such a group is
+ * undefined if the text lacks it, and `parse` must allow for that.
+ *
+ * A pattern lists all words that a group allows, so `parse` may cast the group to the type of these words.
+ */
 export type CapturedGroups = readonly [string, string, string, string | undefined];
 
 /** One form of a step. */

@@ -30,8 +30,12 @@ export class StepRunner {
   readonly #firstId: number;
   /** The faults that steps have applied, by id. */
   readonly #handles = new Map<number, AppliedFault>();
-  /** The triggers of the steps that are in force, by id. */
+  /**
+   * The triggers of the steps that are in force, by id. A trigger watches a fault that waits for an event,
+   * such as a breakpoint, and tells whether that event has happened.
+   */
   readonly #triggers = new Map<number, Trigger>();
+  /** The first step whose fault could not be applied, or at which the script stopped. */
   #firstMissedId: number | undefined;
 
   constructor(context: FaultContext, injector: FaultInjector, { faults, steps }: Schedule) {
@@ -46,7 +50,10 @@ export class StepRunner {
     return this.#firstMissedId === undefined ? undefined : this.#stepOf(this.#firstMissedId);
   }
 
-  /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
+  /**
+   * Takes the steps of the schedule one after the other. A step that throws, such as a wait that times out,
+   * stops the script. After a fault that could not be applied, the script continues.
+   */
   async run(seenMessages: SeenMessages | undefined, { scripted, direct }: StepClients): Promise<void> {
     if (this.#steps.length === 0 || seenMessages === undefined) return;
     const injector = this.#injector;
@@ -65,10 +72,8 @@ export class StepRunner {
 
     const stop = await script.run(this.#steps, this.#firstId);
     if (stop === undefined) return;
-    injector.failedCount++;
     this.#markMissed(stop.stoppedAt);
-    const { id, family, plan } = this.#entryOf(stop.stoppedAt);
-    injector.record({ id, action: "failed", family, plan, error: stop.reason });
+    injector.failStep(this.#entryOf(stop.stoppedAt), stop.reason);
   }
 
   /** Records which of the steps that are still in force have never fired. */
@@ -83,7 +88,7 @@ export class StepRunner {
     leader: ServerName | undefined,
     seenMessages: SeenMessages,
   ): Promise<boolean> {
-    // A breakpoint that is set again forgets that it was reached.
+    // A breakpoint that is set again forgets that it was reached, so its earlier trigger must be asked first.
     for (const [earlier, trigger] of this.#triggers)
       if (fault.kind === "breakpoint" && isDeepStrictEqual(trigger.fault, fault))
         await this.#conclude(earlier);
@@ -94,7 +99,7 @@ export class StepRunner {
       return false;
     }
     if (trigger !== undefined) this.#triggers.set(id, trigger);
-    this.#injector.appliedCount++;
+    this.#injector.countApplied();
     this.#handles.set(id, handle);
     return true;
   }
@@ -103,12 +108,12 @@ export class StepRunner {
   async #conclude(id: number): Promise<void> {
     const whyUnfired = await this.#triggers.get(id)?.conclude();
     this.#triggers.delete(id);
-    if (whyUnfired !== undefined) this.#injector.recordUnfired(this.#entryOf(id), whyUnfired);
+    if (whyUnfired !== undefined) this.#injector.retractUnfired(this.#entryOf(id), whyUnfired);
   }
 
   /** A fault of a program is recorded as a single moment. */
   #recordProgramFault(id: number): void {
-    this.#injector.appliedCount++;
+    this.#injector.countApplied();
     for (const action of ["apply", "applied", "undone"] as const) this.#record(id, action);
   }
 

@@ -7,7 +7,7 @@ import { type CapturedGroups, stepFaults, stepForms } from "./step-forms.ts";
 import type { ScheduleStep } from "./step.ts";
 
 /** The actions of the model of Zab, and the message that makes a server take each. */
-const triggers: ReadonlyMap<string, MessageType> = new Map([
+const messageOfAction: ReadonlyMap<string, MessageType> = new Map([
   ["CountEpoch", "FOLLOWERINFO"],
   ["AcceptEpoch", "LEADERINFO"],
   ["CountPromise", "ACKEPOCH"],
@@ -46,7 +46,7 @@ function replaceAliases(text: string): string {
       .replaceAll(/\bserver-(?=\d)/g, "s")
       // "hold AcceptEpoch at A" means "hold LEADERINFO from all to A".
       .replaceAll(/(\w+) at /g, (words, action: string) =>
-        triggers.has(action) ? `${triggers.get(action)} from all to ` : words,
+        messageOfAction.has(action) ? `${messageOfAction.get(action)} from all to ` : words,
       )
   );
 }

@@ -73,9 +73,10 @@ export class TargetedFaultRun {
 
     if (this.#parts.size === 0)
       return injector.recordSkipped(this.#entry, stop?.reason ?? "none of its faults could be applied");
-    // Kills alone do not show that a targeted fault has hit its moment: one of its triggers must have fired.
+    // A part with a trigger waits for an event, such as a message to hold. If there are such parts and none
+    // has fired, the script has missed its moment, even though its kills took place.
     if (!this.#hasTriggerFired && this.#whyUnfired !== undefined)
-      injector.recordUnfired(this.#entry, this.#whyUnfired);
+      injector.retractUnfired(this.#entry, this.#whyUnfired);
     injector.record({ family, id, action: "undone" });
   }
 
@@ -91,7 +92,7 @@ export class TargetedFaultRun {
 
     // The whole counts as applied with its first part.
     if (this.#parts.size === 0) {
-      injector.appliedCount++;
+      injector.countApplied();
       injector.record({ family: this.#entry.family, id: this.#entry.id, action: "applied" });
     }
     this.#parts.set(step, { entry, handle, trigger });

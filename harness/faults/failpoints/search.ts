@@ -39,7 +39,11 @@ const actionProfiles: {
   "short-write": { weight: 2, holdMs: [1000, 2000] },
 };
 
-/** Clients continue while a thread in the background waits, so it waits more often, and longer. */
+/**
+ * A background thread is started for one task, such as the writing of a snapshot. Clients continue while it
+ * waits, so it is delayed more often and longer than the others. During a server's background turn, which
+ * lasts `turnMs`, this `share` of the arrivals of such threads is delayed.
+ */
 const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
 
 /** The most strikes during the recovery from a first one. */
@@ -52,7 +56,10 @@ const waitMsMax = 10_000;
 const noticedMs = 1000;
 const noDeadline = (): boolean => false;
 
-/** Delays are cheap, and the least choosy. */
+/**
+ * How many arrivals pass before a foreground delay, before the first strike of an episode, and before a
+ * follow-up. Delays are cheap, so they let the fewest pass.
+ */
 const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
   delay: { share: 0.01, halvesMs: 200 },
   first: { share: 0.3, halvesMs: 300 },
@@ -80,7 +87,7 @@ export class FailpointSearch {
   readonly #input: SearchInput;
   readonly #points: KnownPoints;
   readonly #startNs: number;
-  readonly #background = new BackgroundThreads();
+  readonly #backgroundThreads = new BackgroundThreads();
   /** False from the first strike of an episode until the episode ends. */
   #isCalm = true;
 
@@ -101,8 +108,8 @@ export class FailpointSearch {
 
   #recordArrival(arrival: Arrival): void {
     const { site } = arrival;
-    this.#background.noteArrival(arrival);
-    if (site.kind === "lock" && this.#background.has(arrival)) {
+    this.#backgroundThreads.noteArrival(arrival);
+    if (site.kind === "lock" && this.#backgroundThreads.has(arrival)) {
       this.#points.markContested(site);
       // A server reports each call stack only once in a period. `recall` makes it report this one again, so
       // that the thread can be delayed at this lock many times during its turn.
@@ -131,7 +138,7 @@ export class FailpointSearch {
         ({ point }) => point.role !== "none",
       );
       const isForegroundDue = (arrival: Arrival): boolean =>
-        !this.#isBackgroundTurn(arrival) && !this.#background.has(arrival);
+        !this.#isBackgroundTurn(arrival) && !this.#backgroundThreads.has(arrival);
       const isWanted = (arrival: Arrival): boolean => isForegroundDue(arrival) && isSampled(arrival);
       const arrival = await striker.next("delay", isWanted, noDeadline);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
@@ -143,7 +150,7 @@ export class FailpointSearch {
     const lane = async (server: ServerName): Promise<void> => {
       const isWanted = (arrival: Arrival): boolean => {
         if (arrival.server !== server || !this.#isBackgroundTurn(arrival)) return false;
-        return this.#background.has(arrival) && random.chance(background.share);
+        return this.#backgroundThreads.has(arrival) && random.chance(background.share);
       };
       while (!context.stopping) {
         const arrival = await striker.next("delay", isWanted, noDeadline);
@@ -168,7 +175,8 @@ export class FailpointSearch {
       if (arrival === undefined) continue;
 
       this.#isCalm = false;
-      await this.#followUp(this.#strike(action, arrival, this.#nowMs()), followUpsMax);
+      const firstStrike = this.#strike(action, arrival, this.#nowMs());
+      await this.#followUp(firstStrike, followUpsMax);
       await this.#repairUntilHealthy();
     }
   }
@@ -204,10 +212,13 @@ export class FailpointSearch {
 
     const action = this.#drawAction();
     const isWanted = this.#points.createSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
-    const next = striker
-      .next(action, isWanted, isOver)
-      .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), strikesLeft - 1));
-    await Promise.all([undone, next]);
+    const strikeAgain = async (): Promise<void> => {
+      const arrival = await striker.next(action, isWanted, isOver);
+      if (arrival === undefined) return;
+      const strike = this.#strike(action, arrival, startMs);
+      await this.#followUp(strike, strikesLeft - 1);
+    };
+    await Promise.all([undone, strikeAgain()]);
   }
 
   #drawAction(): StrikeAction {
@@ -217,6 +228,10 @@ export class FailpointSearch {
     );
   }
 
+  /**
+   * Counts a strike, adds it to the run's schedule, and applies it. A replay begins to wait for its thread at
+   * `startMs`. Resolves when the strike is undone.
+   */
   #strike(
     action: StrikeAction,
     arrival: Arrival,

@@ -1,4 +1,5 @@
 import {
+  type AppliedFault,
   type FailpointHit,
   type Failpoints,
   type ServerRole,
@@ -17,14 +18,16 @@ import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, isApplica
 /** A thread that waits at a point. */
 export type Arrival = FailpointHit & { readonly point: StrikePoint };
 
-/** Applies a fault and records it. Resolves to its recorded undo; undefined if it could not be applied. */
-export type Inject = (
-  id: number,
-  strike: Strike,
-  fault: Fault,
-  /** For a fault that the cluster does not apply. */
-  undo?: () => Promise<void>,
-) => Promise<(() => Promise<void>) | undefined>;
+/** Undoes a strike's fault, and records that. */
+type Undo = () => Promise<void>;
+
+/** Writes the faults of strikes to the history. */
+export interface StrikeRecorder {
+  /** Has the cluster apply a fault, and records it. Undefined if it could not be applied. */
+  apply(id: number, strike: Strike, fault: Fault): Promise<Undo | undefined>;
+  /** Only records a fault, which the striker applies itself through the waiting thread. */
+  recordApplied(id: number, strike: Strike, applied: AppliedFault): Promise<Undo>;
+}
 
 const pollMs = 100;
 const rolesEveryMs = 300;
@@ -41,8 +44,8 @@ export class Striker {
   onArrival: ((arrival: Arrival) => void) | undefined;
   readonly #context: FaultContext;
   readonly #failpoints: Failpoints;
-  readonly #inject: Inject;
-  /** Each returns true if it has taken the arrival. */
+  readonly #recorder: StrikeRecorder;
+  /** One function for each pending call of `next`. It returns true if it has taken the arrival. */
   readonly #takers = new Set<(arrival: Arrival) => boolean>();
   /** A server that is cut off or dying still runs for a moment. A reset of its links would be wasted. */
   readonly #disrupted = new Set<ServerName>();
@@ -50,10 +53,10 @@ export class Striker {
   /** ZAB does not tolerate that half of the disks fail, so only one of a run does. */
   #failedDisk: ServerName | undefined;
 
-  constructor(context: FaultContext, failpoints: Failpoints, inject: Inject) {
+  constructor(context: FaultContext, failpoints: Failpoints, recorder: StrikeRecorder) {
     this.#context = context;
     this.#failpoints = failpoints;
-    this.#inject = inject;
+    this.#recorder = recorder;
   }
 
   /** True if every server served a moment ago. */
@@ -145,16 +148,20 @@ export class Striker {
   }
 
   /** Applies a strike's fault, and returns its undo. A delay only keeps the thread waiting until then. */
-  async #begin(id: number, arrival: Arrival, strike: Strike): ReturnType<Inject> {
+  async #begin(id: number, arrival: Arrival, strike: Strike): Promise<Undo | undefined> {
     const { action } = strike;
     const { server, site } = arrival;
     const stop = { kind: "breakpoint", servers: [server], ...breakpointAt(site) } as const;
-    if (action === "delay") return this.#inject(id, strike, stop, async () => arrival.release());
+    if (action === "delay")
+      return this.#recorder.recordApplied(id, strike, { fault: stop, undo: async () => arrival.release() });
     if (action === "io-error" || action === "short-write") {
       const fails = action === "io-error" ? "at once" : "after a short write";
       this.#failedDisk = server;
-      // Here `#inject` only records the fault. The error itself is thrown when the thread is released.
-      const undo = await this.#inject(id, strike, { ...stop, fails }, () => this.#failpoints.revive(server));
+      const undo = await this.#recorder.recordApplied(id, strike, {
+        fault: { ...stop, fails },
+        undo: () => this.#failpoints.revive(server),
+      });
+      // The thread throws the error when it continues.
       arrival.release(fails);
       return undo;
     }
@@ -167,11 +174,11 @@ export class Striker {
     arrival: Arrival,
     strike: Strike,
     action: "reset" | "kill" | "power-cut",
-  ): ReturnType<Inject> {
+  ): Promise<Undo | undefined> {
     const { server } = arrival;
     const fault = faultOfStep({ do: "fault", kind: action, server }, [server], this.#context.cluster);
     this.#disrupted.add(server);
-    const undo = await this.#inject(id, strike, fault);
+    const undo = await this.#recorder.apply(id, strike, fault);
     if (!strike.stalls) arrival.release();
     return async () => {
       this.#disrupted.delete(server);

@@ -10,13 +10,14 @@ import { numberOf, type TargetedFamily, type FaultPlan } from "./fault-family.ts
  * order in which ZooKeeper defects have been seen to lose data. Their waits time out, because other faults
  * may overlap: the last argument of an `await...` step is its limit in ms.
  *
- * L is the leader when the steps begin, and A and B are two of its followers.
+ * L is the leader when the steps begin, and A and B are two of its followers. When the steps end, all faults
+ * that they leave are undone, so dead servers start again. Every family needs "hold", because its script
+ * watches the messages between the servers.
  */
 export const targetedFamilies: readonly TargetedFamily[] = [
   {
     name: "left-behind",
     summary: "kills one server, restarts another, then kills the leader and brings the first one back",
-    // Scripts see the messages between the servers.
     needs: "hold",
     lastsMs: 8000,
     plans: plansForThreeOrMore({
@@ -25,18 +26,21 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       restMs: fc.integer({ min: 0, max: 1500 }),
     }),
     steps(plan) {
-      const [one, other] = followers(plan);
+      const [lagging, restarted] = followers(plan);
       return [
-        step.kill(one),
+        // One follower misses all writes from now on.
+        step.kill(lagging),
         wait(plan, "aloneMs"),
-        step.kill(other),
+        // The other follower restarts, and synchronizes with L.
+        step.kill(restarted),
         wait(plan, "deathMs"),
-        step.start(other),
-        step.awaitRole(other, "serves", 5000),
+        step.start(restarted),
+        step.awaitRole(restarted, "serves", 5000),
         wait(plan, "restMs"),
+        // L dies, so the lagging follower must catch up from the restarted one.
         step.kill("L"),
-        step.start(one),
-        step.awaitRole(one, "serves", 8000),
+        step.start(lagging),
+        step.awaitRole(lagging, "serves", 8000),
         wait(plan, "restMs"),
       ];
     },
@@ -53,23 +57,28 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       restMs: fc.integer({ min: 0, max: 1000 }),
     }),
     steps(plan) {
-      const [one, other] = followers(plan);
+      const [joining, other] = followers(plan);
       const types = parseMessageTypes(textOf(plan, "at", "NEWLEADER"));
-      const [from, to] = types[0] === "ACK" ? [one, "L"] : ["L", one];
-      const strike = textOf(plan, "strike", "kill L").replace("joining", one);
-      const strikes = strike === "kill all" ? ["L", one, other].map(step.kill) : [parseStep(strike)];
+      // Of the drawn messages, only the ACK goes from the follower to the leader.
+      const [from, to] = types[0] === "ACK" ? [joining, "L"] : ["L", joining];
+      const strike = textOf(plan, "strike", "kill L").replace("joining", joining);
+      const strikes = strike === "kill all" ? ["L", joining, other].map(step.kill) : [parseStep(strike)];
       return [
-        step.kill(one),
+        // A follower falls behind.
+        step.kill(joining),
         wait(plan, "awayMs"),
+        // It returns, and its synchronization stops at the message that `at` names.
         step.hold(types, from, to),
-        step.start(one),
+        step.start(joining),
         step.awaitMessage(types, from, to, 5000),
+        // The fault hits while that message is held.
         ...strikes,
         step.releaseAll,
         wait(plan, "restMs"),
-        step.start(one),
+        // The followers start, if they are dead, and try to form a quorum.
+        step.start(joining),
         step.start(other),
-        step.awaitRole(one, "serves", 6000),
+        step.awaitRole(joining, "serves", 6000),
         wait(plan, "restMs"),
       ];
     },
@@ -86,27 +95,31 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       restMs: fc.integer({ min: 0, max: 1000 }),
     }),
     steps(plan) {
-      const [one, other] = followers(plan);
+      const [joining, other] = followers(plan);
       const types = parseMessageTypes(textOf(plan, "at", "UPTODATE"));
       return [
+        // L gets time to log proposals that reach no follower. Then all three servers die.
         step.hold(["PROPOSAL"], "L", "all"),
-        step.awaitMessage(["PROPOSAL"], "L", one, 2000),
+        step.awaitMessage(["PROPOSAL"], "L", joining, 2000),
         step.sleep(100),
         step.kill("L"),
-        step.kill(one),
+        step.kill(joining),
         step.kill(other),
         step.releaseAll,
-        step.hold(types, "L", one),
+        // L returns with one follower. Their synchronization stops at the message that `at` names, and
+        // both die again.
+        step.hold(types, "L", joining),
         step.start("L"),
-        step.start(one),
-        step.awaitMessage(types, "L", one, 6000),
+        step.start(joining),
+        step.awaitMessage(types, "L", joining, 6000),
         wait(plan, "servesMs"),
         step.kill("L"),
-        step.kill(one),
+        step.kill(joining),
         step.releaseAll,
-        step.start(one),
+        // The two followers form a quorum without L.
+        step.start(joining),
         step.start(other),
-        step.awaitRole(one, "serves", 6000),
+        step.awaitRole(joining, "serves", 6000),
         wait(plan, "restMs"),
       ];
     },
@@ -123,16 +136,20 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     }),
     steps(plan) {
       return [
+        // L gets time to log proposals that reach no follower.
         step.hold(["PROPOSAL"], "L", "all"),
         step.awaitMessage(["PROPOSAL"], "L", "A", 2000),
         step.sleep(100),
+        // L is cut off and stops leading, but its process lives on. The others can elect a leader.
         step.fault("reset", "L"),
         step.awaitRole("L", "is down", 3000),
         step.releaseAll,
         wait(plan, "awayMs"),
+        // L joins the new leader, with whatever it has kept in memory.
         step.undo("reset", "L"),
         step.awaitRole("L", "follows", 6000),
         wait(plan, "restMs"),
+        // L restarts, and so must rebuild its tree from its disk.
         step.kill("L"),
         step.sleep(200),
         step.start("L"),
@@ -147,14 +164,17 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     lastsMs: 6000,
     plans: plansForThreeOrMore({ restarts: fc.boolean(), restMs: fc.integer({ min: 200, max: 1000 }) }),
     steps(plan) {
-      // A leader that has committed a transaction of its own epoch sends a snapshot instead.
       return [
+        // L gets time to log proposals that reach no follower. The hold also keeps the next leader from
+        // committing. After a commit in its own epoch, that leader would send L a snapshot instead of TRUNC.
         step.hold(["PROPOSAL"], "all", "all"),
         step.awaitMessage(["PROPOSAL"], "L", "A", 2000),
         step.sleep(200),
+        // L is cut off, and the others elect a leader. UPTODATE shows that this leader has a quorum.
         step.fault("reset", "L"),
         plan["restarts"] === true ? step.kill("L") : step.awaitRole("L", "is down", 3000),
         step.awaitMessage(["UPTODATE"], "all", "all", 4000),
+        // L returns. The proposals stay held until its synchronization has begun.
         step.undo("reset", "L"),
         step.start("L"),
         step.awaitMessage(["TRUNC", "DIFF", "SNAP"], "all", "L", 6000),
@@ -192,7 +212,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     }),
     steps(plan) {
       return [
-        step.fault("slow-disk", "all", Math.round(numberOf(plan, "delayMs", 500, [1, 60_000]))),
+        step.fault("slow-disk", "all", msOf(plan, "delayMs")),
         wait(plan, "slowMs"),
         step.fault("power-cut", "all"),
         step.undo("slow-disk", "all"),
@@ -237,7 +257,13 @@ function followers({ swapped }: FaultPlan): readonly [string, string] {
 }
 
 function wait(plan: FaultPlan, name: string): ScheduleStep {
-  return step.sleep(Math.round(numberOf(plan, name, 500, [1, 60_000])));
+  return step.sleep(msOf(plan, name));
+}
+
+/** A time of a plan, which may come from a file. */
+function msOf(plan: FaultPlan, name: string): number {
+  const defaultMs = 500;
+  return Math.round(numberOf(plan, name, defaultMs, [1, 60_000]));
 }
 
 /** A word of a plan, which may come from a file. */
