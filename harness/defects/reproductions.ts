@@ -166,36 +166,46 @@ export async function specOfReproduction(
   steps: readonly string[] | undefined,
   onProgress: ProgressListener,
 ): Promise<{ readonly workload: string; readonly options: JsonObject }> {
-  // `options` are those of the workload. `given` are the record's options of the run, which override
-  // `defaults`.
-  const { workload = "register", options, application, ...given } = run;
-  const app = application === undefined ? {} : await javaApplication(String(application), onProgress);
-
-  let defaults: JsonObject;
-  if (compares === undefined) {
-    // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost,
-    // and rarely overwrite it before the end.
-    const keys = workload === "register" ? { keys: 20 } : {};
-    defaults = { ...runWithSteps, release: choice, rate: 30, options: { ...keys, ...fieldsOf(options) } };
-  } else if (compares === "option") {
-    const [name = "", value = ""] = choice.split("=");
-    defaults = { options: { ...fieldsOf(options), [name]: value } };
-  } else {
-    defaults = {
-      faults: "none",
-      options: fieldsOf(options),
-      program: await libraryPrograms[compares](choice, onProgress),
-    };
-  }
-
+  const { workload = "register", options: workloadOptions, application, ...recordOptions } = run;
+  const appOptions = application === undefined ? {} : await javaApplication(String(application), onProgress);
+  const side = { choice, workload: String(workload), workloadOptions: fieldsOf(workloadOptions) };
+  const sideOptions = await optionsOfSide(compares, side, onProgress);
   return {
-    workload: String(workload),
-    options: { ...defaults, ...given, ...app, ...omitUndefined({ schedule: steps }) },
+    workload: side.workload,
+    // The options in the defect's record override those of the side.
+    options: { ...sideOptions, ...recordOptions, ...appOptions, ...omitUndefined({ schedule: steps }) },
   };
+}
+
+interface ChosenSide {
+  readonly choice: string;
+  readonly workload: string;
+  readonly workloadOptions: JsonObject;
+}
+
+/** The options of a run that put a side's choice into effect. Their field `options` is for the workload. */
+async function optionsOfSide(
+  compares: Variant["compares"],
+  { choice, workload, workloadOptions }: ChosenSide,
+  onProgress: ProgressListener,
+): Promise<JsonObject> {
+  if (compares === undefined) {
+    // The choice is a release. At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a
+    // write before it is lost, and rarely overwrite it before the end.
+    const keys = workload === "register" ? { keys: 20 } : {};
+    return { ...runWithSteps, release: choice, rate: 30, options: { ...keys, ...workloadOptions } };
+  }
+  if (compares === "option") {
+    const [name = "", value = ""] = choice.split("=");
+    return { options: { ...workloadOptions, [name]: value } };
+  }
+  const program = await libraryPrograms[compares](choice, onProgress);
+  return { faults: "none", options: workloadOptions, program };
 }
 
 /** The steps of a run, and the end of the counterexample if they follow one. */
 export interface ReproductionSteps {
+  /** Undefined if the reproduction has no steps, and needs only its options. */
   readonly steps: readonly string[] | undefined;
   readonly model?: ModelPicture;
 }
@@ -218,13 +228,12 @@ export async function stepsOf(
   });
   progress.done();
 
-  const translation =
-    counterexample === null ? { obstacle: "nothing is broken" } : translate(parameters, counterexample);
-  if ("steps" in translation)
-    return { steps: translation.steps.map(formatStep), model: modelPicture(parameters, counterexample!) };
-  throw new OperationError(
-    "step",
-    `the model does not lead stock servers to ${defect.id}: ${translation.obstacle}`,
-    "",
-  );
+  if (counterexample === null) throw untranslatable(defect, "nothing is broken");
+  const translation = translate(parameters, counterexample);
+  if ("obstacle" in translation) throw untranslatable(defect, translation.obstacle);
+  return { steps: translation.steps.map(formatStep), model: modelPicture(parameters, counterexample) };
+}
+
+function untranslatable({ id }: Defect, obstacle: string): OperationError {
+  return new OperationError("step", `the model does not lead stock servers to ${id}: ${obstacle}`, "");
 }

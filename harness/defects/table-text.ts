@@ -2,22 +2,30 @@ import { serverDefect } from "../../model/index.ts";
 import { isMeasuredOn } from "./ranges.ts";
 import { type DefectRow, type DefectCategory, type Upgrade, evidenceOfRow, rowsOf } from "./table.ts";
 
-/** With the indentation and the gaps, a line has 100 characters. */
+/** Of the columns for issue, impact, trigger and evidence. With the gaps, a line has 100 characters. */
 const widths = [18, 19, 37, 18];
 
-/** What `zabcheck defects RELEASE` prints. */
+/** In the order of their sections. */
+const categories: readonly DefectCategory[] = ["defect", "harmless", "unconfirmed"];
+
+/** `where` is "of 3.9.6", "gone in 3.9.6" and so on. */
+const sectionTitles: Readonly<Record<DefectCategory, (where: string) => string>> = {
+  defect: (where) => `Defects ${where}`,
+  harmless: (where) => `Harmless behaviour ${where}, which is not counted`,
+  unconfirmed: (where) => `Unconfirmed defects ${where}, which no command reproduces`,
+};
+
+/** What `zabcheck defects RELEASE` prints: a section for each category of defects, and a summary. */
 export function releaseLines(release: string, rows: readonly DefectRow[]): readonly string[] {
   return [
-    ...section(`Defects of ${release}`, rows, "defect"),
-    ...section(`Harmless behaviour of ${release}, which is not counted`, rows, "harmless"),
-    ...section(`Unconfirmed defects of ${release}, which no command reproduces`, rows, "unconfirmed"),
+    ...categories.flatMap((category) => section(category, `of ${release}`, rows)),
     `${release} has ${reproduced(rows).length} reproduced defects. ${worstOf(rows)}`,
     ...inferenceLines(rows, [release]),
     "",
   ];
 }
 
-/** What `zabcheck defects FROM TO` prints. */
+/** What `zabcheck defects FROM TO` prints: the gone, new and remaining rows by category, and a summary. */
 export function upgradeLines(from: string, to: string, upgrade: Upgrade): readonly string[] {
   const parts = [
     { where: `gone in ${to}`, rows: upgrade.fixed },
@@ -30,14 +38,12 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
   const countLosses = (rows: readonly DefectRow[]): number =>
     reproduced(rows).filter(({ impact }) => impact === "lost writes").length;
   const allRows = parts.flatMap(({ rows }) => rows);
+
+  const lines: string[] = [];
+  for (const category of categories)
+    for (const { where, rows } of parts) lines.push(...section(category, where, rows));
   return [
-    ...parts.flatMap(({ where, rows }) => section(`Defects ${where}`, rows, "defect")),
-    ...parts.flatMap(({ where, rows }) =>
-      section(`Harmless behaviour ${where}, which is not counted`, rows, "harmless"),
-    ),
-    ...parts.flatMap(({ where, rows }) =>
-      section(`Unconfirmed defects ${where}, which no command reproduces`, rows, "unconfirmed"),
-    ),
+    ...lines,
     `From ${from} to ${to}, of the reproduced defects: ${describeCounts(countDefects)}.`,
     `Of those that lose acknowledged writes: ${describeCounts(countLosses)}.`,
     ...inferenceLines(allRows, [from, to]),
@@ -70,10 +76,18 @@ function worstOf(rows: readonly DefectRow[]): string {
   return `The worst impact, of ${count} of them: ${worst.impact}.`;
 }
 
-function section(title: string, allRows: readonly DefectRow[], category: DefectCategory): readonly string[] {
+/**
+ * The rows of one category, if there are any:
+ *
+ *     Defects of 3.9.3
+ *                       impact       trigger                runs that show it
+ *       ZOOKEEPER-4925  lost writes  a text that wraps      9 of 10 on 3.9.3
+ *                                    within its column
+ */
+function section(category: DefectCategory, where: string, allRows: readonly DefectRow[]): readonly string[] {
   const rows = rowsOf(category, allRows);
   if (rows.length === 0) return [];
-  const titles =
+  const headings =
     category !== "unconfirmed"
       ? ["", "impact", "trigger", "runs that show it"]
       : ["", "expected impact", "trigger", "known from"];
@@ -83,7 +97,7 @@ function section(title: string, allRows: readonly DefectRow[], category: DefectC
     `${row.needs}${row.isByDesign === true ? " (by design)" : ""}`,
     evidenceOfRow(row),
   ]);
-  return [title, ...[titles, ...cells].flatMap(linesOfRow), ""];
+  return [sectionTitles[category](where), ...linesOfRow(headings), ...cells.flatMap(linesOfRow), ""];
 }
 
 /** Each cell wraps within its column, so a row is as high as its highest cell. */

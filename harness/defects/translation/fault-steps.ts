@@ -89,10 +89,9 @@ function killInNewLeader(context: TranslationContext, transition: LocatedTransit
 /** A server is elected, and killed before it has synchronized its follower. */
 function killElected({ out }: TranslationContext, transition: LocatedTransition): void {
   const { action, servers, actor: leader, partner: follower } = transition;
-  const [, , isAccepted] = transition.parameters;
   const from = out.name(leader);
   const to = out.name(follower);
-  const breakpoint = breakpoints[action];
+  // Both servers return for their election. `stopLeader` stops the winner, and `awaitStop` waits for that.
   const electAndKill = (stopLeader: ScheduleStep, awaitStop: ScheduleStep): void => {
     out.emit(stopLeader);
     for (const server of servers) out.restore(server);
@@ -100,10 +99,14 @@ function killElected({ out }: TranslationContext, transition: LocatedTransition)
     out.kill(leader);
     out.cut(follower);
   };
+
+  const breakpoint = breakpoints[action];
   if (breakpoint !== undefined) return electAndKill(step.breakAt(breakpoint, from), step.awaitBreak(from));
 
   // Without a breakpoint, the leader is stopped by holding a message. If the follower has accepted the new
   // epoch in the model, we hold its answer. Otherwise we hold the leader's offer of that epoch.
+  // The action's parameters are the leader, the follower, and whether the follower has accepted the epoch.
+  const [, , isAccepted] = transition.parameters;
   const heldMessage =
     isAccepted === true
       ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
@@ -124,7 +127,11 @@ function failLog(context: TranslationContext, transition: LocatedTransition): vo
   removeServer(context, transition, "disconnect");
 }
 
-/** The third server's handler completes the quorum for the new epoch, and fails to write it. */
+/**
+ * An elected leader fails to write its new epoch. The leader has a handler thread for each server that joins,
+ * and the handler that completes the quorum writes the epoch. So a third server joins first, and its handler
+ * meets the error. The follower of the model's action joins afterwards.
+ */
 function failEpoch(
   { out }: TranslationContext,
   { action, before, actor: leader, partner: follower }: LocatedTransition,

@@ -17,6 +17,7 @@ import { type PathTransition, endsUnlogged, isLooking, serversIn, waitsForQuorum
  * keeps the rewrite only if the path still violates the property.
  */
 
+/** An action of the model with its arguments. It is not a step of a schedule. */
 type Step = Pick<PathTransition, "action" | "parameters">;
 
 /**
@@ -30,36 +31,49 @@ export function performablePath(
 ): readonly PathTransition[] {
   // The added crashes must not exceed the model's bound, so it is raised as far as possible.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
-  const model = zookeeperModel.build({ ...parameters, crashes: maximum });
+  const explored = zookeeperModel.build({ ...parameters, crashes: maximum });
   // `with` names the fixes that the exploration has assumed. Stock servers have none of them.
   const stock = zookeeperModel.build({ ...parameters, with: "", crashes: maximum });
 
   const initialState = decodeValue(initial) as unknown as ZooKeeperState;
+  const replayExplored = violationReplay(explored, initialState, property);
+  const replayStock = violationReplay(stock, initialState, property);
   const originalPath = steps.map(({ action, parameters: list }): Step => ({
     action,
     parameters: list.map(decodeValue),
   }));
-  const replayIfViolating = (path: readonly Step[], code = model): readonly PathTransition[] | undefined => {
-    const transitions = replayPath(code, initialState, path);
-    if (transitions === undefined) return undefined;
-    const lastState = transitions.at(-1)?.after ?? initialState;
-    return isBroken(code, property, lastState) ? transitions : undefined;
-  };
 
-  // Stock servers also have the defects that the exploration has repaired. Because of those, a server may
-  // keep something in memory from an earlier term, and the path no longer ends in the violation. A restart
-  // clears that memory, so we look for the latest one that makes the path work both with and without the
-  // repairs.
+  // 1. Make the path work without the assumed fixes, too. Without them, a server may keep something in memory
+  // from an earlier term, so that the path no longer ends in the violation. A restart clears that memory.
   const violatesInBoth = (path: readonly Step[]): boolean =>
-    [stock, model].every((code) => replayIfViolating(path, code) !== undefined);
+    replayStock(path) !== undefined && replayExplored(path) !== undefined;
   const candidates = [originalPath, ...withOneRestart(originalPath, serversIn(initialState))];
   const path = candidates.find(violatesInBoth) ?? originalPath;
-  const transitions = applyRewrites(replayPath(model, initialState, path)!, replayIfViolating);
 
-  // In the model, either of two equal servers may win an election. Real servers choose the higher id.
+  // 2. Replace the single steps that no schedule can force.
+  const transitions = applyRewrites(replayPath(explored, initialState, path)!, replayExplored);
+
+  // 3. In the model, either of two equal servers may win an election, but real servers choose the higher id.
+  // If real servers would not elect the path's winners, let the loser of one election win.
   if (transitions.length === 0 || canBeElected(transitions)) return transitions;
-  const alternatives = withSwappedWinners(transitions).map((swapped) => replayIfViolating(swapped));
+  const alternatives = withSwappedWinners(transitions).map((swapped) => replayExplored(swapped));
   return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? transitions;
+}
+
+/** Gives the transitions of a path. Undefined if a step cannot be taken, or the property holds at the end. */
+type ViolationReplay = (path: readonly Step[]) => readonly PathTransition[] | undefined;
+
+function violationReplay(
+  model: Model<unknown>,
+  initialState: ZooKeeperState,
+  property: string,
+): ViolationReplay {
+  return (path) => {
+    const transitions = replayPath(model, initialState, path);
+    if (transitions === undefined) return undefined;
+    const lastState = transitions.at(-1)?.after ?? initialState;
+    return isBroken(model, property, lastState) ? transitions : undefined;
+  };
 }
 
 /** Undefined if a step cannot be taken. */
@@ -111,7 +125,7 @@ interface StepInPath {
  */
 function applyRewrites(
   original: readonly PathTransition[],
-  replayIfViolating: (path: readonly Step[]) => readonly PathTransition[] | undefined,
+  replayIfViolating: ViolationReplay,
 ): readonly PathTransition[] {
   let transitions = original;
   for (const rewrite of [killAbandonedLeader, restartBeforeSynchronization]) {

@@ -23,16 +23,19 @@ const performable: readonly string[] = [
 /** Some paths meet an obstacle even without those steps, so several seeds are tried. */
 const seedsMax = 4;
 const walksMax = 20_000;
+/** How long `withDefects` may take to find out which known defects a path needs. */
+const attributionMs = 10_000;
 
 /**
- * Finds a schedule for the defect that random walks have found, if their own path has none. Walks with all
- * faults often take a snapshot or fail a disk where a lost connection would do. So this walks again with only
- * the simplest faults. Undefined if that does not lead to the same defect.
+ * Finds a schedule for the defect that random walks have found, if their own path cannot be translated. Walks
+ * with all faults often take a snapshot or fail a disk where a lost connection would do. So this function
+ * walks again with only the simplest faults. Undefined if that does not lead to the same defect.
  */
 export async function scheduleNear(
   { parameters: all, walks }: Pick<ExplorationResult, "parameters" | "walks">,
-  { issues = [], property }: Counterexample,
+  original: Counterexample,
 ): Promise<TranslatedSchedule | undefined> {
+  // The parameters that are left out get their defaults.
   const parameters: Parameters = Object.fromEntries(
     Object.entries(all).filter(([name]) => performable.includes(name)),
   );
@@ -46,13 +49,21 @@ export async function scheduleNear(
       walksMax,
     });
     if (found.counterexample === null) return undefined;
-    const other = (await withDefects(zookeeperModel, found, { timeMs: 10_000 })).result.counterexample!;
-    const isSame =
-      issues.length === 0
-        ? other.issues?.length === 0 && other.property === property
-        : other.issues?.some((issue) => issues.includes(issue));
-    const translation = translate(found.parameters, other);
-    if (isSame === true && "steps" in translation) return translation;
+    // This adds `issues` to the counterexample.
+    const { result } = await withDefects(zookeeperModel, found, { timeMs: attributionMs });
+    const simpler = result.counterexample!;
+    const translation = translate(found.parameters, simpler);
+    if (showsSameDefect(original, simpler) && "steps" in translation) return translation;
   }
   return undefined;
+}
+
+/**
+ * `issues` are the known defects that a path needs. Both paths must share one of them. If the original needs
+ * none, the other must need none either, and must violate the same property.
+ */
+function showsSameDefect({ issues = [], property }: Counterexample, other: Counterexample): boolean {
+  if (other.issues === undefined) return false;
+  if (issues.length === 0) return other.issues.length === 0 && other.property === property;
+  return other.issues.some((issue) => issues.includes(issue));
 }
