@@ -71,6 +71,7 @@ async function reproduceAndReport(
   return found;
 }
 
+/** Whether the build has a defect, the symptom and other violations, and the report's path. */
 function resultLines({
   defect,
   presence,
@@ -83,21 +84,21 @@ function resultLines({
     ({ name, detail, causedBy }) =>
       `${name} is violated${causedBy === undefined ? "" : ` by ${causedBy}`}: ${detail}`,
   );
+  const evidence = [...symptom, ...others];
   return [
     ...paragraph(`${defect} is ${presence}. ${reason}`),
-    ...[...symptom, ...others].flatMap((each) => wrap("  ", each, { linesMax: 3 })),
+    ...evidence.flatMap((each) => wrap("  ", each, { linesMax: 3 })),
     fileLine("report", `${directory}/report.html`),
   ];
 }
 
+/** A `--fixed` for the absent defects, and then "my-build: 1 present, 2 absent, 0 undecided." */
 function summaryLines(found: readonly BuildResult[], build: OwnBuild): readonly string[] {
   const idsOf = (presence: DefectPresence): readonly string[] =>
     found.filter((each) => each.presence === presence).map(({ defect }) => shortId(defect));
   const absent = idsOf("absent");
-  return [
-    ...(absent.length === 0
-      ? []
-      : commandLines(`--fixed ${absent.join()}`, "give nightly runs of this build: ")),
-    `${nameOfBuild(build)}: ${idsOf("present").length} present, ${absent.length} absent, ${idsOf("undecided").length} undecided.`,
-  ];
+  const counts = `${idsOf("present").length} present, ${absent.length} absent, ${idsOf("undecided").length} undecided`;
+  const total = `${nameOfBuild(build)}: ${counts}.`;
+  if (absent.length === 0) return [total];
+  return [...commandLines(`--fixed ${absent.join()}`, "give nightly runs of this build: "), total];
 }

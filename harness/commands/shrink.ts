@@ -88,41 +88,36 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   });
   const property = propertyOf(manifest, directory, flags.property);
   const progress = await makeProgress();
+  // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
+  const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
+  const log = (line: string): void => progress.note(line);
+  const setup = { originalSpec: spec, original: directory, property, repeats, results: flags.results, log };
+
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, timerMaxMs));
+  const shrink = async (interruption: AbortSignal): Promise<ShrinkResult> => {
+    const over = AbortSignal.any([interruption, deadline.signal]);
+    const trials = new Trials({ ...setup, over });
+    try {
+      progress.stage(`shrinking ${sizeOf(original)}`);
+      // If the original does not fail again, the passes of smaller candidates would mean nothing.
+      const failsAgain = await trials.fails(original);
+      if (failsAgain) await search(trials, original, manifest, over);
+      const ending = endingOf(failsAgain, interruption, deadline.signal);
+      return { found: trials.smallestFailure, runs: trials.runs, ending };
+    } finally {
+      trials.close();
+    }
+  };
+
+  let result: ShrinkResult;
   try {
-    const outcome = await withInterruption(async (interruption) => {
-      const over = AbortSignal.any([interruption, deadline.signal]);
-      // An embedded run is deterministic. On real servers, a failing candidate may pass by luck.
-      const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
-      const { results } = flags;
-      const log = (line: string): void => progress.note(line);
-      const trials = new Trials({
-        originalSpec: spec,
-        original: directory,
-        property,
-        repeats,
-        results,
-        over,
-        log,
-      });
-      try {
-        progress.stage(`shrinking ${sizeOf(original)}`);
-        // If the original does not fail again, the passes of smaller candidates would mean nothing.
-        const failsAgain = await trials.fails(original);
-        if (failsAgain) await search(trials, original, manifest, over);
-        const ending = endingOf(failsAgain, interruption, deadline.signal);
-        return { found: trials.smallestFailure, runs: trials.runs, ending };
-      } finally {
-        trials.close();
-      }
-    }, progress.note);
-    progress.done();
-    await report(outcome, { directory, property, before: original, json: flags.json === true });
+    result = await withInterruption(shrink, progress.note);
   } finally {
     progress.done();
     clearTimeout(timer);
   }
+  await report(result, { directory, property, before: original, json: flags.json === true });
 }
 
 function endingOf(failsAgain: boolean, interruption: AbortSignal, deadline: AbortSignal): Ending {

@@ -47,6 +47,7 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
   const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
   if (before.origin?.kind === "trace") {
     // This run performed the path of a model, so that path is performed again instead of a workload.
+    // The import is dynamic, because other replays do not need that code.
     const { replayOnCluster } = await import("./replay-on-cluster.ts");
     const { workload: _, ...options } = formatRunSpec(spec);
     return replayOnCluster(join(directory, runFiles.trace), options, flags);
@@ -139,6 +140,7 @@ function historyLines(repetition: Repetition): readonly string[] {
   if (history === null) return [];
   const { events } = history;
   if (history.same) return [`the same history, byte for byte: ${events} events`];
+  // A run that was killed while "checking" gets the next, more general sentence.
   if (before.status === "running" && history.ended === "first")
     return [`the same history up to where the original run was killed, byte for byte: ${events} events`];
   if (!hasDiverged(repetition))
@@ -156,6 +158,7 @@ function differing(what: string, before: string, now: string): readonly string[]
   return before === now ? [] : [`${what} was ${before} and is ${now}`];
 }
 
+/** "the same verdicts: 7", or a line such as "recovery: holds then, violated now" for each change. */
 function verdictLines({ before, now, changed }: Repetition): readonly string[] {
   if (before.verdicts.length === 0) return ["the original run was not checked"];
   if (changed.length === 0) return [`the same verdicts: ${now.verdicts.length}`];

@@ -27,45 +27,58 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
 export async function replayInModel(path: string, flags: Flags): Promise<void> {
   const trace = readTrace(path);
   try {
-    printReplay(await definitionOf(trace, path, flags.yes), trace, flags);
+    replayAndReport(await definitionOf(trace, path, flags.yes), trace, flags);
   } catch (error) {
     throw blameModel(trace.model, error);
   }
 }
 
-function printReplay(definition: ModelDefinition, trace: Trace, { json, changes }: Flags): void {
+/** The verdict for each outcome of a replay. "changed" means that the model no longer allows the trace. */
+const verdicts = { broken: "violated", holds: "holds", changed: "unknown" } as const;
+
+function replayAndReport(definition: ModelDefinition, trace: Trace, flags: Flags): void {
   // If the model records histories, their guarantees are also properties.
-  const checking = {
+  const withAllProperties = {
     ...definition,
     build: (...given: BuildArguments) => withGuarantees(definition.build(...given)),
   };
-  const outcome = replay(checking, trace);
-  const verdict = ({ broken: "violated", holds: "holds", changed: "unknown" } as const)[outcome.outcome];
-  if (json === true) {
+  const replayed = replay(withAllProperties, trace);
+  const verdict = verdicts[replayed.outcome];
+  if (flags.json === true) {
     const { property } = trace.counterexample;
     printJson({
       verdict,
-      checks: [{ name: property, verdict, detail: outcome.detail, ...violationOf(outcome) }],
-      steps: outcome.steps,
+      checks: [{ name: property, verdict, detail: replayed.detail, ...violationOf(replayed) }],
+      steps: replayed.steps,
     });
   } else {
-    const { parameters, variant, counterexample } = trace;
-    const model = buildModel(definition, { parameters, ...(variant === null ? {} : { variant }) });
-    const words = outcome.outcome === "changed" ? [] : wordsOf(model, counterexample);
-    const details = { changes: changes === true, hidden: [] };
-    for (const [index, step] of outcome.steps.entries()) {
-      for (const line of stepLines(step, index, words[index] ?? null, details)) print(line);
-    }
-    if (outcome.differs) print("the model's code differs from that of the trace");
-    print(outcome.detail);
+    printSteps(definition, trace, replayed, flags);
+    if (replayed.differs) print("the model's code differs from that of the trace");
+    print(replayed.detail);
   }
   exitWith(verdict);
+}
+
+function printSteps(
+  definition: ModelDefinition,
+  { parameters, variant, counterexample }: Trace,
+  { outcome, steps }: TraceReplay,
+  { changes }: Flags,
+): void {
+  const model = buildModel(definition, variant === null ? { parameters } : { parameters, variant });
+  // A model can describe each step in words, but not for a trace that it no longer allows.
+  const descriptions = outcome === "changed" ? [] : wordsOf(model, counterexample);
+  const details = { changes: changes === true, hidden: [] };
+  for (const [index, step] of steps.entries()) {
+    for (const line of stepLines(step, index, descriptions[index] ?? null, details)) print(line);
+  }
 }
 
 function violationOf({ outcome, detail }: TraceReplay): object {
   return outcome === "broken" ? { violation: { summary: detail, isInDetail: true, events: [] } } : {};
 }
 
+/** A built-in model, or the user's own module. Loading a module executes it, so that needs consent. */
 async function definitionOf(trace: Trace, path: string, yes?: boolean): Promise<ModelDefinition> {
   if (trace.module === null) return lookUpByName("model", trace.model, models);
   if (!trace.module.startsWith("file:///"))

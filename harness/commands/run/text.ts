@@ -42,6 +42,10 @@ export function runTerminalSummary(result: RunResult): TerminalSummary {
   };
 }
 
+/**
+ * The default output, in this order: a paragraph on the work, the faults and their effects; what this machine
+ * could not do; the observations; and the verdicts. A search has its own first paragraph.
+ */
 function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] {
   const { verdicts, observations, evidence } = manifest;
   const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)];
@@ -61,6 +65,7 @@ function workloadFirst(verdicts: readonly Verdict[]): readonly Verdict[] {
   return [...verdicts.filter((verdict) => !isAboutRun(verdict)), ...verdicts.filter(isAboutRun)];
 }
 
+/** The verbose output: all observations and verdicts, what the run exercised, and how to repeat it. */
 function fullLines(manifest: RunManifest): readonly string[] {
   const { verdicts, observations, evidence, command } = manifest;
   const lines = [
