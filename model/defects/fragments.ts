@@ -4,6 +4,9 @@ import type { Reproduction, Sign } from "./defect.ts";
 /*
  * Parts that the reproductions of several defects share. In steps (docs/schedules.md), L is the server that
  * leads at the start, and A and B are the others.
+ *
+ * "wait for answer N" counts the client requests of the whole script, including those in a fragment. Comments
+ * number the writes in the same way: "write 1" is the first.
  */
 
 /** A quorum has acknowledged writes that one server lacks, and all servers are dead. */
@@ -16,7 +19,7 @@ export const onlyOneLacksWrites: readonly string[] = [
 ];
 
 /**
- * L and B have an acknowledged write that A lacks. A and B are cut off, so whichever of them returns first
+ * L and B have acknowledged write 1, which A lacks. A and B are cut off, so whichever of them returns first
  * elects L.
  */
 export const leaderIsAhead: readonly string[] = [
@@ -30,7 +33,7 @@ export const leaderIsAhead: readonly string[] = [
   "wait until B is down",
 ];
 
-/** Only L has logged the first write. It is cut off, and B leads A in the next epoch. */
+/** Only L has logged write 1. It is cut off, and B leads A in the next epoch. */
 export const leaderIsLeftAlone: readonly string[] = [
   "wait until quiet",
   "hold PROPOSAL from L to all",
@@ -45,7 +48,7 @@ export const leaderIsLeftAlone: readonly string[] = [
 ];
 
 /**
- * After `leaderIsLeftAlone`: B tells L to truncate, and commits the second write before it queues NEWLEADER.
+ * After `leaderIsLeftAlone`: B tells L to truncate, and commits write 2 before it queues NEWLEADER.
  * L will apply that write without logging it. B's thread still waits.
  */
 export const commitAfterTruncation: readonly string[] = [

@@ -26,19 +26,22 @@ export const acceptedEpoch: ServerDefect = {
       affected: ["3.9.6"],
       shows: { logs: /Leaders epoch, \d+ is less than accepted epoch, \d+/ },
       steps: [
+        // L and B have write 1, which A lacks. A and B are cut off, and nobody leads.
         ...leaderIsAhead,
-        // L accepts a new epoch, and dies before A does.
+        // L is elected with A, and accepts epoch 2. It dies before A hears of that epoch.
         "hold LEADERINFO from L to A",
         "undo reset A",
         "wait for LEADERINFO from L to A",
         "kill L",
+        // The same happens again, so L has accepted epoch 3.
         { decisive: ["start L", "wait for LEADERINFO from L to A", "kill L"] },
+        // A and B know neither epoch, so B leads epoch 2.
         "release all",
         "undo reset B",
         "wait until A serves",
+        // L returns. It refuses the epoch of B, and tries again and again. In the control run, it joins.
         "start L",
         "wait for LEADERINFO from B to L",
-        // L tries again and again, until there is another election.
         {
           decisive: [
             "wait for LEADERINFO from B to L",
@@ -47,6 +50,7 @@ export const acceptedEpoch: ServerDefect = {
           ],
           otherwise: ["wait until L serves"],
         },
+        // Another election lets L join, so that the run can end.
         "reset A",
         "reset B",
         "wait until B is down",

@@ -19,14 +19,16 @@ export const expiredSession: ServerDefect = {
         "write at L",
         "wait for answer 1",
         "wait until quiet",
-        // The client gives up its handshake, and stays away until its session has expired.
+        // A client tries to move its session to A, but the leader does not hear of that. The client gives up
+        // its handshake, and stays away until its session has expired.
         { decisive: ["hold REVALIDATE from A to L"] },
         "connect at A",
         { decisive: ["wait 12s", "release all", "wait 500ms"], otherwise: ["wait for answer 2"] },
+        // A is cut off. It starts its read-only server after two seconds without a leader.
         "reset A",
         "wait until A is down",
-        // A starts its read-only server after two seconds without a leader.
         "wait 3s",
+        // The client returns with its expired session, and A accepts it.
         "connect at A",
         "wait 1s",
         "heal",

@@ -33,6 +33,7 @@ export const growingSnapshot: ServerDefect = {
       run: { set: { snapCount: 2 } },
       steps: [
         "wait until quiet",
+        // Writes 1 and 2 make L begin a snapshot. Its thread stops before it has written the tree.
         { decisive: ["break at FileTxnSnapLog.save before serialize on L"] },
         "write at L",
         "wait for answer 1",
@@ -40,17 +41,21 @@ export const growingSnapshot: ServerDefect = {
         "wait for answer 2",
         { decisive: ["wait for break"] },
         "wait until quiet",
+        // Only L logs write 3.
         "hold PROPOSAL from L to all",
         "write at L",
         "wait for PROPOSAL from L to A",
         "wait for PROPOSAL from L to B",
-        // By this line, L has applied the third write, which only its own log has.
+        // L is cut off, and ends its term. By the time it looks for a leader, it has applied its whole log to
+        // its tree, including write 3.
         "break at FastLeaderElection.lookForLeader on L",
         "reset L",
         "release all",
         "wait for break",
+        // The thread now writes that tree into the snapshot.
         "continue",
         "wait 500ms",
+        // B leads without write 3. L joins and truncates its log, but loads write 3 from the snapshot.
         "wait until B leads",
         "wait until A serves",
         "undo reset L",

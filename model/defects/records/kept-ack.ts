@@ -32,12 +32,13 @@ export const keptAck: ServerDefect = {
       quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
-        // A slow disk: L proposes the write, and logs it later.
+        // L proposes a write, but cannot log it yet. B does not get it. A logs and acknowledges it.
         "hold thread SyncThread of L",
         "hold PROPOSAL from L to B",
         "write at L",
         "wait for ACK from A to L",
-        // A gets the proposal again, and would log it after UPTODATE.
+        // A reconnects, and L tells it to truncate the uncommitted write. A gets the proposal again, but
+        // would log it only after UPTODATE, which is held.
         "hold UPTODATE from L to A",
         {
           decisive: [
@@ -45,13 +46,16 @@ export const keptAck: ServerDefect = {
             "wait until A is down",
             "undo reset A",
             "wait for ACKEPOCH from A to L",
-            // A repaired leader may withhold these, or its response.
+            // A repaired leader may withhold these two messages, or the answer to the client. So the waits
+            // for them have limits.
             "wait for TRUNC from L to A or 3s",
             "wait for UPTODATE from L to A or 2s",
           ],
         },
+        // L logs the write. With the old ACK of A it counts a quorum, and answers the client.
         "release thread SyncThread of L",
         "wait for answer 1 or 10s",
+        // L dies with the only copy of the write. A and B continue without it.
         "kill L",
         "wait until A is down",
         "wait until B is down",

@@ -26,14 +26,16 @@ export const lateProposal: ServerDefect = {
       quotes: /but next pending txn/,
       steps: [
         "wait until quiet",
-        // With this write, L wins the next election.
+        // Only L logs write 1, so L will win the next election.
         "hold PROPOSAL from L to all",
         "write at L",
         "wait for PROPOSAL from L to A",
+        // A thread of L has given write 2 its zxid, and stops before it proposes that write.
         {
           decisive: ["break at ProposalRequestProcessor.processRequest on L", "write at L", "wait for break"],
           otherwise: ["write at L"],
         },
+        // L loses its quorum, and is elected again. The thread still waits.
         "reset B",
         "reset A",
         "wait until L is down",
@@ -43,9 +45,10 @@ export const lateProposal: ServerDefect = {
         "wait until A serves",
         "undo reset B",
         "wait until B serves",
-        // The thread of L's last term hands its write to the new Leader.
+        // The thread proposes write 2 in the new term. The followers log it, but L does not.
         "continue",
         "wait 500ms",
+        // L commits write 3. The followers expect the commit of write 2, so they exit.
         "write at L",
         "wait 2s",
         "end",

@@ -28,6 +28,7 @@ export const leaderZxid: ServerDefect = {
         "write at L",
         "wait for answer 1",
         "wait until quiet",
+        // An election begins a new epoch, in which nobody writes.
         {
           decisive: [
             "reset all",
@@ -37,9 +38,10 @@ export const leaderZxid: ServerDefect = {
             "wait until A serves",
           ],
         },
-        // One client does both reads. A has the lowest id, so it does not lead.
+        // A client reads at the new leader, and learns the zxid at which the epoch starts.
         "read at leader",
         "wait for answer 2",
+        // The same client moves to A, which refuses it. A has the lowest id, so it is not the leader.
         "read at A",
         "wait for answer 3 or 3s",
         "end",

@@ -23,7 +23,7 @@ export const observerSync: ServerDefect = {
       shows: { logs: /Refusing session.* as it has seen zxid/ },
       run: { observers: 1 },
       steps: [
-        // C is the observer.
+        // The observer C is cut off, and misses a write. A client reads that write at L.
         "wait until quiet",
         "reset C",
         "wait until C is down",
@@ -31,11 +31,13 @@ export const observerSync: ServerDefect = {
         "wait for answer 1",
         "read at L",
         "wait for answer 2",
+        // C joins again, and serves while its thread that applies the write is stopped.
         { decisive: ["break at CommitProcessor.processWrite on C"] },
         "undo reset C",
         "wait until C serves",
-        // It refuses the reader, which has seen no more than what the synchronization brought.
         { decisive: ["wait for break"], otherwise: ["wait 2s"] },
+        // The reader moves to C. C refuses it for having seen the write, which the synchronization has
+        // brought.
         "read at C",
         "wait for answer 3 or 3s",
         "continue",

@@ -22,14 +22,17 @@ export const readOnly: ServerDefect = {
       },
       steps: [
         "wait until quiet",
+        // Only L logs a write, so it is never committed. In the control run, it is committed.
         {
           decisive: ["hold PROPOSAL from L to all", "write at L", "wait for PROPOSAL from L to A"],
           otherwise: ["write at L", "wait for answer 1"],
         },
+        // L is cut off, and becomes read-only. A client reads the write there.
         "reset L",
         "wait until L is down",
         "read at L",
         "wait for answer 2",
+        // A and B continue without the write. L follows their leader, and drops it, too.
         "release all",
         "wait until A serves",
         "undo reset L",

@@ -37,30 +37,32 @@ export const sessionReturns: ServerDefect = {
       shows: [{ violates: "request-order" }, { causes: "violation" }],
       application: "counting.sh",
       steps: [
-        // This moves the clients of B to A.
+        // B is cut off for a while, so its clients move to A.
         "wait 2s",
         "reset B",
         "wait 3s",
         "undo reset B",
         "wait until B serves",
-        // Apache's client leaves A when it gets no response, and writes through B.
+        // The writes that A forwards are held. Apache's client gets no response, so after 8 s it leaves A,
+        // and writes through B.
         { decisive: ["hold REQUEST from A to L"] },
         "wait for REQUEST from A to L",
-        // It does so after 8 s. Any other message lets the next step forget the clients that have moved
-        // before.
         "wait 7s",
+        // A REVALIDATE shows that a session moves to B, but earlier moves must not count. `wait for` counts
+        // only messages since the previous `wait for`, so the one for a COMMIT serves to skip those moves.
         "wait for COMMIT from L to B or 500ms",
         "wait for REVALIDATE from B to L or 5s",
         "wait 2s",
-        // It comes back when B fails. That takes it up to two seconds.
+        // B is cut off again, so the client returns to A. That takes it up to two seconds.
         "reset B",
         "wait 2500ms",
-        // Without this delay the leader usually refuses the old writes before it has read the REVALIDATE far
-        // behind them.
+        // The old writes reach L, and far behind them the REVALIDATE that gives the session back to A. The
+        // breakpoint delays the writes until L has read that message. Otherwise L usually refuses them.
         "break at PrepRequestProcessor.pRequest on L",
         "release all",
         "wait for REVALIDATE from L to A or 3s",
         "wait 500ms",
+        // L now accepts the old writes, after the newer ones that went through B.
         "continue",
         "undo reset B",
         "wait 2s",

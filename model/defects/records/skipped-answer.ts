@@ -17,14 +17,17 @@ export const skippedAnswer: ServerDefect = {
       shows: [{ violates: "wire-protocol" }, { causes: "violation" }],
       steps: [
         "wait until quiet",
+        // Request 1: a client tries to move its session to A, but the leader does not hear of that yet.
         { decisive: ["hold REVALIDATE from A to L"] },
         "connect at A",
-        // The client gives up, and goes elsewhere. Then the leader hands its session to A.
+        // Request 2: the client gives up, and moves its session to B.
         { decisive: ["wait for answer 1 or 5s"], otherwise: ["wait for answer 1"] },
         "connect at B",
         "wait for answer 2",
+        // The late REVALIDATE arrives, and the leader makes A the session's owner.
         { decisive: ["release all", "wait for REVALIDATE from L to A"] },
-        // Without this delay, B often hangs up before it has the response to the read.
+        // Request 3: the client sends a write and a read to B. The leader refuses the write, and B answers
+        // only the read. Without the breakpoint, B often hangs up before it has the response to the read.
         "break at NIOServerCnxn.handleWrite on B",
         "send at B",
         "wait for break",

@@ -31,14 +31,18 @@ export const snapshotInPlace: ServerDefect = {
       shows: lostByQuorum,
       quotes: /Getting a snapshot from leader/,
       steps: [
+        // Only L logs write 1, and is cut off. B leads A in a new epoch.
         ...leaderIsLeftAlone,
+        // B and A commit write 2. Then A is cut off.
         "write at B",
         "wait for answer 2",
         "reset A",
         "wait until B is down",
-        // L gets the second write by SNAP, and a newer epoch than A.
+        // L joins B in a newer epoch than that of A. It gets write 2 by SNAP, so only its snapshot has it.
         "undo reset L",
         "wait until L serves",
+        // L is elected with A, and takes a snapshot with the same zxid and file name. It dies when it has
+        // just emptied that file. In the control run, it dies when the snapshot is complete.
         {
           decisive: ["break at FileSnap.serialize after getOutputStream on L"],
           otherwise: ["break at ZooKeeperServer.loadData after takeSnapshot on L"],
@@ -48,6 +52,7 @@ export const snapshotInPlace: ServerDefect = {
         "wait for break",
         "kill L",
         "continue",
+        // L starts without write 2. Its epoch is still newer than that of A, so it leads.
         "start L",
         "wait until L leads",
         "undo reset B",

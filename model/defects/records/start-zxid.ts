@@ -18,31 +18,37 @@ export const startZxid: ServerDefect = {
       run: { sessionTimeout: "4s" },
       steps: [
         "wait 1s",
+        // All servers lose their leader.
         "reset B",
         "wait until B is down",
         "reset A",
         "wait until L is down",
         "wait until A is down",
-        // The thread pauses until a session has expired. No client can write meanwhile, because it holds the
-        // lock of Leader.
+        // L is elected with A. Its main thread stops before it has set the zxid at which the epoch starts. No
+        // client can write meanwhile, because that thread holds the lock of Leader.
         {
           decisive: [
             "break at Leader.startZkServer after startup on L",
             "undo reset A",
             "wait for break",
+            // This is reached when a session expires. Its closeSession gets the first zxid of the epoch.
             "break at Leader.propose on L",
             "wait for break",
           ],
           otherwise: ["undo reset A", "wait until A serves"],
         },
+        // The main thread continues, and marks that zxid as applied. L proposes the closeSession, but cannot
+        // commit it.
         "hold ACK from A to L",
         "continue",
         "wait for PROPOSAL from L to A",
         "wait until L leads",
         "wait 500ms",
-        // L applies its log, but for the first transaction of the epoch.
+        // L loses its quorum, and applies its log. It skips the closeSession, which it believes to be
+        // applied.
         "reset A",
         "wait until L is down",
+        // The servers join again, and disagree on whether that transaction has happened.
         "release all",
         "undo reset A",
         "wait until L serves",

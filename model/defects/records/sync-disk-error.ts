@@ -29,21 +29,26 @@ export const syncDiskError: ServerDefect = {
       shows: lostByQuorum,
       quotes: /No space left on device/,
       steps: [
+        // L and B have write 1, which A lacks. A and B are cut off, and nobody leads.
         ...leaderIsAhead,
+        // L is elected, and sends A write 1. Both synchronizations stop before NEWLEADER.
         "hold NEWLEADER from L to A",
         "hold NEWLEADER from L to B",
         "undo reset A",
         "wait for NEWLEADER from L to A",
-        // B never gets the new epoch. Its vote lets A find L again.
+        // B never gets the new epoch. It is needed only for its vote, which lets A find L again later.
         "undo reset B",
         "wait for NEWLEADER from L to B",
+        // At NEWLEADER, A applies write 1, but fails to flush it. A joins again, and seems to lack nothing.
+        // So it takes the new epoch with write 1 only in its memory.
         { decisive: ["fail FileTxnLog.commit on A with IOException"] },
         "release NEWLEADER from L to A",
         "wait until A serves",
+        // A crashes and loses write 1. L is cut off.
         "kill A",
         "reset L",
         "release all",
-        // A has the newest epoch, so it leads.
+        // A has a newer epoch than B, so it leads without write 1.
         "start A",
         "wait until A serves",
         "undo reset L",

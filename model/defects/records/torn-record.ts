@@ -29,6 +29,7 @@ export const tornRecord: ServerDefect = {
       shows: [lostByQuorum, { finds: ["records-behind-end"] }],
       steps: [
         "wait until quiet",
+        // A logs only a part of write 1: a torn record. It joins L again, with the same log file still open.
         {
           decisive: [
             "fail FileTxnLog.commit on A with IOException after a short write",
@@ -39,11 +40,13 @@ export const tornRecord: ServerDefect = {
         },
         "wait for answer 1",
         "wait until A serves",
+        // B is cut off, so write 2 needs the ACK of A. A logs it behind the torn record, and acknowledges it.
         "reset B",
         "wait until B is down",
-        // A logs this write behind the torn record, and acknowledges it.
         "write at L",
         "wait for answer 2",
+        // A crashes, and reads its log only up to the torn record. L is cut off, so A and B continue without
+        // write 2.
         "kill A",
         "reset L",
         "undo reset B",
@@ -59,15 +62,18 @@ export const tornRecord: ServerDefect = {
       impact: "cannot restart",
       affected: ["3.9.5"],
       steps: [
+        // After a restart, A begins a new log file.
         "kill A",
         "start A",
         "wait until A serves",
+        // The workload's proposals pile up, and reach A when its disk is really full.
         "hold PROPOSAL from L to A",
         "wait for PROPOSAL from L to A",
         "wait 500ms",
         "disk-full A",
         "release all",
         "wait until A is down or 10s",
+        // The disk gets space again, and the same process of A joins again.
         "undo disk-full A",
         "wait until A serves",
         "end",

@@ -28,12 +28,13 @@ export const truncatedCommit: ServerDefect = {
       quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
-        // L commits the write with the ACK of A, and applies it later.
+        // L commits a write with the ACK of A, and stops before it applies it. B does not get the write.
         "break at CommitProcessor.processWrite on L",
         "hold PROPOSAL from L to B",
         "write at L",
         "wait for break",
-        // L would send the write again, behind TRUNC.
+        // A reconnects. L has not applied the write, so it tells A to truncate it. L then sends the write
+        // again, but that proposal is held.
         "hold PROPOSAL from L to A",
         {
           decisive: [
@@ -41,13 +42,15 @@ export const truncatedCommit: ServerDefect = {
             "wait until A is down",
             "undo reset A",
             "wait for ACKEPOCH from A to L",
-            // A repaired leader does not send it.
+            // A repaired leader sends no TRUNC, so this wait has a limit.
             "wait for TRUNC from L to A or 3s",
             "wait 1s",
           ],
         },
+        // L applies the write, and answers the client.
         "continue",
         "wait for answer 1",
+        // L dies with the only copy of the write. A and B continue without it.
         "kill L",
         "wait until A is down",
         "wait until B is down",

@@ -26,7 +26,8 @@ export const truncatedSnapshot: ServerDefect = {
       shows: [{ logs: /Not able to truncate the log/ }, { logs: /Exiting JVM with code 13/ }],
       steps: [
         "wait until quiet",
-        // L begins a second log file. From a single one it would always send a DIFF.
+        // Preparation: L restarts and leads again, so that it begins a second log file. With a single file,
+        // it would always send a DIFF, and never the SNAP that is needed below.
         "reset B",
         "wait until B is down",
         "kill L",
@@ -36,7 +37,7 @@ export const truncatedSnapshot: ServerDefect = {
         "undo reset B",
         "wait until B serves",
         "wait until quiet",
-        // A lacks both writes, and B lacks the second one.
+        // L commits write 1 with B, and logs write 2 alone. A has neither. Then L is cut off.
         "reset A",
         "wait until A is down",
         "write at L",
@@ -47,19 +48,22 @@ export const truncatedSnapshot: ServerDefect = {
         "reset L",
         "wait until L is down",
         "wait until B is down",
-        // B gets a newer epoch than A.
+        // B is elected with A, and writes a new epoch. It dies before it has synchronized A.
         "hold DIFF,SNAP from B to A",
         "undo reset A",
         "wait for DIFF,SNAP from B to A",
         "kill B",
         "wait until A is down",
         "release all",
-        // L takes a snapshot when it is elected, and starts from it. So it has nothing to send with a DIFF.
+        // L is elected with A, takes a snapshot, and dies. It will start from that snapshot, and so have no
+        // transactions to send with a DIFF.
         "hold LEADERINFO from L to A",
         "undo reset L",
         "wait for LEADERINFO from L to A",
         "kill L",
         "release all",
+        // L is elected again, and sends A both writes by SNAP. A saves the snapshot, and dies before it
+        // writes the new epoch. In the control run, it dies after that. L dies, too.
         {
           decisive: ["break at Learner.syncWithLeader before setCurrentEpoch on A"],
           otherwise: ["break at Learner.syncWithLeader after setCurrentEpoch on A"],
@@ -70,10 +74,12 @@ export const truncatedSnapshot: ServerDefect = {
         "kill A",
         "kill L",
         "continue",
+        // B has a newer epoch than A, so it leads. It tells A to truncate write 2. The log of A ends before
+        // write 1, so the truncation fails, and A exits.
         "start B",
         "start A",
         { decisive: ["wait for TRUNC from B to A", "wait 1s"], otherwise: ["wait until B serves"] },
-        // A can return only when the new epoch has a transaction.
+        // Recovery: A can return only when the new epoch has a transaction, so L and B commit write 3.
         "kill A",
         "start L",
         "wait until L serves",

@@ -23,6 +23,8 @@ export const unlinkedLog: ServerDefect = {
         "kill A",
         "start A",
         "wait until A serves",
+        // Write 1 begins that log, but A fails to write its header. A ends its term, and deletes the empty
+        // file, which it still holds open. Then it joins L again.
         {
           decisive: [
             "fail FileTxnLog.append before flush on A with IOException",
@@ -33,11 +35,12 @@ export const unlinkedLog: ServerDefect = {
         },
         "wait for answer 1",
         "wait until A serves",
+        // B is cut off, so write 2 needs the ACK of A. A logs it into the deleted file, and acknowledges it.
         "reset B",
         "wait until B is down",
-        // A logs this write into the deleted file, and acknowledges it.
         "write at L",
         "wait for answer 2",
+        // A crashes, and starts without write 2. L is cut off, so A and B continue without that write.
         "kill A",
         "reset L",
         "undo reset B",

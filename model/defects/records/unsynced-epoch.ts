@@ -29,10 +29,12 @@ export const unsyncedEpoch: ServerDefect = {
       quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
+        // Only L logs a write.
         "hold PROPOSAL from L to all",
         "write at L",
         "wait for PROPOSAL from L to A",
-        // B has epoch 2 as its current one, without the write. It never serves.
+        // L is cut off. B is elected without the write, and takes epoch 2. It dies before it has synchronized
+        // A.
         "hold DIFF from B to A",
         "reset L",
         "wait for DIFF from B to A",
@@ -44,7 +46,9 @@ export const unsyncedEpoch: ServerDefect = {
         "wait until L leads",
         "read at L",
         "wait for answer 2",
+        // The power cut undoes the rename of the epoch file, so A is back in epoch 1. A mere kill does not.
         { decisive: ["power-cut A"], otherwise: ["kill A"] },
+        // L is cut off. B has a newer epoch than A, so it leads. A and L drop the write that the client read.
         "reset L",
         "start A",
         "start B",

@@ -41,7 +41,9 @@ export const unwrittenEpoch: ServerDefect = {
       // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
       run: { set: { initLimit: 50 } },
       steps: [
+        // L and B have write 1, which A lacks. A and B are cut off, and nobody leads.
         ...leaderIsAhead,
+        // L is elected. It cannot choose the new epoch until a FOLLOWERINFO arrives, and both are held.
         "hold FOLLOWERINFO from A to L",
         "hold FOLLOWERINFO from B to L",
         "hold LEADERINFO from L to A",
@@ -49,6 +51,7 @@ export const unwrittenEpoch: ServerDefect = {
         "wait for FOLLOWERINFO from A to L",
         "undo reset B",
         "wait for FOLLOWERINFO from B to L",
+        // The FOLLOWERINFO of A completes the quorum. L chooses the epoch, fails to write it, and continues.
         {
           decisive: [
             "fail QuorumPeer.setAcceptedEpoch on L with IOException",
@@ -56,7 +59,7 @@ export const unwrittenEpoch: ServerDefect = {
             "wait for break",
           ],
         },
-        // Only B accepts the new epoch.
+        // A is cut off, so only B accepts the new epoch. L and B commit write 2 in it.
         "reset A",
         "release all",
         "wait until B serves",
@@ -64,11 +67,12 @@ export const unwrittenEpoch: ServerDefect = {
         "wait for answer 2",
         "reset B",
         "wait until L is down",
-        // L and A begin the same epoch again, and the third write gets the zxid of the second.
+        // Neither L nor A has accepted that epoch, so they begin it again. Write 3 gets the zxid of write 2.
         "undo reset A",
         "wait until A serves",
         "write at L",
         "wait for answer 3",
+        // B returns with that zxid, and seems to be up to date. It never gets write 3.
         "undo reset B",
         "wait until B serves",
         "end",

@@ -23,17 +23,20 @@ export const zeroedLog: ServerDefect = {
       shows: { causes: "anomaly" },
       steps: [
         "wait until quiet",
+        // A misses a write, so it will begin a new log during its next synchronization.
         "kill A",
         "write at L",
         "wait for answer 1",
-        // The error must come in a synchronization. A server that serves deletes the empty file when its term
-        // ends.
+        // A will fail to write that log's header. The error must come in a synchronization, because a server
+        // that serves deletes the empty file when its term ends.
         { decisive: ["fail FileTxnLog.append before flush on A with IOException"] },
-        // A dies before the next flush, which a full disk would refuse.
+        // A joins again, and pads the file with zeros. It dies before the next flush, which a full disk would
+        // refuse.
         "break at FileTxnLog.append after padFile on A",
         "start A",
         "wait for break",
         "kill A",
+        // This starts A, which refuses the log. So the wait has a limit.
         "heal",
         "wait until A serves or 8s",
         "end",

@@ -23,6 +23,7 @@ export const zookeeper1549: ServerDefect = {
       shows: [{ violates: "final-agreement" }, { causes: "violation" }],
       steps: [
         "wait until quiet",
+        // Only L logs a write. B and then L are cut off.
         "reset B",
         "wait until B is down",
         "hold PROPOSAL from L to A",
@@ -30,17 +31,20 @@ export const zookeeper1549: ServerDefect = {
         "wait for PROPOSAL from L to A",
         "reset L",
         "wait until L is down",
-        // L is elected again. It takes a snapshot with the write before it has a quorum.
+        // L is elected again. It takes a snapshot with the write, before A has joined it.
         { decisive: ["hold LEADERINFO from L to A", "undo reset L", "wait for LEADERINFO from L to A"] },
+        // L dies, and A and B begin a new epoch without the write.
         "kill L",
         "release all",
         "undo reset L",
         "undo reset B",
         "wait until A serves",
-        // Nobody writes in the new epoch: that would make its leader send a snapshot.
+        // L joins, and truncates the write from its log. Nobody writes in the new epoch, because the leader
+        // would then send a snapshot instead of TRUNC.
         "start L",
         "wait for TRUNC from all to L",
         "wait until L serves",
+        // L still has the write from its snapshot, and a client reads it.
         "read at L",
         "wait for answer 2",
         "end",

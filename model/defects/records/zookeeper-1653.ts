@@ -32,6 +32,7 @@ export const zookeeper1653: ServerDefect = {
       quotes: /The current epoch, \S+, is older than the last zxid/,
       steps: [
         "wait until quiet",
+        // A is cut off.
         "reset A",
         "wait until A is down",
         // The others begin a new epoch, and write in it.
@@ -42,6 +43,8 @@ export const zookeeper1653: ServerDefect = {
         "wait until L serves",
         "write at L",
         "wait for answer 1",
+        // A joins and logs that write, but dies before it writes the new epoch. In the control run, it dies
+        // after that.
         {
           decisive: ["break at Learner.syncWithLeader before setCurrentEpoch on A"],
           otherwise: ["break at Learner.syncWithLeader after setCurrentEpoch on A"],
@@ -50,6 +53,7 @@ export const zookeeper1653: ServerDefect = {
         "wait for break",
         "kill A",
         "continue",
+        // The log of A is now ahead of its epoch, so A refuses to start.
         "start A",
         "end",
       ],

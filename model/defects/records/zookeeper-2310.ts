@@ -40,17 +40,22 @@ export const zookeeper2310: ServerDefect = {
       affected: ["3.9.6"],
       shows: [lostByQuorum, { finds: ["hole-in-log"] }],
       steps: [
+        // Only L logs write 1, and is cut off. B leads A in a new epoch.
         ...leaderIsLeftAlone,
+        // L returns, and B tells it to truncate write 1. B commits write 2 while its thread for L waits at a
+        // breakpoint, so L will apply write 2 without logging it.
         ...commitAfterTruncation,
-        // After TRUNC, L takes a snapshot with the second write, and does not sync it.
+        // L ends the synchronization with a snapshot that has write 2. It does not sync that file.
         "continue",
         "wait until L serves",
-        // One more write lets L win the next election.
+        // L logs write 3, which A lacks. So L will win an election against A.
         "reset A",
         "wait until A is down",
         "write at B",
         "wait for answer 3",
+        // The power cut destroys the snapshot, and write 2 with it. A mere kill does not.
         { decisive: ["power-cut L"], otherwise: ["kill L"] },
+        // B is cut off, and L leads with a log that has write 3, but not write 2.
         "reset B",
         "undo reset A",
         "start L",

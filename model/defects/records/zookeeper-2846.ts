@@ -32,21 +32,28 @@ export const zookeeper2846: ServerDefect = {
       impact: "replicas diverge",
       run: { observers: 1 },
       steps: [
-        // C is an observer. Of three servers, none could lack a write that L has only by SNAP.
+        // The observer C is cut off, and misses all three writes. A fourth server is needed for that: write 2
+        // is committed while L is away, so both A and B have it.
         "wait until quiet",
         "reset C",
         "wait until C is down",
+        // Only L logs write 1, and is cut off. B leads A in a new epoch.
         ...leaderIsLeftAlone,
+        // B and A commit write 2.
         "write at B",
         "wait for answer 2",
-        // After SNAP, the log of L still has the first write, and lacks the second.
+        // L returns, and gets write 2 by SNAP. Its log still has write 1, and lacks write 2.
         "undo reset L",
         "wait until L serves",
+        // L logs write 3, which A lacks. So L will win an election against A.
         "reset A",
         "wait until A is down",
         "write at B",
         "wait for answer 3",
+        // B is cut off, and L takes over. In the control run, B remains the leader.
         { decisive: ["reset B", "undo reset A", "wait until L leads"] },
+        // C returns, and L synchronizes it from its log files. So C gets write 1, which was never committed,
+        // and misses write 2.
         "undo reset C",
         "wait until C serves",
         "heal",

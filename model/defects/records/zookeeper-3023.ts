@@ -25,16 +25,18 @@ export const zookeeper3023: ServerDefect = {
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
+        // A misses some of the workload's writes.
         "kill A",
         "wait for ACK from B to L",
         "wait 500ms",
+        // A joins again. Its thread that applies commits is held before UPTODATE, so A serves old data.
         "hold UPTODATE from L to A",
         "start A",
         "wait for UPTODATE from L to A",
         "hold thread CommitProcessor of A",
         "release UPTODATE from L to A",
         "wait until A serves",
-        // Its clients, which have seen newer data, try A.
+        // The clients of B try A, which refuses them because they have seen newer data.
         "kill B",
         "wait 6s",
         "release all",

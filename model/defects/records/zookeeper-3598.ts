@@ -18,18 +18,20 @@ export const zookeeper3598: ServerDefect = {
       shows: [{ finds: ["missing-write"] }, { finds: ["replicas-diverge"], path: "/zabcheck/register-1" }],
       steps: [
         "wait until quiet",
+        // A thread of A stops just before it applies write 1.
         {
           decisive: ["break at CommitProcessor.processWrite on A", "write at L", "wait for break"],
           otherwise: ["write at L"],
         },
         "wait for answer 1",
+        // A is cut off, and ends its term. Write 2 changes the same znode. A joins again, and applies both.
         "reset A",
         "wait until A is down",
         "overwrite at L",
         "wait for answer 2",
         "undo reset A",
         "wait until A serves",
-        // The thread of A's last term applies the first write over the second.
+        // The thread of A's last term applies write 1 over write 2.
         "continue",
         "end",
       ],

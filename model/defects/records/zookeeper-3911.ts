@@ -19,6 +19,7 @@ export const zookeeper3911: ServerDefect = {
       affected: ["3.4.14"],
       unaffected: ["3.6.4"],
       steps: [
+        // L and B acknowledge writes that A lacks. Then all servers die.
         ...onlyOneLacksWrites,
         // A acknowledges L, and dies before UPTODATE, after which it would log the writes.
         "hold UPTODATE from L to A",
@@ -28,6 +29,7 @@ export const zookeeper3911: ServerDefect = {
         "kill L",
         "kill A",
         "release all",
+        // A has the newest epoch, so it leads B without the writes.
         ...othersReturn,
       ],
     },

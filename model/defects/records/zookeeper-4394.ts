@@ -37,17 +37,20 @@ export const zookeeper4394: ServerDefect = {
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
+        // A restarts. Its synchronization is held just before it begins.
         "kill A",
         "hold ACKEPOCH from A to L",
         "start A",
         "wait for ACKEPOCH from A to L",
+        // L gets no ACKs, so its proposals stay uncommitted.
         "hold ACK from A to L",
         "hold ACK from B to L",
-        // Every client waits for the response to a write, so no new write can intervene.
+        // After this time, every client waits for the response to a write, so no new write can intervene.
         "wait 4s",
+        // L synchronizes A, and includes the uncommitted proposals. A acknowledges NEWLEADER.
         "release ACKEPOCH from A to L",
-        // A has received writes that are not committed yet. It gets their commits before UPTODATE.
         "wait for ACK from A to L",
+        // The ACKs of B commit those proposals. A gets the commits before UPTODATE, and throws the exception.
         "release ACK from B to L",
         "wait for COMMIT from L to A",
         "release ACK from A to L",
@@ -61,12 +64,14 @@ export const zookeeper4394: ServerDefect = {
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
+        // L and B acknowledge writes that A lacks. Then all servers die.
         ...onlyOneLacksWrites,
+        // L synchronizes A. A logs the writes, but would apply them only after UPTODATE, which is held.
         "hold UPTODATE from L to A",
         "start L",
         "start A",
         "wait for UPTODATE from L to A",
-        // A has the writes in its log, but not in the in-memory state that it uses when it next leads.
+        // L dies, and A leads B. A has the writes in its log, but not in the tree that it serves.
         "kill L",
         "release all",
         "start B",

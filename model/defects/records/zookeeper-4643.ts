@@ -19,13 +19,15 @@ export const zookeeper4643: ServerDefect = {
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
       steps: [
+        // L and B acknowledge writes that A lacks. Then all servers die.
         ...onlyOneLacksWrites,
+        // L and A restart. The synchronization of A is held, and L will not get its ACK.
         "hold DIFF from L to A",
-        // It has the new epoch, and its leader does not hear of it.
         "hold ACK from A to L",
         "start L",
         "start A",
         "wait for DIFF from L to A",
+        // A writes the new epoch, while the missing writes still wait for its slow log. Then L and A die.
         "slow-disk A by 10s",
         "release DIFF from L to A",
         "wait for ACK from A to L",
@@ -33,6 +35,7 @@ export const zookeeper4643: ServerDefect = {
         "kill A",
         "release all",
         "undo slow-disk A",
+        // A has the newest epoch, so it leads B without the writes.
         ...othersReturn,
       ],
     },

@@ -20,7 +20,9 @@ export const zookeeper4646: ServerDefect = {
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
       steps: [
+        // L and B acknowledge writes that A lacks. Then all servers die.
         ...onlyOneLacksWrites,
+        // L and A restart. The synchronization of A is held until its disk is slow.
         "hold DIFF from L to A",
         "start L",
         "start A",
@@ -32,6 +34,7 @@ export const zookeeper4646: ServerDefect = {
         "kill L",
         "kill A",
         "undo slow-disk A",
+        // A has the newest epoch, so it leads B without the writes.
         ...othersReturn,
       ],
     },

@@ -51,20 +51,23 @@ export const zookeeper4882: ServerDefect = {
       quotes: /Severe unrecoverable error, from thread : SyncThread/,
       steps: [
         "wait until quiet",
-        // A applies the committed write before it has logged it.
+        // L and B commit a write. A applies it, while its log thread has not appended it yet.
         "break at SyncRequestProcessor.run before append on A",
         "break at CommitProcessor.run after processWrite on A",
         "write at L",
         "wait for answer 1",
         "wait for break",
+        // B is cut off, so it will miss the next epoch.
         "reset B",
         "wait until B is down",
+        // The append fails, which ends the term of A. In the control run, a reset ends that term.
         {
           decisive: ["fail FileTxnLog.append on A with IOException", "continue"],
           otherwise: ["continue", "reset A", "wait until L is down", "undo reset A"],
         },
-        // A gets the next epoch with the write only in its memory. With that epoch it leads B.
+        // A joins L in the next epoch, with the write only in its memory.
         "wait for UPTODATE from all to all",
+        // A crashes and loses the write. L is cut off. A has a newer epoch than B, so it leads.
         "kill A",
         "reset L",
         "undo reset B",

@@ -26,9 +26,14 @@ export const zookeeper5094: ServerDefect = {
       affected: ["3.9.6"],
       shows: [lostByQuorum, { finds: ["hole-in-log"] }],
       steps: [
+        // Only L logs write 1, and is cut off. B leads A in a new epoch.
         ...leaderIsLeftAlone,
+        // L returns, and B tells it to truncate write 1. B commits write 2 while its thread for L waits at a
+        // breakpoint, so L will apply write 2 without logging it.
         ...commitAfterTruncation,
-        // L loses its leader before NEWLEADER, at which it would take a snapshot.
+        // L applies write 2, and loses its leader before NEWLEADER, at which it would take a snapshot. It
+        // joins again, with write 2 only in its memory. In the control run, the first synchronization
+        // completes.
         {
           decisive: [
             "hold NEWLEADER from B to L",
@@ -43,11 +48,12 @@ export const zookeeper5094: ServerDefect = {
           otherwise: ["continue B"],
         },
         "wait until L serves",
-        // One more write lets L win the next election.
+        // L logs write 3, which A lacks. So L will win an election against A.
         "reset A",
         "wait until A is down",
         "write at B",
         "wait for answer 3",
+        // L crashes and loses write 2. B is cut off, and L leads with a hole in its log.
         "kill L",
         "reset B",
         "undo reset A",
