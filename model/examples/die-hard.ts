@@ -11,6 +11,10 @@ interface Jugs {
 
 const { action, invariant } = vocabulary<Jugs>();
 
+/**
+ * Each action reads the state `now`, and sets the fields of `next` that change. Its second argument lists the
+ * parameters to try it with. `[[]]` is one empty list, so the action is tried once in each state.
+ */
 function jugs(bigGallons: number, smallGallons: number): Action<Jugs>[] {
   return [
     action("FillSmallJug", [[]], (_, next) => {

@@ -1,5 +1,8 @@
 import { canonical, type Client, type FiniteSet, type Server } from "../specification/index.ts";
 
+/* Raft's messages and the network that carries them. Fields begin with `m`, as in the TLA+ specification. */
+
+/** A value has the type `Client` because, like clients, values are interchangeable identities. */
 export type RaftLogEntry = { readonly term: number; readonly value: Client };
 
 type Envelope = { readonly mterm: number; readonly msource: Server; readonly mdest: Server };
@@ -26,7 +29,10 @@ export type RaftMessage = Envelope &
       }
   );
 
-/** A function from messages to how often each is to be delivered; 0 for one that was delivered. */
+/**
+ * The network: each message that was ever sent, with the number of its copies that are still to be delivered.
+ * A delivered message stays in the bag with the count 0.
+ */
 export type Bag = FiniteSet<readonly [message: RaftMessage, count: number]>;
 
 /** The messages that were ever sent. */
@@ -44,10 +50,12 @@ export function has(bag: Bag, message: RaftMessage): boolean {
   return count(bag, message) !== undefined;
 }
 
+/** The bag with one more copy of the message. */
 export function addMessage(bag: Bag, message: RaftMessage): Bag {
   return change(bag, message, 1);
 }
 
+/** The bag with one copy less. The message must be undelivered. */
 export function receive(bag: Bag, message: RaftMessage): Bag {
   return change(bag, message, -1);
 }
@@ -58,6 +66,7 @@ function change(bag: Bag, message: RaftMessage, difference: number): Bag {
   return bag.without([message, before]).with([message, before + difference]);
 }
 
+/** Undefined for a message that was never sent. */
 function count(bag: Bag, message: RaftMessage): number | undefined {
   const key = canonical(message);
   return bag.find(([each]) => canonical(each) === key)?.[1];

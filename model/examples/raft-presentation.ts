@@ -7,6 +7,7 @@ import type { Raft } from "./raft-state.ts";
 export function presentation(all: readonly Server[]): Presentation<Raft> {
   return {
     step(_before, _after, { parameters: [message] }) {
+      // Only a step whose first parameter is a message gets its own sentence.
       if (typeof message !== "object" || message === null || !("mtype" in message)) return undefined;
       const { mtype, mterm, msource, mdest } = message as RaftMessage;
       return `${nameOf(mdest)} gets ${mtype} of term ${mterm} from ${nameOf(msource)}`;
@@ -36,12 +37,12 @@ export function presentation(all: readonly Server[]): Presentation<Raft> {
       const leaders = all.filter((i) => now.state[i] === "Leader");
       const term = (i: Server): number => now.currentTerm[i];
       if (property === "LeaderHasAllAckedValues") {
-        const marked = leaders
-          .toSorted((a, b) => term(b) - term(a))
-          .slice(0, 1)
-          .map(nameOf);
+        const newestFirst = leaders.toSorted((a, b) => term(b) - term(a));
+        const marked = newestFirst.slice(0, 1).map(nameOf);
         return { sentence: `${marked[0]} leads without a value that was acknowledged`, marked };
       }
+
+      // The remaining property allows only one leader in a term, so its violation has at least two rivals.
       const rivals = leaders.filter((i) => leaders.some((j) => i !== j && term(i) === term(j)));
       return {
         sentence: `${inWords(rivals.map(nameOf))} both lead term ${term(rivals[0]!)}`,
