@@ -7,6 +7,7 @@ import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program
 import { type TrialCounts, TrialQueue, levelOf } from "../scenarios/trial-queue.ts";
 import {
   type FaultTrial,
+  isSlowScenario,
   noMoreFaults,
   scenariosFor,
   takeTurns,
@@ -46,7 +47,7 @@ const warmUp: FaultTrial = {
   scenario: "all join at once",
   steps: [takeTurns],
   faults: [],
-  from: noMoreFaults,
+  firstFaultStep: noMoreFaults,
   key: "",
 };
 
@@ -54,9 +55,9 @@ const warmUp: FaultTrial = {
 const raceRounds = { usual: 12, slowScenario: 2 };
 
 /** The schedules that may show a lane's failure again, in the order in which they are tried. */
-function repetitionsOf({ steps, from }: FaultTrial, lane: Lane): readonly (readonly ProgramStep[])[] {
-  const isSlowScenario = from === noMoreFaults;
-  const roundCount = isSlowScenario ? raceRounds.slowScenario : raceRounds.usual;
+function repetitionsOf(trial: FaultTrial, lane: Lane): readonly (readonly ProgramStep[])[] {
+  const { steps } = trial;
+  const roundCount = isSlowScenario(trial) ? raceRounds.slowScenario : raceRounds.usual;
   const rounds = Array.from({ length: roundCount }, () => steps);
   const afterWarmUp = [takeTurns, ...steps];
   const withRecentTrials = [takeTurns, ...lane.recentSteps.flat()];

@@ -4,8 +4,9 @@ import type { RunContext } from "../clients/run-context.ts";
 import type { ProgramClient } from "../programs/client.ts";
 
 /*
- * Whoever knows a session's password can take it over, on any kind of ensemble. The relay has seen the
- * password.
+ * Ends or prolongs the session of a *copy*, which is one process of the program under test. Whoever knows a
+ * session's password can take it over, on any kind of ensemble. The copy's traffic passes through our relay
+ * (`client.network`), which has therefore seen the password.
  */
 
 const attemptsMax = 50;
@@ -41,12 +42,16 @@ export async function keepSession(client: ProgramClient, context: RunContext, fo
   });
 }
 
-/** Tries until `use` returns true, or the session has expired. */
+/**
+ * Takes over the copy's session, and calls `use` with that connection. Tries one server after the other until
+ * `use` returns true, or the session has expired. Does nothing if the copy has no session.
+ */
 async function withSession(
-  { network: { credentials: resume } }: ProgramClient,
+  client: ProgramClient,
   context: RunContext,
   use: (connection: ClusterClient) => Promise<boolean>,
 ): Promise<void> {
+  const resume = client.network.credentials;
   if (resume === undefined) return;
   const { cluster } = context;
   for (let attempt = 0; attempt < attemptsMax; attempt++) {

@@ -1,4 +1,4 @@
-import { type FaultTrial, losesWrite, noMoreFaults } from "./trials.ts";
+import { type FaultTrial, isSlowScenario, losesWrite } from "./trials.ts";
 
 /** The trials with no, one and two faults. */
 const levels = ["scenarios", "singles", "pairs"] as const;
@@ -18,10 +18,12 @@ interface RankedTrial {
 }
 
 /*
- * A trial's rank is the number of earlier trials with its key, adjusted by these two. The lowest rank is
- * tried first.
+ * The trial with the lowest rank is tried first. A trial's rank is the number of earlier trials with its key,
+ * plus and minus these two amounts.
  */
+/** Added for each position by which a pair's second fault is later in the list of possible second faults. */
 const rankPerDistance = 0.25;
+/** Subtracted if a fault loses a write, which is the hardest case for a program. */
 const lostWriteBonus = 0.5;
 
 /** While single faults wait, only one in this many trials is a slow scenario. */
@@ -39,6 +41,7 @@ export class TrialQueue {
   /** How often a slow scenario has competed with single faults. */
   #contests = 0;
 
+  /** Adds the scenarios, or the whole result of one call of `withOneMoreFault`. */
   add(trials: readonly FaultTrial[]): void {
     for (const [position, trial] of trials.entries()) {
       const level = levelOf(trial);
@@ -59,21 +62,23 @@ export class TrialQueue {
     return levels.every((level) => this.#waiting[level].length === 0);
   }
 
+  /** Removes the trial to try next, and returns it. */
   next(): FaultTrial | undefined {
-    const level = this.#chooseLevel();
+    let level = levels.find((each) => this.#waiting[each].length > 0);
     if (level === undefined) return undefined;
+
+    // The slow scenarios must not use up a short search, so they take turns with single faults.
+    if (this.#slowScenarioMeetsSingles) {
+      this.#contests++;
+      level = this.#contests % slowScenarioPeriod === 0 ? "scenarios" : "singles";
+    }
     const waitingTrials = this.#waiting[level].sort((one, other) => one.rank - other.rank);
     return waitingTrials.shift()?.trial;
   }
 
-  #chooseLevel(): TrialLevel | undefined {
-    const { scenarios, singles } = this.#waiting;
-    // The slow scenarios must not use up a short search.
-    const isNextSlow = scenarios[0]?.trial.from === noMoreFaults;
-    if (isNextSlow && singles.length > 0) {
-      this.#contests++;
-      return this.#contests % slowScenarioPeriod === 0 ? "scenarios" : "singles";
-    }
-    return levels.find((level) => this.#waiting[level].length > 0);
+  /** True if the next scenario is a slow one, and trials with a single fault wait, too. */
+  get #slowScenarioMeetsSingles(): boolean {
+    const [scenario] = this.#waiting.scenarios;
+    return scenario !== undefined && isSlowScenario(scenario.trial) && this.#waiting.singles.length > 0;
   }
 }

@@ -22,16 +22,21 @@ export interface FaultTrial {
   /** The steps that were added to the scenario as faults. */
   readonly faults: readonly ProgramStep[];
   /** The index of the first step during which another fault may strike, or `noMoreFaults`. */
-  readonly from: number;
+  readonly firstFaultStep: number;
   /**
-   * The `similarityKey` of each fault, joined. Trials with the same key probably run the same code of the
-   * program, so `TrialQueue` prefers keys that it has seen less often.
+   * The `similarityKey` of each fault, joined; empty without faults. Trials with the same key probably run
+   * the same code of the program, so `TrialQueue` prefers keys that it has seen less often.
    */
   readonly key: string;
 }
 
-/** The `from` of a scenario that is too slow for further faults. */
+/** The `firstFaultStep` of a scenario that is too slow for further faults. No step has this index. */
 export const noMoreFaults: number = Infinity;
+
+/** True for a scenario that takes seconds, and therefore gets no faults. */
+export function isSlowScenario({ firstFaultStep }: FaultTrial): boolean {
+  return firstFaultStep === noMoreFaults;
+}
 
 /** A packet that was seen during the step `at`. */
 export interface FaultPlace extends Omit<PacketFault, "act"> {
@@ -48,9 +53,13 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
   const quick = [
-    { scenario: "hand-over and rejoin", script: `${two}, c0 leaves, c0 joins, c1 leaves`, from: 0 },
-    { scenario: "a waiter in the middle goes", script: `${three}, ${middleGoes}, c0 leaves`, from: 2 },
-    { scenario: "the holder's session expires", script: `${two}, expire c0, c1 leaves`, from: 1 },
+    { scenario: "hand-over and rejoin", script: `${two}, c0 leaves, c0 joins, c1 leaves`, firstFaultStep: 0 },
+    {
+      scenario: "a waiter in the middle goes",
+      script: `${three}, ${middleGoes}, c0 leaves`,
+      firstFaultStep: 2,
+    },
+    { scenario: "the holder's session expires", script: `${two}, expire c0, c1 leaves`, firstFaultStep: 1 },
   ];
   // Each of these takes seconds, so they get no further faults.
   const slow = [
@@ -66,15 +75,17 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
     { scenario: "all servers are down, with two waiters", script: `${three}, outage, time passes` },
   ];
   const trials = [
-    ...quick.map(({ scenario, script, from }) => trialWithoutFaults(scenario, script, from)),
+    ...quick.map(({ scenario, script, firstFaultStep }) =>
+      trialWithoutFaults(scenario, script, firstFaultStep),
+    ),
     ...slow.map(({ scenario, script }) => trialWithoutFaults(scenario, script, noMoreFaults)),
   ];
   return trials.filter(({ steps }) => copiesIn(steps) <= copies);
 }
 
-function trialWithoutFaults(scenario: string, script: string, from: number): FaultTrial {
+function trialWithoutFaults(scenario: string, script: string, firstFaultStep: number): FaultTrial {
   const steps = script.split(", ").map((text) => parseProgramStep(text)!);
-  return { scenario, steps: [...steps, takeTurns], faults: [], from, key: "" };
+  return { scenario, steps: [...steps, takeTurns], faults: [], firstFaultStep, key: "" };
 }
 
 /** A program that polls repeats its requests without end, so only this many of a kind get faults. */
@@ -86,12 +97,12 @@ const delaySteps = 2;
 export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[]): readonly FaultTrial[] {
   const lastStep = trial.steps.length - 1;
   const atPackets = places
-    .filter(({ at }) => trial.from <= at && at < lastStep)
+    .filter(({ at }) => trial.firstFaultStep <= at && at < lastStep)
     .filter(({ nth }) => nth <= repetitionsMax)
     .flatMap((place) => withFaultAtPacket(trial, place));
 
   const betweenSteps = [...trial.steps.keys()]
-    .filter((at) => at > trial.from)
+    .filter((at) => at > trial.firstFaultStep)
     .flatMap((at) => withFaultBefore(trial, at));
   return [...atPackets, ...betweenSteps];
 }
@@ -132,11 +143,14 @@ function insertFault(trial: FaultTrial, at: number, fault: ProgramStep, span?: n
   const key = `${trial.key},${similarityKey(trial, at, fault, span)}`;
   // The next fault may only come after this one, so that no pair is tried in both orders. A fault at a packet
   // is only armed by its step and strikes in the next one. Any other fault causes packets in its own step.
-  const from = "packet" in fault ? at + 1 : at;
-  return { ...trial, steps, faults: [...trial.faults, fault], from, key };
+  const firstFaultStep = "packet" in fault ? at + 1 : at;
+  return { ...trial, steps, faults: [...trial.faults, fault], firstFaultStep, key };
 }
 
-/** The features in which two faults must differ to count as dissimilar. */
+/**
+ * The features of a fault that probably decide which code of the program runs. The key is only compared,
+ * never parsed. For example, "expire c1" and "expire c2" before the same step get the same key.
+ */
 function similarityKey(trial: FaultTrial, at: number, fault: ProgramStep, span: number | undefined): string {
   const hitsLaterCopy = "client" in fault && fault.client > 0;
   if (!("packet" in fault)) {
