@@ -60,6 +60,8 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
   const allowed = ["servers", "observers", "seed", "variant"];
   const other = Object.keys(options).find((name) => !allowed.includes(name));
   if (other !== undefined) throw new InputError(`unknown option '${other}'`, hintOfNames(other, allowed));
+  // The parser needs a workload, although none runs here. `String` makes its errors name an option by its
+  // key, and not by its flag.
   const { seed, servers, observers, variant } = parseRunSpec("register", options, String);
   if (variant !== undefined && !isServerVariant(variant))
     throw new InputError(`unknown variant '${variant}'`, hintOfNames(variant, Object.keys(serverVariants)));

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { InputError, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
+import { InputError, type JsonObject, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { requireConsent } from "../terminal/consent.ts";
 import { isModule } from "../terminal/names.ts";
@@ -23,23 +23,18 @@ export async function specOfRun(
 ): Promise<RunSpec> {
   // The question for consent is redacted like all output. So the options are redacted first: the user must
   // not agree to a part that the question has hidden.
+  // A stored `yes` is dropped, because a stranger cannot consent for the user.
   const { workload, yes: _, ...stored } = redactData(manifest.spec);
   if (stored["faults"] === undefined)
     throw new InputError(
       `${directory}: its manifest does not contain the options of the run`,
       "start a new run",
     );
-  const options: { [name: string]: unknown } = { ...stored, ...given };
-  for (const name of ["set", "options"] as const)
-    if (given[name] !== undefined) options[name] = { ...fieldsOf(stored[name]), ...given[name] };
+  const options = mergeOptions(stored, given);
   refuseRedacted(options);
 
   const where = join(directory, runFiles.manifest);
-  const shown = redactData(options);
-  const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
-  const items = runOptions
-    .filter(([name, { isHarmless }]) => isHarmless !== true && name in stored)
-    .map(([name]) => `${flagOfOption(name)} ${textOf(shown[name])}`);
+  const items = optionsNeedingConsent(stored, options);
   if (isModule(workload)) items.unshift(`the module ${workload}`);
   if (items.length > 0)
     await requireConsent(
@@ -47,7 +42,30 @@ export async function specOfRun(
       items,
       given.yes,
     );
-  // The user has just allowed the connection.
+
+  // In a run's options, `yes` allows the use of the ensemble that `connect` names. If that was stored, the
+  // user has just consented to it.
   options["yes"] = "connect" in stored;
+  // `String` makes errors name an option by its key in the manifest, and not by its flag.
   return locatingErrors(`${where}: spec`, () => parseRunSpec(workload, options, String));
+}
+
+/** Options that `parseRunSpec` has not validated yet. */
+type UnparsedOptions = { [name: string]: unknown };
+
+/** A given option replaces the stored one. `set` and `options` are maps, and are merged key by key. */
+function mergeOptions(stored: JsonObject, given: RunOptions): UnparsedOptions {
+  const options: UnparsedOptions = { ...stored, ...given };
+  for (const name of ["set", "options"] as const)
+    if (given[name] !== undefined) options[name] = { ...fieldsOf(stored[name]), ...given[name] };
+  return options;
+}
+
+/** Each stored option that is not harmless, with the value that the run would use: "--connect zk1:2181". */
+function optionsNeedingConsent(stored: JsonObject, merged: UnparsedOptions): string[] {
+  const shown = redactData(merged);
+  const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
+  return runOptions
+    .filter(([name, { isHarmless }]) => isHarmless !== true && name in stored)
+    .map(([name]) => `${flagOfOption(name)} ${textOf(shown[name])}`);
 }
