@@ -27,11 +27,10 @@ export function effective({ durationMs, clients, faults, steps }: Candidate): Ca
 export function sizeOf(candidate: Candidate): string {
   const { durationMs, clients, faults, steps } = candidate;
   const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
-  const parts = [
-    `${counted(faults.length, "fault")} held for ${duration(heldMs(candidate))}`,
-    ...(steps.length === 0 ? [] : [counted(steps.length, "step")]),
-  ];
-  return [...parts, duration(durationMs), counted(clients, "client")].join(", ");
+  const parts = [`${counted(faults.length, "fault")} held for ${duration(heldMs(candidate))}`];
+  if (steps.length > 0) parts.push(counted(steps.length, "step"));
+  parts.push(duration(durationMs), counted(clients, "client"));
+  return parts.join(", ");
 }
 
 export function heldMs({ faults }: Candidate): number {

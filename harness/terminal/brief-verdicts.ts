@@ -13,7 +13,16 @@ const namesColumns = 40;
 
 /**
  * Verdicts in a few lines: what holds, what was not tested or not decided, and last the gravest violation.
- * `evidence` gives further lines for that one. Every property is named or counted.
+ * `evidence` gives further lines for that one. Every property is named or counted:
+ *
+ *     holds     NAME, NAME and 4 more
+ *     skipped   not exercised: NAME
+ *     unknown   NAME  the reason
+ *     VIOLATED  NAME  what happened
+ *               expected: the meaning of the property
+ *               the lines of `evidence`
+ *     VIOLATED  also: NAME, NAME
+ *     known as  the first known issue
  */
 export function briefVerdictLines(
   verdicts: readonly Verdict[],
@@ -71,12 +80,10 @@ function similarDefectLines(failedVerdicts: readonly Verdict[]): readonly string
 
 /** A property that holds for a part of the input says so in its detail, which a pass must not hide. */
 function isPartial({ name, counts = {} }: Verdict): boolean {
-  const {
-    "not checked": unchecked = 0,
-    messages: checkedMessages = 0,
-    recorded: recordedMessages = 0,
-  } = counts;
-  return name === "coverage" || unchecked > 0 || recordedMessages > checkedMessages;
+  const hasSkippedInput = (counts["not checked"] ?? 0) > 0;
+  // A check of the servers' messages counts those that were "recorded", and the "messages" that it checked.
+  const hasSkippedMessages = (counts["recorded"] ?? 0) > (counts["messages"] ?? 0);
+  return name === "coverage" || hasSkippedInput || hasSkippedMessages;
 }
 
 /** What an application did. */

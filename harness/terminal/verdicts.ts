@@ -6,19 +6,28 @@ import { formatEvent } from "../../results/text/index.ts";
 
 /**
  * The lines for several verdicts. Consequences of another violation are named with it. A known issue is
- * described once. Properties that nothing exercised are named in one line at the end.
+ * described once. Properties that nothing exercised are named in one line at the end:
+ *
+ *     holds     NAME                     detail
+ *     VIOLATED  NAME                     detail
+ *               summary of the violation
+ *               expected: meaning of the property
+ *               an event that leads to it
+ *             > the first event that cannot be explained
+ *               the same cause violates NAME, NAME
+ *     skipped   not exercised: NAME, NAME
  */
 export function allVerdictLines(verdicts: readonly Verdict[]): readonly string[] {
   const { groups, untested } = groupByCause(verdicts);
   const describe = describeEachOnce();
   const names = (some: readonly Verdict[]): string => some.map(({ name }) => name).join(", ");
-  return [
-    ...groups.flatMap(({ root, caused }) => [
-      ...verdictLines(root, describe),
-      ...(caused.length === 0 ? [] : [`          the same cause violates ${names(caused)}`]),
-    ]),
-    ...(untested.length === 0 ? [] : [`skipped   not exercised: ${names(untested)}`]),
-  ];
+  const lines: string[] = [];
+  for (const { root, caused } of groups) {
+    lines.push(...verdictLines(root, describe));
+    if (caused.length > 0) lines.push(indented(`the same cause violates ${names(caused)}`));
+  }
+  if (untested.length > 0) lines.push(`skipped   not exercised: ${names(untested)}`);
+  return lines;
 }
 
 /** The beginning of a verdict's line for each outcome. All have the same width. */
@@ -32,25 +41,28 @@ export const verdictMarks: { readonly [outcome in Outcome]: string } = {
 /** How many events or messages are printed for a violation. */
 const shownMax = 8;
 
+/** The width of a property's name. */
+const nameColumns = 24;
+
+/** A line below a verdict's first one. A `>` in the margin points out what cannot be explained. */
+function indented(text: string, { isUnexplained = false } = {}): string {
+  return `        ${isUnexplained ? ">" : " "} ${text}`;
+}
+
 /** The lines for one verdict. */
-function verdictLines(
-  verdict: Verdict,
-  describe: (issue: KnownIssue) => string = describeEachOnce(),
-): readonly string[] {
-  const mark = verdictMarks[verdict.verdict];
+function verdictLines(verdict: Verdict, describe: (issue: KnownIssue) => string): readonly string[] {
+  const { name, detail, meaning, violation } = verdict;
   const vacuous = verdict.vacuous === true ? " (not exercised)" : "";
-  const first = `${mark}  ${verdict.name.padEnd(24)} ${verdict.detail}${vacuous}`;
-  const meaning = verdict.verdict === "holds" ? undefined : verdict.meaning;
-  const notes = [
-    ...(meaning === undefined ? [] : [`          expected: ${meaning}`]),
-    ...(verdict.issues ?? []).map((issue) => `          ${describe(issue)}`),
-    ...(verdict.resembles ?? []).map((issue) => `          resembles ${describe(issue)}`),
-  ];
-  const messages = messageLines(verdict.messages ?? []);
-  if (verdict.violation === undefined) return [first, ...notes, ...messages];
-  const { summary, isInDetail = false } = verdict.violation;
-  const head = isInDetail ? [first] : [first, `          ${summary}`];
-  return [...head, ...notes, ...eventLines(verdict.violation), ...messages];
+  const lines = [`${verdictMarks[verdict.verdict]}  ${name.padEnd(nameColumns)} ${detail}${vacuous}`];
+
+  if (violation !== undefined && violation.isInDetail !== true) lines.push(indented(violation.summary));
+  if (verdict.verdict !== "holds" && meaning !== undefined) lines.push(indented(`expected: ${meaning}`));
+  for (const issue of verdict.issues ?? []) lines.push(indented(describe(issue)));
+  for (const issue of verdict.resembles ?? []) lines.push(indented(`resembles ${describe(issue)}`));
+
+  if (violation !== undefined) lines.push(...eventLines(violation));
+  lines.push(...messageLines(verdict.messages ?? []));
+  return lines;
 }
 
 /** The last events of a violation. They begin early enough to include the first unexplained one. */
@@ -60,22 +72,22 @@ function eventLines({ events, earliest }: NonNullable<Verdict["violation"]>): re
   const start = marked === -1 ? startOfLast : Math.min(marked, startOfLast);
   const lines = events
     .slice(start, start + shownMax)
-    .map((event) => `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event)}`);
-  if (start > 0) lines.push(`          and ${start} events before them`);
-  if (start < startOfLast) lines.push(`          and ${startOfLast - start} events after them`);
+    .map((event) => indented(formatEvent(event), { isUnexplained: event.index === earliest?.index }));
+  if (start > 0) lines.push(indented(`and ${start} events before them`));
+  if (start < startOfLast) lines.push(indented(`and ${startOfLast - start} events after them`));
   return lines;
 }
 
 /** The unexplained message and the last ones before it. */
 function messageLines(messages: readonly ServerMessage[]): readonly string[] {
   const end = messages.findIndex(({ isUnexplained }) => isUnexplained === true) + 1;
-  return messages.slice(Math.max(0, end - shownMax), end).map(({ time, from, to, text, isUnexplained }) => {
-    const here = isUnexplained === true ? ">" : " ";
-    return `        ${here} ${time.toFixed(3)} s: ${from} to ${to}: ${text}`;
-  });
+  const shown = messages.slice(Math.max(0, end - shownMax), end);
+  return shown.map(({ time, from, to, text, isUnexplained = false }) =>
+    indented(`${time.toFixed(3)} s: ${from} to ${to}: ${text}`, { isUnexplained }),
+  );
 }
 
 /** One line for each thing that an application did. */
 export function observationLines(observations: readonly Observation[] = []): readonly string[] {
-  return observations.map(({ name, summary }) => `observed  ${name.padEnd(24)} ${summary}`);
+  return observations.map(({ name, summary }) => `observed  ${name.padEnd(nameColumns)} ${summary}`);
 }
