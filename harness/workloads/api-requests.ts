@@ -81,13 +81,17 @@ const acls: readonly (readonly Acl[])[] = [
     { permissions: admin | remove, ...bob },
     { permissions: write | create, ...alice },
   ],
+  // The scheme "auth" stands for the identities of the client that sets this ACL.
   [{ permissions: allPermissions, scheme: "auth", id: "" }],
   [{ permissions: allPermissions & ~write, scheme: "ip", id: "0.0.0.0/0" }],
+  // This id is invalid, so a server must refuse the ACL.
   [{ permissions: allPermissions, scheme: "digest", id: "without a hash" }],
 ];
 
-/** The number of its own znodes with unique names that a client remembers. */
-const rememberedMax = 8;
+/** A client that has more items than this deletes its oldest one. */
+const itemsMax = 8;
+/** A client uses only this many of its newest leases. */
+const leasesMax = 4;
 
 /** Draws the requests of one client, but only those that the servers' release and settings support. */
 export class ApiRequests {
@@ -250,6 +254,10 @@ export class ApiRequests {
     return this.#random.chance(0.6) ? anyVersion : (this.#versions.get(path) ?? 0);
   }
 
+  /**
+   * Lists the queue, reads an item's ACL, creates and deletes a znode in one multi ("passing"), or adds or
+   * removes an item ("change").
+   */
   #drawQueueRequest(): ClientRequest {
     const items = this.#items;
     const random = this.#random;
@@ -266,7 +274,7 @@ export class ApiRequests {
       return { op: "multi", operations: [{ ...create, path, mode: "persistent" }, remove] };
     }
 
-    if (items.length > rememberedMax) return { op: "delete", path: items.shift()!, version: anyVersion };
+    if (items.length > itemsMax) return { op: "delete", path: items.shift()!, version: anyVersion };
     const mode = random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
     return { ...create, path: `${rootPaths.queue}/item-`, mode };
   }
@@ -298,7 +306,7 @@ export class ApiRequests {
     const random = this.#random;
     const path = `${rootPaths.leases}/${this.#unique()}`;
     this.#leases.push(path);
-    if (this.#leases.length > rememberedMax / 2) this.#leases.shift();
+    if (this.#leases.length > leasesMax) this.#leases.shift();
 
     const lease: CreateRequest =
       this.#traits.extendedTypes && random.chance(0.5)

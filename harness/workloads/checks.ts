@@ -56,6 +56,7 @@ export function findCheckers(
 
 /** A workload may be a user's module, so its verdicts are validated like any other input. */
 function validated(check: Check): Check {
+  // A check may be an instance of a class, and the spread would miss a getter for `name`.
   return { ...check, name: check.name, run: (history) => runCheck(check, history) };
 }
 
@@ -64,27 +65,32 @@ function validated(check: Check): Check {
  */
 export async function runCheck(check: Check, history: readonly Event[]): Promise<readonly Verdict[]> {
   const verdicts = [await check.run(history)].flat();
-  const isVerdict = (value: unknown): boolean =>
-    isRecord(value) &&
-    typeof value["name"] === "string" &&
-    typeof value["detail"] === "string" &&
-    hasValidFindings(value) &&
-    byWeight.some((outcome) => outcome === value["verdict"]);
   if (verdicts.length === 0 || !verdicts.every(isVerdict))
     throw new InputError(
       `the check ${check.name} must return verdicts such as { name, verdict: "holds", detail }`,
       "see docs/library.md",
     );
-  // The simplest check says only in its `detail` what was violated.
-  return verdicts.map(plainVerdict).map((verdict) =>
-    verdict.verdict === "violated"
-      ? {
-          ...violatedWith(verdict.detail),
-          findings: [otherFinding(verdict)],
-          ...verdict,
-        }
-      : verdict,
+  return verdicts.map(plainVerdict).map(withViolationDefaults);
+}
+
+function isVerdict(value: unknown): boolean {
+  return (
+    isRecord(value) &&
+    typeof value["name"] === "string" &&
+    typeof value["detail"] === "string" &&
+    hasValidFindings(value) &&
+    byWeight.some((outcome) => outcome === value["verdict"])
   );
+}
+
+/**
+ * The simplest check reports a violation as `{ name, verdict: "violated", detail }`. This derives the other
+ * fields of a violation from `detail`. A field that the check has set itself is kept.
+ */
+function withViolationDefaults(verdict: Verdict): Verdict {
+  if (verdict.verdict !== "violated") return verdict;
+  const defaults = { ...violatedWith(verdict.detail), findings: [otherFinding(verdict)] };
+  return { ...defaults, ...verdict };
 }
 
 /** A finding needs its own `summary`, or details from which one can be made. */
@@ -97,6 +103,7 @@ function hasValidFindings(verdict: object): boolean {
   }
 }
 
+/** The finding for a violation that has none. It blames nobody. */
 function otherFinding({ detail, violation }: Verdict): Finding {
   const events = violation?.events.map(({ index }) => index) ?? [];
   return { kind: "other", severity: "violation", blame: { oneOf: [] }, events, details: { text: detail } };

@@ -76,7 +76,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
     const size = Math.floor((workers - 1 - group) / options.keys) + 1;
     const rounds = worker.context.shared(`rounds ${group}`, () => new Map<number, number>());
     const participant = new Participant(worker, options, { name: `${barrierPrefix}${group}`, size, rounds });
-    while (await worker.pace()) await participant.passBarrier();
+    while (await worker.pace()) await participant.passBarrier(options);
     return () => participant.settle();
   },
 
@@ -101,9 +101,7 @@ interface Group {
   /** The prefix of its barriers' paths. */
   readonly name: string;
   readonly size: number;
-  /**
-   * The current barrier of each worker. It does not change between the end of the work and the final phase.
-   */
+  /** The current round of each participant, by its worker's number. The whole group shares this map. */
   readonly rounds: Map<number, number>;
 }
 
@@ -141,7 +139,7 @@ class Participant {
   }
 
   /** Continues with its current barrier, or with the next one if it has passed this one. */
-  async passBarrier({ crash }: Pick<DoubleBarrierOptions, "crash"> = this.#options): Promise<void> {
+  async passBarrier({ crash }: Pick<DoubleBarrierOptions, "crash">): Promise<void> {
     const { random, context } = this.#worker;
     const client = (this.#client ??= this.#createClient());
     if (client.state.phase === "outside") {
@@ -172,8 +170,8 @@ class Participant {
    * Continues until everyone in its group has passed the last barrier that anyone has reached, and one more.
    */
   async settle(): Promise<void> {
-    // All participants compute this before any of them moves on, so they agree. They must, because a barrier
-    // opens only for the whole group.
+    // All participants must compute the same `last`, because a barrier opens only for the whole group. They
+    // do, because no round changes between the end of the work and the start of the final phase.
     const last = Math.max(...this.#group.rounds.values()) + 1;
     while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier({ crash: 0 });
     await this.#client?.close();
