@@ -21,6 +21,16 @@ import type { Check, Workload } from "../workloads/workload.ts";
 import { modelHistory, performScript, workersOf } from "./perform.ts";
 import { compareWithModel, sameHistory } from "./same-history.ts";
 
+/*
+ * `replay --cluster` performs a *trace*, which is a counterexample of a recipe's model, on an ensemble. The
+ * trace becomes a *script* of moves for the clients. Afterwards, two questions are checked:
+ *
+ * 1. Does the real history equal the model's (same-history.ts)?
+ * 2. If so, and the trace breaks a property: does the history show that violation, too? A recipe with a
+ *    *role* (a leader or a lock holder) has checks for that (`sameVerdict`). Any other has none
+ *    (`modelVerdict`).
+ */
+
 /** Reads a file of `explore --trace`. Throws InputError. */
 export function readTrace(path: string): Trace {
   const hint = "expected a file that zabcheck explore --trace FILE has written, or the directory of a run";
@@ -40,7 +50,7 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
 export async function traceWorkload(trace: Trace): Promise<Workload & { readonly workers: number }> {
   const { script, isBroken } = validated(trace);
   // A recipe with a role, such as an election, has a workload of the same name. Its checks are reused.
-  const checker = script.recipe.role && (await loadWorkload(trace.model));
+  const roleWorkload = script.recipe.role && (await loadWorkload(trace.model));
   const comparison: Check = {
     name: sameHistory,
     async run(history) {
@@ -50,7 +60,9 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
       const { counterexample } = trace;
       return [
         same,
-        checker ? await sameVerdict(counterexample, checker, history) : modelVerdict(counterexample),
+        roleWorkload
+          ? await sameVerdict(counterexample, roleWorkload, history)
+          : modelVerdict(counterexample),
       ];
     },
   };
@@ -58,8 +70,8 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
     name: trace.model,
     workers: workersOf(script),
     isScripted: true,
-    functions: checker?.functions ?? [],
-    checks: [comparison, ...(checker?.checks ?? [])],
+    functions: roleWorkload?.functions ?? [],
+    checks: [comparison, ...(roleWorkload?.checks ?? [])],
     async work({ number, context }) {
       // The script fixes the order of all clients' moves, so one worker plays them all.
       if (number !== 0) return;
@@ -74,9 +86,13 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
   };
 }
 
-/** A trace file may be outdated or edited, so it is first replayed in the model. */
+/**
+ * A trace file may be outdated or edited, so it is first replayed in the model. `isBroken` is true if the
+ * trace's property is violated in that replay.
+ */
 function validated(trace: Trace): { readonly script: TraceScript; readonly isBroken: boolean } {
   const { parameters, variant, counterexample } = trace;
+  // A trace with a `module` is of a user's own model.
   const definition = trace.module === null ? lookUpByName("model", trace.model, models) : undefined;
   try {
     const model = definition && buildModel(definition, { parameters, ...(variant !== null && { variant }) });
