@@ -81,7 +81,6 @@ function similarDefectLines(failedVerdicts: readonly Verdict[]): readonly string
 /** A property that holds for a part of the input says so in its detail, which a pass must not hide. */
 function isPartial({ name, counts = {} }: Verdict): boolean {
   const hasSkippedInput = (counts["not checked"] ?? 0) > 0;
-  // A check of the servers' messages counts those that were "recorded", and the "messages" that it checked.
   const hasSkippedMessages = (counts["recorded"] ?? 0) > (counts["messages"] ?? 0);
   return name === "coverage" || hasSkippedInput || hasSkippedMessages;
 }
