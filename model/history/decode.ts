@@ -160,7 +160,8 @@ export class HistoryLines {
     if (piece.length === 0) return;
     this.#checkRoomInLine(piece.length);
     // The piece is kept beyond this call, so it is copied in case the caller reuses its chunk.
-    this.#unfinished.append(piece.slice());
+    // `slice` would not do: that of a Node Buffer shares the memory.
+    this.#unfinished.append(new Uint8Array(piece));
   }
 
   #checkRoomInLine(moreBytes: number): void {

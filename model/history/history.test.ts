@@ -148,6 +148,18 @@ describe("history", () => {
     expect(messageOf(() => decode(long))).toMatch(/^h.jsonl:2: the line is longer/);
   });
 
+  test("reads from one Buffer that the caller fills again for each chunk", () => {
+    const bytes = Buffer.from(encode(sample));
+    const chunk = Buffer.alloc(16);
+    const decoder = new HistoryDecoder({ file: "h.jsonl" });
+    const events: Event[] = [];
+    for (let at = 0; at < bytes.length; at += chunk.length) {
+      const count = bytes.copy(chunk, 0, at);
+      events.push(...decoder.write(chunk.subarray(0, count)));
+    }
+    expect(events).toEqual(sample);
+  });
+
   test("pairs invocations with completions, and leaves out what nobody invoked", () => {
     expect(pairOperations(sample).map(({ f, completion }) => [f, completion?.type])).toEqual([
       ["write", "info"],
