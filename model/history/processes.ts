@@ -1,7 +1,11 @@
 /*
- * Worker w of a run begins as process w. After an unanswered request it continues as a new process, whose
- * number is higher by `clients + 1`. So the remainder names the worker; the remainder `clients` is left for
- * the harness.
+ * How a run numbers its processes. A *worker* is one of the run's clients, and `clients` is their count.
+ * Worker w begins as process w. An unanswered request ends a process, so the worker then continues as a new
+ * process, whose number is higher by `clients + 1`. With two clients:
+ *
+ *     worker 0      processes 0, 3, 6, ...
+ *     worker 1      processes 1, 4, 7, ...
+ *     the harness   processes 2, 5, 8, ..., and all from `firstFinalProcess` on
  */
 
 /**
