@@ -51,7 +51,10 @@ export interface MessageEvent {
   readonly port: 2888 | 3888;
   /** Names the connection. */
   readonly link: string;
-  /** The message's place in its direction of the connection, from 1; absent from connection events. */
+  /**
+   * The message's place in its direction of the connection, from 1. An event about a message has `position`,
+   * `type` and `zxid`. An event about the connection has none of the three.
+   */
   readonly position?: number;
   readonly type?: MessageType;
   /** Hexadecimal, without 0x. */
@@ -64,11 +67,17 @@ export interface MessageEvent {
 }
 
 /** Time, action, servers, port and link: "1520.250 pass 1>2 2888 2.1". */
-const eventPattern = /(\d+\.\d+) ([a-z]+) (\d+)>(\d+) (2888|3888) (\d+\.\d+)/;
+const eventPattern =
+  /(?<time>\d+\.\d+) (?<action>[a-z]+) (?<from>\d+)>(?<to>\d+) (?<port>2888|3888) (?<link>\d+\.\d+)/;
 /** Position, type, zxid and any details: "7 PROPOSAL 100000003 cxid=4". */
-const messagePattern = /(\d+) ([A-Z]+) ([0-9a-f]+)((?: [a-z]+=\S+)*)/;
+const messagePattern = /(?<position>\d+) (?<type>[A-Z]+) (?<zxid>[0-9a-f]+)(?<details>(?: [a-z]+=\S+)*)/;
 /** An event, followed by a message, by other text that is ignored, or by nothing. */
 const linePattern = new RegExp(`^${eventPattern.source}(?: ${messagePattern.source}| .*)?$`);
+
+/** The groups of `linePattern`. Those of `messagePattern` match all together, or not at all. */
+type LineGroups = EventGroups & (MessageGroups | { readonly position: undefined });
+type EventGroups = Readonly<Record<"time" | "action" | "from" | "to" | "port" | "link", string>>;
+type MessageGroups = Readonly<Record<"position" | "type" | "zxid" | "details", string>>;
 
 /** Writes an event as one line, such as "1520.250 pass 1>2 2888 2.1 7 COMMIT 100000003". */
 export function formatMessageLine({
@@ -89,25 +98,27 @@ export function formatMessageLine({
   return line;
 }
 
-/** The inverse of `formatMessageLine`. Throws InputError for any other. */
+/** The inverse of `formatMessageLine`. Throws InputError for any other line. */
 export function parseMessageLine(line: string): MessageEvent {
-  const match = linePattern.exec(line);
-  if (match === null) {
+  const groups = linePattern.exec(line)?.groups as LineGroups | undefined;
+  if (groups === undefined) {
     throw new InputError(`not a recorded message: ${line.slice(0, 80)}`, "was the file cut or edited?");
   }
-  const [, time, action, from, to, port, link, position, type, zxid, details] = match;
+  const { time, action, from, to, port, link } = groups;
   const event = {
     timeMs: Number(time),
     action: action as MessageAction,
     from: Number(from),
     to: Number(to),
     port: Number(port) as 2888 | 3888,
-    link: link!,
+    link,
   };
-  if (position === undefined) return event;
-  const message = { ...event, position: Number(position), type: type as MessageType, zxid: zxid! };
+  if (groups.position === undefined) return event;
+
+  const { position, type, zxid, details } = groups;
+  const message = { ...event, position: Number(position), type: type as MessageType, zxid };
   if (details === "") return message;
-  return { ...message, details: Object.fromEntries(details!.trim().split(" ").map(parseDetail)) };
+  return { ...message, details: Object.fromEntries(details.trim().split(" ").map(parseDetail)) };
 }
 
 /**
