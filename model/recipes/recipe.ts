@@ -31,7 +31,12 @@ import {
   type Watch,
 } from "./service/index.ts";
 
-/* What the models of all recipes share: their parameters, their variants, and parts of their properties. */
+/*
+ * What the models of all recipes share, in three parts: their parameters, their variants, and pieces of their
+ * actions and properties. A *variant* is a recipe with one change, usually a known mistake. The *service* is
+ * the model of ZooKeeper that a recipe's clients talk to (service/service.ts). unique-ids/model.ts is the
+ * smallest example of their use.
+ */
 
 /** The bounds that all recipes share, with a recipe's own defaults. */
 export function serviceParameters(defaults: {
@@ -60,7 +65,10 @@ export function serviceParameters(defaults: {
   };
 }
 
-/** Recipes are symmetric in their clients, and no client may wait forever. */
+/**
+ * How recipes are explored by default. States that differ only in the names of symmetric clients count as
+ * one, and the `recoverable` properties are checked, which find a client that waits forever.
+ */
 export const exploration = { symmetry: true, recoverability: true } as const;
 
 export function integer(
@@ -103,8 +111,8 @@ export function serviceOf({ unreduced }: Parameters): ServiceKind {
 }
 
 /**
- * A recipe's variants: how each is declared, and what it changes in the model. The first is the recipe
- * itself.
+ * A recipe's variants: how each is declared, and what it changes in the model. The entry "recipe" is the
+ * correct recipe. Each model defines its own `Change`, such as a function that builds the client.
  */
 export type Variants<Change> = { readonly [name: string]: VariantDeclaration & { readonly change: Change } };
 
@@ -148,13 +156,13 @@ export function withSideEffects<S extends Value, State extends ServiceState<S>>(
   actions: readonly Action<ServiceState<S>>[],
   sideEffect: (next: State, client: Client, before: S, taken: Taken) => void,
 ): Action<State>[] {
-  return actions.map(({ name, effect, ...rest }) => ({
-    // Pages show the guards of `wrapped`. If the action has one already, the spread below keeps that one.
-    wrapped: effect,
-    // The casts are safe because `State` has all of the service's variables. TypeScript cannot see that
-    // through `Now` of a generic type.
+  // The casts are safe because `State` has all of the service's variables. TypeScript cannot see that through
+  // `Now` of a generic type.
+  return actions.map(({ name, effect, wrapped, ...rest }) => ({
     ...(rest as object as Action<State>),
     name,
+    // Pages show the guards in the source of `wrapped`, so it must be the innermost effect.
+    wrapped: wrapped ?? effect,
     effect: (now, next, ...parameters) => {
       if ((effect as Action<unknown>["effect"])(now, next, ...parameters) === disabled) return disabled;
       const client = parameters[0] as Client;
@@ -197,23 +205,23 @@ export function unorderedPairs(all: IdentitySet<Client>): readonly (readonly [Cl
   return all.members.flatMap((a, i) => all.members.slice(i + 1).map((b) => [a, b] as const));
 }
 
-/** Whether each znode that the step deletes wakes at most one client. `counts` selects the znodes by path. */
+/** Whether each znode that the step deletes wakes at most one client. `isChecked` selects the znodes. */
 export function wakesOne(
   before: Now<ServiceState>,
   after: Now<ServiceState>,
-  counts: (path: string) => boolean = () => true,
+  isChecked: (path: string) => boolean = () => true,
 ): PropertyResult {
-  const gone = deletedPaths(before, after).filter(counts);
+  const gone = deletedPaths(before, after).filter(isChecked);
   if (gone.length === 0) return vacuous;
   return forAll(gone, (path) => wokenBy(before, path).length <= 1);
 }
 
-/** Measures the most clients that the deletion of one znode would wake. `counts` selects the znodes. */
-export function herd(all: IdentitySet<Client>, counts: (path: string) => boolean): Measure<ServiceState> {
+/** Measures the most clients that the deletion of one znode would wake. `isChecked` selects the znodes. */
+export function herd(all: IdentitySet<Client>, isChecked: (path: string) => boolean): Measure<ServiceState> {
   return {
     name: "clients woken by one departure",
     most: all.members.length,
     of: (now) =>
-      Math.max(0, ...now.tree.nodes.map(({ path }) => (counts(path) ? wokenBy(now, path).length : 0))),
+      Math.max(0, ...now.tree.nodes.map(({ path }) => (isChecked(path) ? wokenBy(now, path).length : 0))),
   };
 }

@@ -31,11 +31,14 @@ export interface Recipe<S extends Value = Value, State extends ServiceState = Se
 /** A part of a step that happens in one place: in a client, on its connection, or in the servers. */
 export type TraceMove = { readonly client: Client } & MoveDetails;
 
-/** `commits` is true if the move changes the tree. */
+/** A *commit* is a move that changes the tree. Such a move has `commits: true`. */
 type MoveDetails =
   /** The client decides. `event` is what it learns in the model. */
   | { readonly do: "learn"; readonly event: RecipeEvent }
-  /** A server gets the client's request, and replies. A read `sees` this many commits. */
+  /**
+   * A server gets the client's request, and replies. Only a read has `sees`: its response shows the first
+   * `sees` commits of the script, and no later one.
+   */
   | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
   | { readonly do: "reconnect" }
   /** The client's n-th session ends, counted from 0. */
@@ -68,11 +71,12 @@ export function scriptOf(
   for (const [at, step] of steps.entries()) {
     const before = states[at]!;
     const after = states[at + 1]!;
+    // The first parameter of every action is its client.
     const client = step.parameters[0] as Client;
-    moves.push(...movesOf(before, after, step, moves));
-    // A client learns of an expiry in the same step or in a later one. Either way it then has a new session.
-    const hasExpired = step.action === "Expire" || before.session[client] === "expired";
-    if (hasExpired && after.session[client] === "alive")
+    moves.push(...serviceMovesOf(before, after, step, moves));
+
+    // Several actions can have these two effects, so the states show them better than the action's name.
+    if (learnsOfExpiry(before, after, step, client))
       moves.push({ client, do: "learn", event: { type: "expired" } });
     const token = recipe.role?.resource?.(after);
     if (token !== undefined && token !== recipe.role?.resource?.(before))
@@ -86,15 +90,24 @@ export function scriptOf(
   };
 }
 
+/**
+ * A client learns of an expiry in the step Expire itself, or in a later step. Either way, it has a new
+ * session after that step.
+ */
+function learnsOfExpiry(before: State, after: State, { action }: Taken, client: Client): boolean {
+  const hasExpired = action === "Expire" || before.session[client] === "expired";
+  return hasExpired && after.session[client] === "alive";
+}
+
 /** The moves for an action of the service (service/service.ts). `earlier` has those of the steps before. */
-function movesOf(
+function serviceMovesOf(
   before: State,
   after: State,
   taken: Taken,
   earlier: readonly TraceMove[],
 ): readonly TraceMove[] {
   const step = serviceStepOf(before, after, taken);
-  // `scriptOf` finds a recipe's own writes by comparing states.
+  // The action is a recipe's own, such as GuardedWrite. `scriptOf` adds its write to the resource.
   if (step === undefined) return [];
   const { client } = step;
   const learn = (event: RecipeEvent): TraceMove => ({ client, do: "learn", event });
@@ -151,12 +164,12 @@ function isCommit(move: TraceMove): boolean {
 function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
   // A set keeps the order of insertion, so a move that was added early is skipped at its old place.
   const ordered = new Set<TraceMove>();
-  let commits = 0;
+  let commitCount = 0;
   for (const move of moves) {
     if (isCommit(move)) {
-      // This is the last place at which a server without lag shows exactly `commits` commits.
-      for (const early of movesUpToReads(moves, commits)) ordered.add(early);
-      commits++;
+      // This is the last place at which a server without lag shows exactly `commitCount` commits.
+      for (const early of movesUpToReads(moves, commitCount)) ordered.add(early);
+      commitCount++;
     }
     ordered.add(move);
   }
@@ -168,9 +181,9 @@ function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
  * earlier moves of its client. Commits and writes to the resource keep their places, because other clients
  * can observe their order.
  */
-function movesUpToReads(moves: readonly TraceMove[], commits: number): readonly TraceMove[] {
+function movesUpToReads(moves: readonly TraceMove[], commitCount: number): readonly TraceMove[] {
   return moves.flatMap((read, index) => {
-    if (read.do !== "serve" || read.sees !== commits) return [];
+    if (read.do !== "serve" || read.sees !== commitCount) return [];
     return moves
       .slice(0, index + 1)
       .filter((move) => move.client === read.client && !isCommit(move) && move.do !== "write-resource");

@@ -7,7 +7,13 @@ import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../
  *
  * To enter, a client watches for the znode "ready", creates its own znode, and counts the children. The one
  * that finds enough of them creates "ready". To leave, clients remove their znodes and wait until none is
- * left. A request whose connection is lost is sent again.
+ * left. A request whose connection is lost is sent again. The phases, without faults:
+ *
+ *     outside -> looking for ready -> joining -> counting -> announcing or waiting -> working
+ *
+ *     working -> looking for others -> done                                    (no znode is left)
+ *                looking for others -> removing                                (and then it looks again)
+ *                looking for others -> watching others -> waiting for others   (and then it looks again)
  *
  * Differs: the published recipe does not cover expired sessions. Here, a client whose session expires before
  * it begins joins again. It begins only if the others have not begun yet, because otherwise they may have
@@ -15,26 +21,35 @@ import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../
  * client that is leaving continues to leave.
  */
 
-/** What a participant knows. `again`: it has joined before, with a session that expired. */
+/** What a participant knows. */
 export type ParticipantState = {
   readonly phase:
     | "outside"
-    /** It checks for the znode that says everyone has joined, and sets a watch. */
+    /** It checks whether the znode "ready" exists, and watches it. */
     | "looking for ready"
+    /** It creates its own znode. */
     | "joining"
+    /** It reads the children, to see whether enough clients have joined. */
     | "counting"
+    /** Enough clients have joined, so it creates "ready". */
     | "announcing"
+    /** Too few clients have joined, so it waits for the creation of "ready". */
     | "waiting"
     | "working"
-    /** It has finished: it reads who is still there, removes its own znode, watches another's. */
+    /** It has finished its work, and reads the children to see who is still there. */
     | "looking for others"
+    /** It deletes its own znode. */
     | "removing"
+    /** It sets a watch on another client's znode. */
     | "watching others"
+    /** It waits for the deletion of that znode. */
     | "waiting for others"
     | "done"
-    /** Its session expired, and the others have begun or continue without it. */
+    /** It has joined again after an expiry, but the others have begun. So it deletes its new znode. */
     | "withdrawing"
+    /** Its session has expired, and the others have begun or continue without it. */
     | "expelled";
+  /** True once it has lost a session in which it had begun to join. */
   readonly again: boolean;
 };
 type Phase = ParticipantState["phase"];
@@ -126,7 +141,7 @@ function decide(
     case "working":
       return command === "leave" ? enter("looking for others") : rest(state);
     case "looking for others":
-      return response === undefined ? retry() : leave(participant, children, again);
+      return response === undefined ? retry() : nextStepToLeave(participant, children, again);
     case "removing":
       return response === undefined ? retry() : enter("looking for others");
     case "watching others":
@@ -136,7 +151,8 @@ function decide(
       return event.type === "event" ? enter("looking for others") : rest(state);
     case "withdrawing":
       return response === undefined ? retry() : enter("expelled");
-    default:
+    case "done":
+    case "expelled":
       return rest(state);
   }
 }
@@ -146,7 +162,11 @@ function decide(
  * name keeps its znode until it is the only one, and meanwhile watches the highest. Every other participant
  * removes its own znode, and then watches the lowest. So the last deletion wakes all of them together.
  */
-function leave(participant: Participant, children: readonly string[], again: boolean): ParticipantDecision {
+function nextStepToLeave(
+  participant: Participant,
+  children: readonly string[],
+  again: boolean,
+): ParticipantDecision {
   const { path, name } = participant;
   const watch = (other: string): ParticipantDecision =>
     send(
@@ -155,11 +175,13 @@ function leave(participant: Participant, children: readonly string[], again: boo
     );
 
   const remaining = children.filter((child) => child !== ready).toSorted();
-  const [lowest] = remaining;
-  if (lowest === undefined) return enterPhase(participant, "done", again);
-  if (!remaining.includes(name)) return watch(lowest);
+  const lowest = remaining.at(0);
+  const highest = remaining.at(-1);
+  if (lowest === undefined || highest === undefined) return enterPhase(participant, "done", again);
+  const hasRemovedOwnZnode = !remaining.includes(name);
+  if (hasRemovedOwnZnode) return watch(lowest);
   if (lowest !== name || remaining.length === 1) return enterPhase(participant, "removing", again);
-  return watch(remaining.at(-1) ?? lowest);
+  return watch(highest);
 }
 
 /** The client's znode and watches have ended with its session. */
@@ -179,7 +201,10 @@ function afterExpiry(participant: Participant, { phase, again }: ParticipantStat
     case "working":
     case "withdrawing":
       return enterPhase(participant, "expelled", true);
-    default:
+    case "looking for others":
+    case "removing":
+    case "watching others":
+    case "waiting for others":
       // It was leaving, and still has to wait for the others.
       return enterPhase(participant, "looking for others", again);
   }

@@ -3,6 +3,8 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  type Breach,
+  type BreachDescription,
   type Client,
   type Model,
   type ModelDefinition,
@@ -46,10 +48,11 @@ const { invariant, witness } = vocabulary<Barrier>();
 
 const barrierPath = "/barrier";
 
-// Groups of a client's phases.
-const beforeJoining: readonly string[] = ["outside", "looking for ready"];
-const entering: readonly string[] = ["joining", "counting", "announcing", "waiting"];
-const finished: readonly string[] = ["done", "expelled"];
+type Phases = readonly ParticipantState["phase"][];
+const beforeJoining: Phases = ["outside", "looking for ready"];
+const entering: Phases = ["joining", "counting", "announcing", "waiting"];
+const leaving: Phases = ["looking for others", "removing", "watching others", "waiting for others"];
+const finished: Phases = ["done", "expelled"];
 
 /** Whether the client has never joined. */
 function isOutside({ phase, again }: ParticipantState): boolean {
@@ -58,12 +61,7 @@ function isOutside({ phase, again }: ParticipantState): boolean {
 
 /** Whether the client has passed the first barrier: it works, is leaving, or is done. */
 function isBeyondEntering({ phase }: ParticipantState): boolean {
-  return (
-    !beforeJoining.includes(phase) &&
-    !entering.includes(phase) &&
-    phase !== "withdrawing" &&
-    phase !== "expelled"
-  );
+  return phase === "working" || leaving.includes(phase) || phase === "done";
 }
 
 /** Whether the client is entering or working, so that the others must wait for it before they finish. */
@@ -150,17 +148,24 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     ...properties(all),
     presentation: {
       ...recipePresentation("Double Barriers", "sc_doubleBarriers"),
-      finding(breach) {
-        const marked = (breach.parameters as readonly Client[]).map(nameOf);
-        const sentence = {
-          EnterTogether: `A client starts to work before ${marked[0]} has entered`,
-          LeaveTogether: `A client leaves while ${marked[0]} still works`,
-        }[breach.property];
-        return sentence === undefined ? serviceFinding(breach) : { sentence, marked };
-      },
+      finding,
     },
   };
   return opaque(model);
+}
+
+/** The parameter of both invariants is the client that the others have not waited for. */
+function finding(breach: Breach<Now<ServiceState>>): BreachDescription | undefined {
+  const marked = (breach.parameters as readonly Client[]).map(nameOf);
+  const [leftBehind] = marked;
+  switch (breach.property) {
+    case "EnterTogether":
+      return { sentence: `A client starts to work before ${leftBehind} has entered`, marked };
+    case "LeaveTogether":
+      return { sentence: `A client leaves while ${leftBehind} still works`, marked };
+    default:
+      return serviceFinding(breach);
+  }
 }
 
 function properties(all: IdentitySet<Client>): Properties<Barrier> {

@@ -125,8 +125,8 @@ function wantsToLead(now: Now<Election>, client: Client): boolean {
 }
 
 /**
- * Adds a leader's first write to the step in which it begins to lead. A client that stalls before that write
- * is modelled as one that is still claiming.
+ * A leader writes to the resource in the step in which it begins to lead. This adds that write to the
+ * service's actions. A client that stalls before its first write stays in the phase "claiming" meanwhile.
  */
 function withFirstWrites(
   actions: readonly Action<ServiceState<CandidateState>>[],
@@ -143,9 +143,15 @@ function withFirstWrites(
 }
 
 /**
- * A leader's later writes change nothing unless another client has led since, so only those late writes are
- * actions. A write arrives in the step in which it is sent, so a delayed write is modelled as a client that
- * stalls before sending it.
+ * The actions for a leader's later writes. Such a write repeats the leader's token, so it matters only if it
+ * is *late*: a successor has meanwhile written a greater token. With the guard "client":
+ *
+ *     c1 leads, and writes token 1                 resource = 1
+ *     AskWhetherToWrite: c1 is cleared to write
+ *     c1's session expires; c2 leads, and writes   resource = 2
+ *     GuardedWrite: c1 writes without asking       resource = 1, which violates Fencing
+ *
+ * A write arrives in the step in which it is sent. A client that stalls before it stands for a delayed write.
  */
 function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
   const late = (now: Now<Election>, client: Client): boolean =>
@@ -165,7 +171,7 @@ function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: G
   return [ask, guarded];
 }
 
-/** How a path of this model is recorded as a history of the workload. */
+/** How a counterexample is recorded when `replay` performs it on an ensemble (`Recipe` in ../script.ts). */
 const role: Recipe<CandidateState, Election>["role"] = {
   paths: { model: electionPath, workload: candidatesPath },
   waiting: ({ phase }) =>
@@ -210,7 +216,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
 }
 
 function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties<Election> {
-  const woken = herd(all, (path) => path.startsWith(childPath(electionPath, "")));
+  const isCandidate = (path: string): boolean => path.startsWith(`${electionPath}/`);
+  const woken = herd(all, isCandidate);
   return {
     invariants: [
       invariant(oneLeader, unorderedPairs(all), (now, a, b) => {

@@ -49,11 +49,15 @@ export type Blockers = (ahead: readonly string[], mode: LockMode) => readonly st
 export const recipeBlockers: Blockers = (ahead, mode) =>
   (mode === "write" ? ahead : ahead.filter((node) => modeOf(node) === "write")).slice(-1);
 
+/** A znode's name is "TAG-MODE-NUMBER", so other clients can see what its owner has asked for. */
 export function modeOf(node: string): LockMode {
   return node.includes("-write-") ? "write" : "read";
 }
 
-/** One client of the lock whose queue is the children of `path`. `blockers`: for variants. */
+/**
+ * One client of the lock whose queue is the children of `path`. Its user may ask for the lock in any of
+ * `modes`. Only the faulty variants (variants.ts) pass their own `blockers`.
+ */
 export function lockDecisions(
   path: string,
   modes: readonly LockMode[] = ["write"],
@@ -100,8 +104,11 @@ function lockSteps(path: string, blockers: Blockers): LockSteps {
       { phase: "listing", tag, mode, node },
       { op: "getChildren", path, watch: false, sync: node === null },
     );
-  const watch = (state: Extract<LockState, { phase: "watching" }>): LockDecision =>
-    send(state, { op: "exists", path: childPath(path, state.ahead[0] ?? ""), watch: true, sync: false });
+  const watch = (state: Extract<LockState, { phase: "watching" }>): LockDecision => {
+    const [blocker] = state.ahead;
+    if (blocker === undefined) throw new Error("a client watches only if a znode blocks it");
+    return send(state, { op: "exists", path: childPath(path, blocker), watch: true, sync: false });
+  };
   const release = (tag: string, mode: LockMode, node: string): LockDecision =>
     send({ phase: "releasing", tag, mode, node }, { op: "delete", path: childPath(path, node), version: -1 });
   const decideFromChildren = (

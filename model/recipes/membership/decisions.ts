@@ -34,7 +34,7 @@ export function memberDecisions(path: string, name: string, ephemeral = true): M
       return phase === "member" ? ["leave"] : [];
     },
     decide({ phase }, event) {
-      // The znode ended with the old session, so a client that wants to be a member joins again.
+      // The znode ended with the old session, so the client is outside until its user says "join" again.
       if (event.type === "expired") return rest({ phase: "outside" });
       switch (phase) {
         case "outside":

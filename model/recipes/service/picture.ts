@@ -32,7 +32,15 @@ export function shortName(path: string): string {
   return /^\d/.test(name) ? `#${name}` : name;
 }
 
-/** The queues of znodes with their owners and watches, and what each client believes. */
+/**
+ * The znodes with their owners and watches, and what each client believes. `earlier` has the states before
+ * `now`. A picture of an election has parts like these:
+ *
+ *     ZooKeeper   /election: candidate-1 (owner c2)
+ *                 deleted: candidate-0
+ *     c1          leading; its session has expired, and it does not know; ...
+ *     c2          listing; believes that its znode is candidate-1; has sent getChildren
+ */
 export function servicePicture(now: State, earlier: readonly State[]): Picture {
   const { nodes } = now.tree;
   // A recipe's parent znode, such as /lock, labels a row and is not an item.
@@ -44,6 +52,7 @@ export function servicePicture(now: State, earlier: readonly State[]): Picture {
       .filter((node) => !isFolder(node) && parentPath(node.path) === folder)
       .map((node) => znodeItem(now, node)),
   }));
+
   // Deleted znodes stay in the picture, because a finding or a client's belief may still name them.
   const earlierPaths = new Set(earlier.flatMap(({ tree }) => tree.nodes.map(({ path }) => path)));
   const gone = [...earlierPaths].filter((path) => !nodes.some((node) => node.path === path));
@@ -74,7 +83,7 @@ const tones: { readonly [phase: string]: NonNullable<PicturePart["tone"]> } = {
 
 function clientPicture(now: State, client: Client): PicturePart {
   const role = phaseOf(now, client);
-  const tone = tones[role ?? ""];
+  const tone = role === undefined ? undefined : tones[role];
   const believedNode = nodeOf(now, client);
   const request = now.request[client] as RecipeRequest | null;
 
@@ -144,11 +153,16 @@ function describeDeadlock(now: State, problem: string): BreachDescription {
     return { sentence, marked: [name] };
   }
   const marked = clientsIn(now)
-    .filter((client) => /wait/i.test(phaseOf(now, client) ?? ""))
+    .filter((client) => isWaitingPhase(phaseOf(now, client)))
     .map(nameOf);
   if (marked.length === 0) return { sentence: problem, marked };
   const verb = marked.length === 1 ? "waits" : "wait";
   return { sentence: `${problem}: ${inWords(marked)} ${verb} forever`, marked };
+}
+
+/** The phases in which a client waits for a watch event. Only the barrier has the second one. */
+function isWaitingPhase(phase: string | undefined): boolean {
+  return phase === "waiting" || phase === "waiting for others";
 }
 
 /** `session` has one key for each client. `Object.keys` types them as strings. */
@@ -161,7 +175,7 @@ function ownerOf(now: State, { owner }: RecipeZnode): Client | undefined {
   return clientsIn(now).find((client) => owner.startsWith(`<${nameOf(client)}>`));
 }
 
-/** The name of the znode that a client takes for its own. */
+/** The name of the znode that a client believes to be its own. Only elections and locks have this `node`. */
 function nodeOf(now: State, client: Client): string | undefined {
   const node = (now.client[client] as { readonly node?: unknown } | null)?.node;
   return typeof node === "string" && node !== "" ? node : undefined;

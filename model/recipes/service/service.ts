@@ -34,13 +34,13 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  * take effect, servers that lag, watch events in order and late, one-shot watches that are set again after a
  * disconnection.
  *
- * A client has at most one request in flight; a stall between any two of its steps is an interleaving in
- * which others act meanwhile. Time does not exist: whatever may happen after a timeout may happen at any
- * time, within budgets.
+ * A client has at most one request in flight. Others can act between any two of its steps, which models a
+ * client that stalls. There is no clock: a session may expire and a connection may break at any step, as
+ * often as `ServiceBounds` allows.
  *
- * Differs from ZooKeeper: a client that reconnects finds an up-to-date server. A reply reaches its client in
- * the step in which the server sends it. The client's next action is another request in flight, which may
- * take effect arbitrarily late, so the model loses only the moment at which the client sees the reply.
+ * Differs from ZooKeeper: a client that reconnects finds an up-to-date server. And a reply reaches its client
+ * in the step in which the server sends it. A late reply would only delay the client's next request, and the
+ * model can delay that request anyway.
  *
  * A write is committed to `tree` at once, and joins the `backlog` of each connected client. When that
  * client's server applies it, it changes the `replica`, which answers reads, and turns `watches` into
@@ -50,15 +50,15 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  *
  * Five *reductions* save states and lose no behaviour. Each is compared with plain-service.ts:
  *
- * 1. What a server has applied is visible only in what it sends its client. So a transaction is applied in
- *    the step that shows it: any number before a response, and up to the next event before a notification.
+ * 1. A server applies its backlog only when its client can see the result. It applies any number of
+ *    transactions before a response, and before a notification it applies them until one fires a watch.
  * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
- * 3. A client whose session has expired can do nothing that others notice until it learns of it: its requests
- *    are refused, its watches are gone. Whatever it still does by itself it could have done before the
- *    expiry. So it learns at once, unless it acts on what it believes (`believes`): that is a zombie, and
- *    learns in a step of its own.
- * 4. A client without a watch loses only the response with its connection, so it reconnects at once. How long
- *    that takes is a stall like any other.
+ * 3. A client learns of its session's expiry in the same step. Others cannot notice a delay, because its
+ *    requests would be refused and its watches are gone. The exception is a *zombie*: a client that acts
+ *    without asking the service, such as the holder of a lock (`Players.believes`). A zombie learns of the
+ *    expiry in a later step, LearnExpiry.
+ * 4. A client without a watch reconnects in the step in which it is disconnected. It has no event to miss, so
+ *    a long disconnection would be the same as a stall.
  * 5. If nothing reads czxids, none are kept (`unnumberedTreeOf`).
  */
 export interface ServiceState<S = unknown> {
@@ -82,7 +82,7 @@ export interface ServiceState<S = unknown> {
   request: PerClient<RecipeRequest | null>;
   /** What the recipe's client knows. */
   client: PerClient<S>;
-  /** How many times its user has started something new. */
+  /** How many commands of `Players.begins` its user has given. */
   begun: PerClient<number>;
   /** How many sessions have expired, and how many connections were lost. `ServiceBounds` limits both. */
   expiries: number;
@@ -104,10 +104,14 @@ export interface Players<S extends Value, Command extends string = string> {
   readonly all: IdentitySet<Client>;
   /** The recipe that this client runs. Clients may have different roles, such as writer and reader. */
   decisions(client: Client): Decisions<S, Command>;
-  /** How often each client's user may give one of these commands. Other commands are unlimited. */
+  /**
+   * The commands that begin something new, such as "join". Each client's user may give `times` of them in
+   * total, which keeps the model finite. Other commands, such as "resign", are unlimited.
+   */
   readonly begins: { readonly commands: readonly Command[]; readonly times: number };
   /**
-   * Whether a client in this state acts on what it believes without asking the service; always, by default.
+   * Whether a client in this state acts without asking the service, as a leader does. Only in such a state
+   * can it stay unaware that its session has expired (reduction 3). By default, that is every state.
    */
   readonly believes?: (state: S) => boolean;
 }
@@ -207,7 +211,8 @@ class Service {
       action("Answer", this.#answerParameters(), (now, next, client: Client, applied: number) => {
         const request = now.request[client] as RecipeRequest | null;
         if (request === null || !canAnswer(now, client)) return disabled;
-        // Only a read without a sync has that choice. For other requests, `#perform` applies all of them.
+        // Only a read without a sync can see a stale replica. For any other request, `#perform` applies the
+        // whole backlog, so one value of `applied` is enough.
         const appliedMax = isRead(request) && !request.sync ? now.backlog[client].length : 0;
         if (applied > appliedMax) return disabled;
         this.#catchUp(next, client, applied);

@@ -12,9 +12,9 @@ import {
 /**
  * The smallest tree of znodes that the recipes need, as an immutable value.
  *
- * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. Only
- * creations use up a zxid (czxids are compared, other zxids are never read), which merges states that are
- * otherwise equal. A test drives both with the same operations.
+ * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. The
+ * recipes read no other zxids, so only creations use up a zxid. That merges states that are otherwise equal.
+ * A test drives both trees with the same operations.
  *
  * As in ZooKeeper, a write has two stages. `prepare` checks it against the committed tree, and decides its
  * changes. `apply` cannot fail, and makes these changes in that tree and later in each replica.
@@ -35,11 +35,20 @@ export type RecipeZnode = {
 export const noSession = "";
 
 /**
- * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no
- * czxids and are sorted by path, and `created` stays 0. That is for recipes that use no czxids, creation
- * order or sequential znodes.
+ * There are two kinds of tree, and no write changes the kind:
+ *
+ * - In a *numbered* tree (`treeOf`), each new znode gets the next czxid, and is appended to `nodes`. That
+ *   order does not depend on the clients' names.
+ * - An *unnumbered* tree (`unnumberedTreeOf`) forgets the order of creation. Its `nodes` are sorted by path,
+ *   and their `czxid` and `created` stay 0. It suits recipes that use neither czxids nor sequential znodes.
  */
-export type Tree = { readonly zxid: number | null; readonly nodes: readonly RecipeZnode[] };
+export type Tree = {
+  /** The czxid of the znode that was created last, or `unnumbered`. */
+  readonly zxid: number | typeof unnumbered;
+  readonly nodes: readonly RecipeZnode[];
+};
+
+const unnumbered: null = null;
 
 /** One change of a transaction, with everything decided. */
 export type TreeChange =
@@ -73,7 +82,7 @@ export function treeOf(...paths: readonly string[]): Tree {
  * sorted by path, so their order depends on the clients' names.
  */
 export function unnumberedTreeOf(...paths: readonly string[]): Tree {
-  return { ...treeOf(...paths), zxid: null };
+  return { ...treeOf(...paths), zxid: unnumbered };
 }
 
 /** The result of a write: a transaction and its response, or an error with an empty transaction. */
@@ -139,7 +148,7 @@ function prepareCreate(tree: Tree, request: RecipeCreateRequest, session: string
   const path = request.path + suffix;
   if (find(tree, path) !== undefined) return refused("NodeExists");
   const owner = request.ephemeral ? session : noSession;
-  const czxid = tree.zxid === null ? 0 : tree.zxid + 1;
+  const czxid = tree.zxid === unnumbered ? 0 : tree.zxid + 1;
   const node: RecipeZnode = { path, data: request.data, version: 0, owner, czxid, created: 0 };
   return { transaction: [{ op: "create", node }], response: { ...done, path } };
 }
@@ -178,10 +187,10 @@ function applyChange(tree: Tree, change: TreeChange): Tree {
 }
 
 function withNode(tree: Tree, newNode: RecipeZnode): Tree {
-  if (tree.zxid === null) {
+  if (tree.zxid === unnumbered) {
     // Sorting makes trees equal that differ only in the order of their creations.
     const nodes = [...tree.nodes, newNode].toSorted((a, b) => (a.path < b.path ? -1 : 1));
-    return { zxid: null, nodes };
+    return { zxid: unnumbered, nodes };
   }
   const parent = parentPath(newNode.path);
   const others = tree.nodes.map((node) =>
