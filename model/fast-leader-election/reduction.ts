@@ -4,10 +4,13 @@ import { fle, noVotes, type Fle } from "./state.ts";
 /**
  * The actions of an election with far fewer states, so that three servers can be explored.
  *
- * Differs from FastLeaderElection.tla: a server handles a notification or a timeout in the step in which it
- * arrives, and forgets what it will never read. Since nothing waits at a server, the same bound `messages`
- * leaves room for fewer notifications. `reduction.large.test.ts` compares the results in small bounds; there
- * is no proof.
+ * In FastLeaderElection.tla, one step puts a notification or a timeout into the server's `recvQueue`, and a
+ * later step handles it. Each order of these steps among the servers gives other states.
+ *
+ * Differs: here a server handles the entry in the step in which it arrives (`withHandling`), and then resets
+ * the variables that it will never read (`forgetUnread`). The specification allows `messages` notifications
+ * on each link, and as many again in each `recvQueue`. Here they do not pile up in a queue, so the same bound
+ * leaves room for fewer. `reduction.large.test.ts` compares both models in small bounds; there is no proof.
  */
 export function reduced(
   servers: IdentitySet<Server>,
@@ -15,9 +18,9 @@ export function reduced(
 ): readonly Action<Fle>[] {
   const handle = actionNamed(actions, "HandleNotmsg");
   const wait = actionNamed(actions, "WaitNewNotmsg");
-  // The specification lets votes arrive between a timeout and its handling. As these are one step here, votes
-  // that are under way must not prevent it. Otherwise two servers could never repeat their votes at the same
-  // time.
+  // This replaces the specification's NotmsgTimeout, which is disabled while a vote is under way to server i.
+  // There, two servers can both time out first, and then both send their votes again. Here, a timeout sends
+  // the vote in the same step. With that guard, the first server's vote would disable the second's timeout.
   const timeout = fle.action("NotmsgTimeout", each(servers), (now, next, i) => {
     if (now.state[i] !== "LOOKING") return disabled;
     next.recvQueue[i] = [{ mtype: "NONE" }];
@@ -26,6 +29,7 @@ export function reduced(
   /** The action, after which its server handles its queue in the same step. */
   const withHandling = (action: Action<Fle>): Action<Fle> => ({
     ...action,
+    // Pages show the guards in the source of `wrapped`.
     wrapped: action.effect,
     effect(now, next, ...parameters) {
       if (action.effect(now, next, ...parameters) === disabled) return disabled;

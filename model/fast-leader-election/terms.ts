@@ -10,8 +10,12 @@ import {
 import { fle, type Fle, type State } from "./state.ts";
 import { isLater } from "./votes.ts";
 
-/** What servers do between elections, in only as much detail as matters to the next election. */
+/**
+ * What servers do during a leader's term, between two elections. The next election compares only their epochs
+ * and last zxids. So a leader just raises its own, and its followers copy them without any messages.
+ */
 export function terms(servers: IdentitySet<Server>): readonly Action<Fle>[] {
+  /** Server i has voted for j and follows it, and j leads. */
   const follows = (now: State, i: Server, j: Server): boolean =>
     now.state[i] === "FOLLOWING" && now.currentVote[i].proposedLeader === j && now.state[j] === "LEADING";
 
