@@ -3,11 +3,17 @@ import type { Call, SequentialSpecification } from "../specification.ts";
 /*
  * Shrinks the search for a linearization of one string with put, append and get.
  *
- * A string that is not a prefix of any value read can never be observed, so all such strings are one state,
- * `unread`. And a read often reveals the order of the writes. If "abc" was read, and can only be composed of
- * put "a", append "b" and append "c", then append "b" is possible only in the state "a", and no other write
- * may leave that state: it is *pinned*. The reason is that each of these writes happens only once. If append
- * "b" were spent elsewhere, or "a" were overwritten, nothing could produce "abc" any more.
+ * It does so in two ways:
+ *
+ * 1. A string that is not a prefix of any value read can never be observed. So all such strings are one
+ *    state, `unread`.
+ * 2. A read often reveals the order of the writes. A *composition* of a value is a put and the appends after
+ *    it that produce the value. Suppose that "abc" was read, and has only this composition:
+ *
+ *        --put "a"--> "a" --append "b"--> "ab" --append "c"--> "abc"
+ *
+ *    Each write happens only once. So append "b" *requires* the state "a": if it happened elsewhere, nothing
+ *    could produce "abc" any more. For the same reason, no other write may leave "a": that state is *pinned*.
  */
 
 /** A call on one string; `text` is what was put, appended or read, undefined for an unanswered read. */
@@ -28,11 +34,17 @@ const textOfState = (state: string): string => state.slice(1);
 /** The position before a put, with which every composition begins. */
 const beforePut = -1;
 
-/** The search for decompositions stops after this many steps; they are only an optimisation. */
+/** The search for compositions stops after this many steps. They only make the check faster. */
 const stepsMax = 5_000_000;
 
+/** The steps that the search for compositions may still take. All reads of a key share them. */
+interface StepBudget {
+  left: number;
+}
+
 /**
- * One key's strings, as far as these calls can distinguish them. Undefined if the calls concern several keys.
+ * The specification of one key, with only the states and steps that these calls need. It is valid for no
+ * other history. Undefined if the calls concern several keys.
  */
 export function restrictedToReads(
   calls: readonly StringCall[],
@@ -61,7 +73,8 @@ export function restrictedToReads(
     // The call is an append.
     const required = requiredState.get(text);
     if (required !== undefined) return state === required ? [stateOf(textOfState(state) + text)] : [];
-    // If no read begins with a text, none begins with a longer one. So only a put leaves `unread`.
+    // If no read begins with a text, none begins with a longer one. So only a put leaves `unread`. As in
+    // `writeFreely`, an unanswered append is not tried there.
     if (state === unread) return answered ? [unread] : [];
     return writeFreely(state, stateOf(textOfState(state) + text), answered);
   };
@@ -113,11 +126,11 @@ function findCompositions(calls: readonly StringCall[], reads: readonly string[]
   puts.countByText.set("", 1);
   puts.lengths.add(0);
 
-  let steps = 0;
+  const budget: StepBudget = { left: stepsMax };
   for (const read of reads) {
-    const ends = findUniqueComposition(read, puts, appends, () => steps++ < stepsMax);
+    const ends = findUniqueComposition(read, puts, appends, budget);
     // Giving up is safe: without any constraints, the search only tries more orders.
-    if (steps >= stepsMax) return { requiredState: new Map(), pinnedStates: new Set() };
+    if (budget.left <= 0) return { requiredState: new Map(), pinnedStates: new Set() };
     if (ends === undefined) continue;
     // Each two neighbouring ends enclose one append, which needs the text before it as its state.
     for (let i = 0; i + 1 < ends.length; i++) {
@@ -154,7 +167,8 @@ type Predecessors = Map<number, number | "several">;
 
 /**
  * The ends of the put and of each append that make up a value, if there is exactly one way to compose it. For
- * "abcd" from put "a", append "bc" and append "d", they are [1, 3, 4].
+ * "abcd" from put "a", append "bc" and append "d", they are [1, 3, 4]. The result is also undefined if
+ * the search uses up `budget`.
  *
  * The positions in the value form a graph, with an edge for each write whose text fits between two of them.
  * This finds all edges that can be reached from a put. Two calls with the same text are two edges.
@@ -163,7 +177,7 @@ function findUniqueComposition(
   read: string,
   puts: Writes,
   appends: Writes,
-  mayContinue: () => boolean,
+  budget: StepBudget,
 ): number[] | undefined {
   const predecessors: Predecessors = new Map();
   const addEdges = (from: number, to: number, count: number): void => {
@@ -179,7 +193,8 @@ function findUniqueComposition(
   // A loop over a map also visits the keys that it adds.
   for (const from of predecessors.keys()) {
     for (const length of appends.lengths) {
-      if (!mayContinue()) return undefined;
+      if (budget.left <= 0) return undefined;
+      budget.left--;
       if (from + length > read.length) continue;
       const count = appends.countByText.get(read.slice(from, from + length));
       if (count !== undefined) addEdges(from, from + length, count);
