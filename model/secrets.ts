@@ -7,17 +7,18 @@
 /** Stands for a secret in everything that zabcheck stores or prints. It needs no quotes in a shell. */
 export const redactionMark = "REDACTED";
 
-// Names of secrets.
+// The names of secrets. These strings are pieces of the regular expressions in `patterns`, which ignore case.
+// A `secretName` marks a secret whatever its value is. A `likelyName` does so only before a `likelyValue`.
 
 const secretWord =
   "(?:password|passwd|passphrase|(?:store|key|db)pass|secret|superDigest|(?:api|access|private)[-_.]?key)";
-/** A name such as `passwordFile` only says where the secret is. */
+/** `password` or `secretKey`, but not `passwordFile`, which only says where the secret is. */
 const secretName = String.raw`${secretWord}[\w.-]{0,40}(?<!path|file|location|name|stdin)`;
-/** `awsCredentials`. The word alone counts only before `user:password`. */
+/** The end of a longer name, as in `awsCredentials`; or the word alone, if `user:password` follows it. */
 const credentialsName = "[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)";
 /** `db_pass`, but not `bypass`. */
 const shortName = "(?<![a-z])(?:auth|pass|pwd)";
-/** Models and locks have tokens too, so these names count only before a `likelyValue`. */
+/** Names that often have harmless values. For example, `token=42` is the fencing token of a lock. */
 const likelyName = `(?:token|credential|${credentialsName}|${shortName})`;
 
 // Their values. Lengths are bounded, because some texts are untrusted.
@@ -28,14 +29,18 @@ const hasSixCharacters = String.raw`(?=["']?[^\s"'{[]{6})`;
 const isNotNumber = String.raw`(?!\d+(?![^\s,;)"]))`;
 /** Holds before `a1b2c3`, but not before `true` or `4294967297`. It consumes nothing. */
 const likelyValue = hasSixCharacters + isNotNumber;
-/** A quote before a comma, a colon or a bracket ends a text in JSON, which must stay valid. */
+/**
+ * A double quote that begins a value. In `["password=","x"]`, the quote after `=` ends a JSON string instead,
+ * and replacing it would break the JSON. So a quote before a comma, a colon or a closing bracket is refused.
+ */
 const openingQuote = String.raw`"(?![,:}\]])`;
 /** The text up to the next double quote that is not escaped. */
 const inQuotes = String.raw`(?:\\.|[^"\\\n]){1,8192}`;
-/** `'a b'`, unless a text in JSON ends within it. */
+/** `'a b'`. It must not contain the end of a JSON string, such as `",`, for the same reason. */
 const singleQuoted = String.raw`'(?:(?!"[,}\]])[^'\n]){1,8192}'`;
 /** A word without the punctuation after it. */
 const bareWord = String.raw`(?:\\.|[^\s"'\\]){1,8192}(?<![;,)])`;
+/** A value as a shell or a configuration file has it: `"a b"`, `'a b'` or `ab`. */
 const valueToken = `(?:${openingQuote}${inQuotes}"|${singleQuoted}|${bareWord})`;
 
 /** A secret after one of these prefixes, unless it is redacted. Group 1 is the prefix, group 2 the secret. */
@@ -93,7 +98,10 @@ const patterns: readonly RegExp[] = [
 const secretSetting = new RegExp(String.raw`^[\w.-]*(?:${secretName}=.|${likelyName}=${likelyValue})`, "i");
 /** `$TOKEN`, `"${token}"` and `$(cat file)` only refer to a secret. */
 const shellVariable = /^"?\$(?:\{?(?:[A-Z_][A-Z_\d]*|[a-z_]+)\}?"?$|\([a-z]+(?: |$))/;
-/** To replace "zookeeper" or "2181" everywhere would damage the logs that checks read. */
+/**
+ * Secrets that `learn` ignores: up to five characters, a short plain word, or a number. To replace
+ * "zookeeper" or "2181" everywhere would damage the logs that checks read.
+ */
 const tooCommon = /^(?:.{0,5}|[A-Z]?[a-z]{1,11}|ZooKeeper|\d+)$/;
 
 /**
@@ -122,7 +130,10 @@ export function redactData<Data extends object>(data: Data): Data {
   return JSON.parse(text) as Data;
 }
 
-/** Notes the secrets in options, so that `redact` also finds them where a program prints them bare. */
+/**
+ * Adds the secrets in options to `knownSecrets`, so that `redact` also finds them where a program prints them
+ * bare. It walks through nested objects and lists; `name` is the key under which it has found `value`.
+ */
 export function learnSecrets(value: unknown, name: string = ""): void {
   if (isSecret(name, value)) learn(String(value));
   else if (typeof value === "object" && value !== null)
@@ -133,17 +144,26 @@ export function learnSecrets(value: unknown, name: string = ""): void {
 function learnFromText(text: string): void {
   // In "password=a b", the secret is all of "a b", although the patterns stop at the space. A name in
   // capitals is left to the patterns, because in "PASSWORD=a ./run" a command follows the value.
-  const [, name = "", value] = /^([\w.-]+)=(.+)$/.exec(text) ?? [];
-  if (/[a-z]/.test(name) && isSecret(name, value)) learn(value!);
-  for (const pattern of patterns) for (const [, , secret] of text.matchAll(pattern)) learn(unquote(secret!));
+  const [, name, value] = /^([\w.-]+)=(.+)$/.exec(text) ?? [];
+  if (name !== undefined && value !== undefined) {
+    const hasLowerCase = /[a-z]/.test(name);
+    if (hasLowerCase && isSecret(name, value)) learn(value);
+  }
+
+  for (const pattern of patterns) {
+    // The second group of every pattern is the secret (`secretAfter`).
+    for (const [, , secret] of text.matchAll(pattern)) learn(unquote(secret!));
+  }
 }
 
 function unquote(text: string): string {
   return text.replace(/^(["'])(.*)\1$/, "$2");
 }
 
+/** Whether the setting `name=value` is a secret as a whole, as `{ password: "x" }` is. */
 function isSecret(name: string, value: unknown): boolean {
-  // A number is a secret only under a `secretName`. 0 stands for it, because 0 is never a `likelyValue`.
+  // A number is a secret under a `secretName` (`password: 1234`), but not under a `likelyName`, such as
+  // `token`. Testing 0 in its place makes that distinction, because 0 is never a `likelyValue`.
   if (typeof value === "number") return secretSetting.test(`${name}=0`);
   return typeof value === "string" && secretSetting.test(`${name}=${value}`);
 }
