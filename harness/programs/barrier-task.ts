@@ -4,12 +4,18 @@ import { type ProgramTask, turnRestMs } from "./task.ts";
 
 const pollMs = 50;
 
+/*
+ * In each *round*, all clients enter and leave one double barrier, whose name is the round's number. A round
+ * is *broken* if one client has gone on without getting through. The others may then wait for it for ever,
+ * so their programs are restarted after a while, and they go on too.
+ */
+
+/** The state that all clients of a run share. */
 interface Rounds {
-  /** The round that each client is in. */
+  /** The round that each client is in. A client without an entry has yet to begin round 0. */
   readonly current: Map<ProgramClient, number>;
-  /** The rounds that a client left early. Nobody can count on getting through them. */
   readonly brokenRounds: Set<number>;
-  /** The last round that all clients go through once the run ends. */
+  /** The round after which all clients stop. Undefined until the first client settles. */
   last: number | undefined;
 }
 
@@ -19,19 +25,22 @@ function roundsOf(context: RunContext): Rounds {
 
 /** How long clients may wait at a broken barrier before they are terminated, in session timeouts. */
 const patienceTimeouts = 2;
+/** How long a client stays inside a barrier while the run settles. */
+const settlingWorkMs = 1;
 
 /** What programs do in the workload `double-barrier`: all meet at one barrier after the other. */
 export const barrierTask: ProgramTask = {
   turn: (client, { random, context }) => passBarrier(client, context, random.between(0, turnRestMs)),
   async settle(client, { context }) {
     const rounds = roundsOf(context);
+    // A barrier needs every client, so all must stop after the same round. No client has begun this one yet.
     rounds.last ??= Math.max(...rounds.current.values()) + 1;
     while ((rounds.current.get(client) ?? 0) <= rounds.last && !context.stopping)
-      await passBarrier(client, context, 1);
+      await passBarrier(client, context, settlingWorkMs);
   },
 };
 
-/** Goes through the barrier of its current round, and moves to the next round. */
+/** Enters the barrier of the client's round, stays for `workMs`, leaves, and moves to the next round. */
 async function passBarrier(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
   const { current, brokenRounds } = roundsOf(context);
   const round = current.get(client) ?? 0;
@@ -47,13 +56,16 @@ async function passBarrier(client: ProgramClient, context: RunContext, workMs: n
   isWaiting = false;
   await supervised;
 
-  // The run has stopped during an operation. The final phase continues this round.
+  // The run has stopped during an operation. `settle` continues this round.
   if (client.operation !== undefined) return;
   if (!isThrough) brokenRounds.add(round);
   current.set(client, round + 1);
 }
 
-/** Continues an operation that is still open. Returns true if the client has left the barrier. */
+/**
+ * Returns true if the client has left the barrier. If the end of the run has left `enter` or `leave` open,
+ * this waits for that response and does not send the request again.
+ */
 async function enterAndLeave(
   client: ProgramClient,
   barrier: { readonly barrier: string; readonly size: number },

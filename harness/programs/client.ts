@@ -19,7 +19,7 @@ const catchUpTimeouts = 5;
 /** The pause before a failed start or a stale read is repeated. */
 const retryPauseMs = 100;
 
-/** A program's response to a completed operation. */
+/** The result of an operation that has succeeded. */
 export interface Done {
   readonly value: Json;
 }
@@ -78,7 +78,7 @@ export class ProgramClient {
   #hasAcquired = false;
   #nextNumber = 0;
   #copy = 0;
-  #completedOperations = 0;
+  #inventedSessions = 0;
 
   private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
     this.#worker = worker;
@@ -115,6 +115,7 @@ export class ProgramClient {
     return this.#operations.process;
   }
 
+  /** True once any copy has answered `start`. */
   get hasStarted(): boolean {
     return this.#launcher.hasStarted;
   }
@@ -132,6 +133,7 @@ export class ProgramClient {
     return this.#operations.open === "start";
   }
 
+  /** True while the copy says that it leads, or holds the lock. */
   get claimsRole(): boolean {
     return this.#claim.isHeld;
   }
@@ -140,6 +142,7 @@ export class ProgramClient {
     return this.#isCandidate;
   }
 
+  /** How long the user wants a client to keep its role; 0 for a random time. */
   get keepMs(): number {
     return this.#options.keepMs;
   }
@@ -193,6 +196,7 @@ export class ProgramClient {
     }
   }
 
+  /** Starts a copy if necessary, and lets `ask` send the request. Does nothing while an operation is open. */
   async #perform(
     operation: ProgramOperation,
     ask: (program: ProgramProcess) => PendingResponse,
@@ -203,6 +207,7 @@ export class ProgramClient {
     return this.#begin(operation, ask(program));
   }
 
+  /** Records the invocation of an operation whose request was just sent, and waits for its end. */
   async #begin(
     { op, value = null, shape }: ProgramOperation,
     response: PendingResponse,
@@ -212,7 +217,7 @@ export class ProgramClient {
     return this.finish();
   }
 
-  /** Waits for the response to the current operation, if there is one. */
+  /** Waits for the response to the open operation, if any, and records it. Returns what `perform` does. */
   async finish(): Promise<Done | undefined> {
     const pending = this.#pending;
     if (pending === undefined) return undefined;
@@ -233,7 +238,8 @@ export class ProgramClient {
   }
 
   #recordSuccess(response: ProgramResponse, shape: ResponseShape | undefined): Done {
-    const op = this.#operations.open ?? "";
+    // `#begin` has opened the operation, and only `finish` closes it.
+    const op = this.#operations.open!;
     const value = parseResponseValue(this.#options.command, op, response, shape);
 
     // A copy that has died since its response holds nothing.
@@ -248,7 +254,8 @@ export class ProgramClient {
 
   /**
    * Asks repeatedly until the response is right, for as long as it may take to hear that a session has
-   * expired. The history shows one operation `catch-up` with the last response.
+   * expired. The history shows one operation `catch-up` with the last response. If the copy dies, that
+   * operation ends with `info`, and the next copy gets a new one.
    */
   async catchUp(op: string, shape: ResponseShape, isRight: (value: Json) => boolean): Promise<void> {
     const { context } = this.#worker;
@@ -260,6 +267,7 @@ export class ProgramClient {
         continue;
       }
 
+      // After a wrong or failed response, the operation is still open from the previous iteration.
       if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
       const end = await this.#awaitResponse(program.request(op));
       if (end.kind === "run stopped") return;
@@ -273,7 +281,7 @@ export class ProgramClient {
     }
   }
 
-  /** Sleeps, but not beyond the end of the run. */
+  /** Sleeps, but wakes up when the run stops or `isOver` returns true. */
   async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
     const { context } = this.#worker;
     const untilNs = context.cluster.clock.now() + ms * 1e6;
@@ -378,6 +386,7 @@ export class ProgramClient {
 
     const { context } = this.#worker;
     const isAlive = (): boolean => this.#program === program;
+    // This loop continues after the run has stopped, because a later `finish` may wait for its result.
     while (!this.claimsRole && isAlive()) {
       await context.sleep(pollMs);
       if (this.claimsRole) break;
@@ -397,6 +406,7 @@ export class ProgramClient {
     return hasLeft ? gaveUpWaiting : response;
   }
 
+  /** Adds an event about the program itself to the history, such as "killed". It is not an operation. */
   recordEvent(f: ProgramEvent, value: Json = null): void {
     const { number, context } = this.#worker;
     context.record({ process: programProcess(number), type: "info", f, value });
@@ -422,6 +432,6 @@ export class ProgramClient {
    * So each operation gets an invented session of its own, and the checks assume no order between them.
    */
   #inventSession(): string {
-    return `${this.#operations.process}.${this.#completedOperations++}`;
+    return `${this.#operations.process}.${this.#inventedSessions++}`;
   }
 }
