@@ -1,4 +1,4 @@
-export { causesOf, failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
+export { causesOf, type FailureCause, failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";

@@ -5,15 +5,19 @@ import { type TerminalSummary, fileLine, wrap } from "../../terminal/summary.ts"
 import type { MutantScore } from "./score.ts";
 import { scoresFile } from "./score-sheet.ts";
 
-/** "caught  m07-follower-pings-ignored, after 48 s and 1 run", and below it what the mutant did. */
+/**
+ * The lines for one mutant:
+ *
+ *     caught  m07-follower-pings-ignored, after 48 s and 1 run
+ *             it took effect, and broke PROPERTIES; blamed on DEFECTS
+ */
 export function linesOfScore(score: MutantScore): readonly string[] {
   const { mutant, tookEffect, caughtBy, blamedOn, excusedBy, seconds, runs } = score;
   const spent = `${duration(1000 * Math.round(seconds))} and ${plural(runs, "run")}`;
-  const clauses = [
-    tookEffect ? `it took effect, and broke ${caughtBy.join(", ") || "no check"}` : "it never took effect",
-    ...(blamedOn.length === 0 ? [] : [`blamed on ${blamedOn.join(", ")}`]),
-    ...(excusedBy.length === 0 ? [] : [`a run attributed a violation to ${excusedBy.join(", ")}`]),
-  ];
+  const broken = caughtBy.length === 0 ? "no check" : caughtBy.join(", ");
+  const clauses = [tookEffect ? `it took effect, and broke ${broken}` : "it never took effect"];
+  if (blamedOn.length > 0) clauses.push(`blamed on ${blamedOn.join(", ")}`);
+  if (excusedBy.length > 0) clauses.push(`a run attributed a violation to ${excusedBy.join(", ")}`);
   const mark = caughtBy.length > 0 ? "caught  " : "MISSED  ";
   return [...wrap(mark, `${mutant}, after ${spent}`), ...wrap(" ".repeat(mark.length), clauses.join("; "))];
 }

@@ -1,5 +1,6 @@
 import {
   countsOf,
+  type CoverageCell,
   endingSentence,
   type FailureGroup,
   headline,
@@ -12,54 +13,70 @@ const mark = { holds: "✅", violated: "❌", "known-defect": "⚠️", unknown:
 /** The number of commands that are shown for each group. The page of a CI job has little room. */
 const commandsShown = 2;
 
-/** A nightly run as Markdown, for the page of a CI job. */
+/**
+ * A nightly run as Markdown, for the page of a CI job:
+ *
+ *     ## ❌ zabcheck nightly first: violated
+ *
+ *     2 of 3 jobs hold, 1 violated.
+ *
+ *     ### ❌ acknowledged-writes: register on embedded (**new**, 1 job)
+ *
+ *     32 acknowledged writes were lost: ...
+ *
+ * Each failure ends with the commands that repeat it. The failures that are gone, the coverage and a footer
+ * follow.
+ */
 export function markdownOf(summary: NightlySummary): string {
   const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
-  return [
+  const blocks = [
     `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
     `${headline(summary)}${endingSentence(summary)}`,
-    ...describeMachineLimits(summary.jobs).map((sentence) => `⚠️ ${escapeMarkdown(sentence)}`),
-    ...failures.map(failure),
-    ...goneList(gone),
-    ...coverageTable(summary),
-    ...notCoveredList(notCovered(coverage)),
-    `<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${code(summary.command)}</sub>`,
-    "",
-  ].join("\n\n");
+  ];
+  for (const sentence of describeMachineLimits(summary.jobs)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
+  for (const group of failures) blocks.push(failureSection(group));
+  if (gone.length > 0) blocks.push(goneList(gone));
+  if (coverage.cells.length > 0) blocks.push(coverageTable(coverage.cells));
+  const gaps = notCovered(coverage);
+  if (gaps.length > 0) blocks.push(notCoveredList(gaps));
+  const command = inlineCode(summary.command);
+  blocks.push(`<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${command}</sub>`);
+  return `${blocks.join("\n\n")}\n\n`;
 }
 
-function goneList(gone: NightlySummary["gone"]): readonly string[] {
+function goneList(gone: NightlySummary["gone"]): string {
   const items = gone.map(({ property, where }) => `${escapeMarkdown(property)} (${escapeMarkdown(where)})`);
-  return items.length === 0 ? [] : [`**Gone:** ${items.join(", ")}`];
+  return `**Gone:** ${items.join(", ")}`;
 }
 
-function notCoveredList(cases: readonly string[]): readonly string[] {
-  if (cases.length === 0) return [];
-  const items = cases.map((words) => `- ${escapeMarkdown(words)}`).join("\n");
-  return [`<details><summary>Not covered yet (${cases.length})</summary>\n\n${items}\n\n</details>`];
+function notCoveredList(gaps: readonly string[]): string {
+  const items = gaps.map((words) => `- ${escapeMarkdown(words)}`).join("\n");
+  return `<details><summary>Not covered yet (${gaps.length})</summary>\n\n${items}\n\n</details>`;
 }
 
-function failure(group: FailureGroup): string {
-  const { verdict, property, where, isNew, since, summary, jobs, baseline, shrunk } = group;
-  const when = isNew ? "**new**" : `since ${since.slice(0, 10)}`;
-  const rest = jobs.length - commandsShown;
-  return [
-    `### ${mark[verdict]} ${escapeMarkdown(property)}: ${escapeMarkdown(where)} (${when}, ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"})`,
+function failureSection(group: FailureGroup): string {
+  const { verdict, property, where, isNew, since, summary, jobs, baseline } = group;
+  const age = isNew ? "**new**" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
+  const jobCount = `${jobs.length} ${jobs.length === 1 ? "job" : "jobs"}`;
+  const blocks = [
+    `### ${mark[verdict]} ${escapeMarkdown(property)}: ${escapeMarkdown(where)} (${age}, ${jobCount})`,
     escapeMarkdown(summary),
-    ...(baseline === undefined ? [] : [escapeMarkdown(baseline)]),
-    fence(
-      [
-        ...(shrunk === undefined ? [] : [shrunk]),
-        ...jobs.slice(0, commandsShown).map(({ command }) => command),
-        ...(rest > 0 ? [`# and ${rest} more`] : []),
-      ].join("\n"),
-    ),
-  ].join("\n\n");
+  ];
+  if (baseline !== undefined) blocks.push(escapeMarkdown(baseline));
+  blocks.push(codeBlock(commandsOf(group).join("\n")));
+  return blocks.join("\n\n");
 }
 
-function coverageTable({ coverage }: NightlySummary): readonly string[] {
-  const { cells } = coverage;
-  if (cells.length === 0) return [];
+/** The commands that repeat a failure. That of a shrunk run comes first. */
+function commandsOf({ jobs, shrunk }: FailureGroup): readonly string[] {
+  const commands = jobs.slice(0, commandsShown).map(({ command }) => command);
+  if (shrunk !== undefined) commands.unshift(shrunk);
+  if (jobs.length > commandsShown) commands.push(`# and ${jobs.length - commandsShown} more`);
+  return commands;
+}
+
+/** A row for each workload, and a column for each fault. "3/4" means that 3 of 4 faults had an effect. */
+function coverageTable(cells: readonly CoverageCell[]): string {
   const faults = [...new Set(cells.map(({ fault }) => fault))].toSorted();
   const workloads = [...new Set(cells.map(({ workload }) => workload))].toSorted();
   const rows = workloads.map((workload) => {
@@ -74,7 +91,7 @@ function coverageTable({ coverage }: NightlySummary): readonly string[] {
     `| --- | ${faults.map(() => "---:").join(" | ")} |`,
     ...rows,
   ];
-  return [`<details><summary>What it exercised</summary>\n\n${table.join("\n")}\n\n</details>`];
+  return `<details><summary>What it exercised</summary>\n\n${table.join("\n")}\n\n</details>`;
 }
 
 /** Escapes Markdown and HTML, on one line. */
@@ -86,15 +103,18 @@ function escapeMarkdown(words: string): string {
     .replaceAll(/[\\`*_[\]|#~]/g, String.raw`\$&`);
 }
 
-/** Uses more backticks than the content contains in a row. */
-function fence(content: string): string {
-  const longest = Math.max(2, ...[...content.matchAll(/`+/g)].map(([run]) => run.length));
-  const ticks = "`".repeat(longest + 1);
+function codeBlock(content: string): string {
+  const ticks = delimiterFor(content, 3);
   return `${ticks}sh\n${content}\n${ticks}`;
 }
 
-function code(content: string): string {
-  const longest = Math.max(0, ...[...content.matchAll(/`+/g)].map(([run]) => run.length));
-  const ticks = "`".repeat(longest + 1);
+function inlineCode(content: string): string {
+  const ticks = delimiterFor(content, 1);
   return `${ticks}${content}${ticks}`;
+}
+
+/** At least `lengthMin` backticks, and more than the content has in a row. */
+function delimiterFor(content: string, lengthMin: number): string {
+  const runs = content.match(/`+/g) ?? [];
+  return "`".repeat(Math.max(lengthMin, ...runs.map((run) => run.length + 1)));
 }

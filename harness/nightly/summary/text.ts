@@ -1,9 +1,10 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
   causesOf,
   describeFailpoints,
   endingSentence,
+  type FailureCause,
   type FailureGroup,
   headline,
   nightlyFiles,
@@ -24,65 +25,93 @@ import { describeMachineLimits } from "../../../results/text/index.ts";
 /** The number of causes that are spelled out without `--verbose`. The page has all of them. */
 const causesMax = 3;
 
+/** Aligns a line with the text after a mark such as "VIOLATED". */
+const indent = " ".repeat("VIOLATED  ".length);
+
 /** What a nightly run prints at its end. */
 export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
-  const { failures, gone, coverage, verdict, plan } = summary;
-  const [first] = failures;
   return {
     brief: () => briefLines(summary),
-    full: () => [
-      ...failures.flatMap((failure) => [
-        `${verdictMarks[failure.verdict]}  ${titleOf(failure)}`,
-        `          ${failure.summary}`,
-        ...(failure.baseline === undefined ? [] : [`          ${failure.baseline}`]),
-        `          reproduce: ${commandFor(failure)}`,
-      ]),
-      ...describeFailpoints(coverage),
-      ...describeMachineLimits(summary.jobs),
-      ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
-      ...notCovered(coverage).map((words) => `not covered yet: ${words}`),
-    ],
-    outcome: verdict,
-    about: `nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
+    full: () => fullLines(summary),
+    outcome: summary.verdict,
+    about: `nightly ${summary.plan}: ${headline(summary)}${endingSentence(summary)}`,
     next: [
       fileLine("report", join(directory, nightlyFiles.page)),
-      ...commandLines(
-        first === undefined
-          ? commandOf("serve", "--open", "--results", shortPath(join(directory, "../..")))
-          : commandFor(first),
-      ),
+      ...commandLines(nextCommand(summary, directory)),
     ],
   };
 }
 
+/** The command that repeats the first failure. Without a failure, the one that shows all results. */
+function nextCommand({ failures }: NightlySummary, directory: string): string {
+  const [first] = failures;
+  if (first !== undefined) return commandFor(first);
+  // `makeNightlyDirectory` puts a nightly run at RESULTS/nightly-PLAN/TIME-SEED.
+  const planFolder = dirname(directory);
+  const results = dirname(planFolder);
+  return commandOf("serve", "--open", "--results", shortPath(results));
+}
+
+/**
+ * The lines for `--verbose`, with every failure:
+ *
+ *     VIOLATED  acknowledged-writes, register on embedded: 1 job, new
+ *               32 acknowledged writes were lost: ...
+ *               reproduce: zabcheck run register ...
+ *     gone      synced-reads, lock on embedded
+ *     not covered yet: embedded: a deposed leader
+ */
+function fullLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
+  const lines: string[] = [];
+  for (const failure of failures) {
+    lines.push(`${verdictMarks[failure.verdict]}  ${titleOf(failure, failure.since)}`);
+    lines.push(`${indent}${failure.summary}`);
+    if (failure.baseline !== undefined) lines.push(`${indent}${failure.baseline}`);
+    lines.push(`${indent}reproduce: ${commandFor(failure)}`);
+  }
+  lines.push(...describeFailpoints(coverage), ...describeMachineLimits(jobs));
+  for (const { property, where } of gone) lines.push(`gone      ${property}, ${where}`);
+  for (const gap of notCovered(coverage)) lines.push(`not covered yet: ${gap}`);
+  return lines;
+}
+
+/**
+ * The lines without `--verbose`. Failures that probably have the same *cause* share an entry:
+ *
+ *     holds     2 jobs: register, lock
+ *     skipped   not exercised by any job: multi
+ *     skipped   not covered yet: embedded: a deposed leader and 41 more
+ *     VIOLATED  acknowledged-writes, register on embedded: 1 job, new
+ *               32 acknowledged writes were lost: ...
+ *               the same jobs also: synced-reads, acknowledged-on-disk
+ */
 function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
-  // A cause takes the details that it lacks from its first failure.
-  const causes = causesOf(failures).map(({ groups, ...cause }) => ({ ...groups[0]!, ...cause }));
   const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
-  const later = causes.slice(causesMax);
-  return [
-    ...describeFailpoints(coverage),
-    ...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)),
-    ...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))),
-    ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),
-    ...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))),
-    ...namesLine("gone", "", failureLabels(gone)),
-    ...causes
-      .slice(0, causesMax)
-      .flatMap((cause) => [
-        ...marked(verdictMarks[cause.verdict], titleOf(cause)),
-        ...marked(noMark, cause.summary, { linesMax: 2 }),
-        ...(cause.baseline === undefined ? [] : marked(noMark, cause.baseline, { linesMax: 1 })),
-        ...namesLine(noMark, "the same jobs also: ", distinctNames(cause.others)),
-      ]),
-    ...(["violated", "unknown", "known-defect"] as const).flatMap((outcome) =>
-      namesLine(
-        verdictMarks[outcome],
-        "also: ",
-        failureLabels(later.filter(({ verdict }) => verdict === outcome)),
-      ),
-    ),
-  ];
+  const lines = [...describeFailpoints(coverage)];
+  lines.push(...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)));
+  lines.push(...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))));
+  for (const sentence of describeMachineLimits(jobs)) lines.push(...marked("skipped", sentence));
+  lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
+  lines.push(...namesLine("gone", "", failureLabels(gone)));
+
+  const causes = causesOf(failures);
+  for (const cause of causes.slice(0, causesMax)) lines.push(...linesOfCause(cause));
+  // The remaining causes are only named, on one line for each outcome.
+  for (const outcome of ["violated", "unknown", "known-defect"] as const) {
+    const remaining = causes.slice(causesMax).filter(({ verdict }) => verdict === outcome);
+    lines.push(...namesLine(verdictMarks[outcome], "also: ", failureLabels(remaining)));
+  }
+  return lines;
+}
+
+function linesOfCause(cause: FailureCause): readonly string[] {
+  // A cause has at least one group of failures. The first one serves as its example.
+  const { since, summary, baseline } = cause.groups[0]!;
+  const lines = [...marked(verdictMarks[cause.verdict], titleOf(cause, since))];
+  lines.push(...marked(noMark, summary, { linesMax: 2 }));
+  if (baseline !== undefined) lines.push(...marked(noMark, baseline, { linesMax: 1 }));
+  lines.push(...namesLine(noMark, "the same jobs also: ", distinctNames(cause.others)));
+  return lines;
 }
 
 /** The checks that were vacuous in every job that ran them. */
@@ -101,10 +130,13 @@ function failureLabels(
   return failures.map(({ property, where }) => ({ name: `${property} (${where})` }));
 }
 
-function titleOf({ property, where, jobs, isNew, since }: FailureGroup): string {
-  return `${property}, ${where}: ${plural(jobs.length, "job")}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`;
+/** "synced-reads, lock on embedded: 2 jobs, since 2026-12-29". */
+function titleOf({ property, where, jobs, isNew }: FailureGroup | FailureCause, since: string): string {
+  const age = isNew ? "new" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
+  return `${property}, ${where}: ${plural(jobs.length, "job")}, ${age}`;
 }
 
+/** The command of the shrunk run if there is one, or else that of the first job that failed. */
 function commandFor({ shrunk, jobs }: FailureGroup): string {
-  return shrunk ?? jobs[0]?.command ?? "";
+  return shrunk ?? jobs[0]!.command;
 }

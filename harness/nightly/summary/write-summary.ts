@@ -19,12 +19,21 @@ export function writeSummary(directory: string, givenSummary: NightlySummary): v
   } catch (error) {
     throw unwritable(directory, error);
   }
-  const plan = dirname(directory);
-  const reader = new StoreReader(dirname(plan), summary.zabcheck, () => false);
-  const page = inlineEntry(reader, `${basename(plan)}/${basename(directory)}`);
+  const page = renderPage(directory, summary.zabcheck);
   try {
     writeAtomically(join(directory, nightlyFiles.page), page);
   } catch (error) {
     throw unwritable(directory, error);
   }
+}
+
+/** The self-contained page of a nightly run, made from the files in its directory. */
+function renderPage(directory: string, zabcheckVersion: string): string {
+  // A nightly run lies at RESULTS/nightly-PLAN/TIME-SEED. Its id in the store is its path below RESULTS.
+  const planFolder = dirname(directory);
+  const results = dirname(planFolder);
+  const id = `${basename(planFolder)}/${basename(directory)}`;
+  // No job runs any more when the summary is written.
+  const isAlive = (): boolean => false;
+  return inlineEntry(new StoreReader(results, zabcheckVersion, isAlive), id);
 }
