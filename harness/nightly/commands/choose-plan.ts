@@ -26,7 +26,8 @@ interface NamedPlan {
 
 /**
  * Loads a plan from a file or by its name, and writes the options into it, so that a resumed nightly run uses
- * the same ones. Throws InputError.
+ * the same ones. `build` has the options about the user's servers, such as `--image` and `--set`. Throws
+ * InputError.
  */
 export async function choosePlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
   const loadedPlan = await loadPlan(planName, flags, build);
@@ -38,7 +39,7 @@ export async function choosePlan(planName: string, flags: PlanFlags, build: RunO
   return { name: loadedPlan.name, written };
 }
 
-/** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
+/** Reads the plan's file, or makes the built-in plan of this name. */
 async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
   // A file wins over a built-in plan of the same name. For a missing path, `readPlan` reports the error.
   const isFile = existsSync(planName);
@@ -64,7 +65,7 @@ async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): 
     throw new InputError("--release excludes --image and --distribution", "give one of them");
   if (makeBuiltIn === undefined) return readPlan(planName);
 
-  // A job on real servers takes two processors.
+  // A built-in plan depends on how many jobs can run at once. A job on real servers takes two processors.
   const parallelJobs = Math.max(1, Math.floor((flags.processors ?? availableParallelism()) / 2));
   // For the user's own build, one release serves as a placeholder, which `runWithBuild` replaces.
   let written = await makeBuiltIn(flags.time, parallelJobs, isOwnBuild(build) ? [defaultRelease] : releases);
@@ -74,6 +75,7 @@ async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): 
   return { name: planName, written };
 }
 
+/** True if the user supplies the servers, and not only settings for a stock release. */
 function isOwnBuild({ image, distribution }: RunOptions): boolean {
   return image !== undefined || distribution !== undefined;
 }
@@ -92,12 +94,14 @@ function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
 
   const hasReproductions = [writtenPlan["reproductions"] ?? []].flat().length > 0;
   if (!hasReproductions || !isOwnBuild(build)) return plan;
+  // Reproductions have their own settings, so they get only the options that identify the build.
   const reproduceOn = Object.fromEntries(
     Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
   );
   return { ...plan, reproduceOn };
 }
 
+/** One entry of `runs` with the user's options. An own build replaces the servers that the entry names. */
 function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
   const replaced = isOwnBuild(build) ? ["release", "releases", "image", "distribution"] : [];
   const keptOptions = Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key)));

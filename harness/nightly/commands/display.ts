@@ -13,8 +13,8 @@ export interface Display extends JobListener {
 }
 
 /**
- * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `endedEarlier` how many an
- * earlier session did.
+ * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `endedEarlier` how many had
+ * ended before the nightly run was resumed.
  */
 export async function makeDisplay(
   total: number,
@@ -48,6 +48,8 @@ export function lineOf(job: Job, { verdict, seconds, status, detail }: JobResult
 const frameMs = 500;
 /** The largest share of a job's expected time that the bar shows, because the job may take longer. */
 const shownShareMax = 0.99;
+/** The value at which a job's bar would be full. */
+const jobBarSteps = 1000;
 
 const barStyle = {
   format: "{bar} {percentage}%  {text}",
@@ -69,12 +71,19 @@ function describeProgress(
   const parts = [`${ended} of ${total}`];
   for (const [verdict, count] of Object.entries(countsByVerdict))
     if (count > 0) parts.push(`${count} ${verdict}`);
-  if (ended > endedEarlier)
-    parts.push(`about ${duration((elapsedMs / (ended - endedEarlier)) * (total - ended))} left`);
+  if (ended > endedEarlier) {
+    const msPerJob = elapsedMs / (ended - endedEarlier);
+    parts.push(`about ${duration(msPerJob * (total - ended))} left`);
+  }
   return parts.join(", ");
 }
 
+/**
+ * One bar for the whole plan, and below it one for each running job. A job that ends loses its bar. Unless it
+ * holds, it leaves a line above the bars.
+ */
 async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.WriteStream): Promise<Display> {
+  // Only a terminal needs this package, so it is loaded here.
   const { MultiBar } = (await import("cli-progress")).default;
   const bars = new MultiBar({ ...barStyle, stream });
   const startMs = Date.now();
@@ -87,7 +96,7 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
     const now = Date.now();
     for (const { bar, job, startMs: since } of running.values()) {
       const share = Math.min(shownShareMax, (now - since) / job.expectedMs);
-      bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
+      bar.update(Math.round(jobBarSteps * share), { text: `${job.id}  ${duration(now - since)}` });
     }
     totalBar.update(ended, {
       text: describeProgress(counts, { total, endedEarlier, ended }, now - startMs),
@@ -104,7 +113,8 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
     started(job) {
       // A job starts a second time if its worker was lost.
       removeBar(job);
-      running.set(job.id, { bar: bars.create(1000, 0, { text: job.id }), job, startMs: Date.now() });
+      const bar = bars.create(jobBarSteps, 0, { text: job.id });
+      running.set(job.id, { bar, job, startMs: Date.now() });
     },
     postponed(job, reason) {
       removeBar(job);

@@ -59,7 +59,8 @@ export async function nightlyCommand(
   refuseLimitsWithQueue(flags);
   if (planName === "mutants" && !existsSync(planName)) {
     given.allowOnly(optionsOfMutants, "the plan 'mutants'");
-    return (await import("./mutants-command.ts")).mutantsCommand(flags);
+    const { mutantsCommand } = await import("./mutants-command.ts");
+    return mutantsCommand(flags);
   }
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
@@ -140,8 +141,8 @@ const optionsOfMutants = [
 ];
 
 /**
- * Throws InputError for an option that no job of the plan would use, and for settings that some real servers
- * would not have.
+ * Throws InputError for an option that no job of the plan would use. It also refuses the user's settings for
+ * a plan with reproductions, because those would run without them.
  */
 function refuseIgnored(
   given: GivenOptions,
@@ -170,6 +171,10 @@ function refuseIgnored(
     );
 }
 
+/**
+ * Runs the jobs, writes the summary, follows up on the failures, and deletes old passing runs. `command` is
+ * the one that repeats this nightly run. The display is closed at the end.
+ */
 async function executePlan(
   nightlyRun: NightlyRun,
   state: OwnedNightlyState | undefined,
@@ -260,6 +265,7 @@ async function chooseExecutor(
     const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
     return { executor, capacity: capacityOf(nightlyRun.plan, flags), close: async () => undefined };
   }
+  // This module imports BullMQ, which only users of `--queue` have to install.
   const { openQueue } = await import("../queue/queue-executor.ts");
   const executor = await openQueue(flags.queue, nightlyRun, display.note);
   // Every job goes into the queue at once. The workers enforce their own limits.

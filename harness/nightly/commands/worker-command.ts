@@ -28,6 +28,8 @@ import { lineOf } from "./display.ts";
 const lostMax = 2;
 /** How often to check whether a plan wants to end its jobs. */
 const pollMs = 1000;
+/** The shortest interval at which BullMQ looks for jobs whose worker has fallen silent. */
+const stalledIntervalMsMin = 500;
 
 /**
  * Runs `zabcheck worker`: takes jobs from a queue, as many at a time as memory and processors allow, until it
@@ -88,14 +90,15 @@ class Host {
     this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * machineMemory() };
     this.#worker = new Worker(
       queueName,
-      (entry, token, signal) => this.#process(entry, token ?? "", signal),
+      // BullMQ's types make the token optional, but a worker passes one with every entry.
+      (entry, token, signal) => this.#process(entry, token!, signal),
       {
         connection: redis,
         autorun: false,
         name: `zabcheck-${version()}`,
         concurrency: processors,
         lockDuration: flags.lock,
-        stalledInterval: Math.max(500, flags.lock / 2),
+        stalledInterval: Math.max(stalledIntervalMsMin, flags.lock / 2),
         maxStalledCount: lostMax,
       },
     );
@@ -131,6 +134,7 @@ class Host {
     this.#log(`${this.#deliveredJobs} jobs ran here`);
   }
 
+  /** BullMQ's callback for each entry. Runs the job if this host can, and otherwise puts it back. */
   async #process(entry: Entry, token: string, signal?: AbortSignal): Promise<JobDelivery> {
     const order = readOrder(entry.data);
     const { job } = order;
@@ -151,12 +155,14 @@ class Host {
 
     const active: RunningJob = { order, stop: new AbortController(), state: "ours" };
     signal?.addEventListener("abort", () => active.stop.abort());
-    this.#running.set(entry.id ?? "", active);
+    // An entry that comes from the queue always has an id.
+    const id = entry.id!;
+    this.#running.set(id, active);
     try {
       await this.#obeyStopRequests();
       return await this.#runJob(entry, token, active);
     } finally {
-      this.#running.delete(entry.id ?? "");
+      this.#running.delete(id);
       if (this.#worker.isPaused()) await this.#worker.resume();
     }
   }
@@ -187,6 +193,7 @@ class Host {
     }
   }
 
+  /** Sends the job's files through Redis. If they are too large, the result says where they are kept. */
   async #deliver(
     { nightlyRun, job }: Order,
     outcome: JobOutcome,
@@ -258,6 +265,7 @@ export interface WorkerFlags {
   readonly queue: QueueAddress;
   readonly memory?: number;
   readonly processors?: number;
+  /** A worker that is silent for this long loses its jobs, in ms. */
   readonly lock: number;
   readonly results: string;
 }

@@ -74,20 +74,24 @@ export async function scoreMutants(
   options: ScoringOptions,
 ): Promise<void> {
   const { timeMs, parallel, stop, tryMutants, onScore } = options;
+  /** The score so far of each mutant that is not caught yet, by its file. */
   const survivors = new Map(mutants.map((file) => [file, untried(file)]));
-  // A mutant's own `tookEffect` covers only the runs that count for it. This set also has the failed runs of
-  // groups, which count for nobody, and it goes into the final score of a survivor.
+  /** The mutants that have fired in any run, including the failed runs of groups, which count for none. */
   const everFired = new Set<string>();
+  /** The mutants that have fired in a run that counted for them. */
+  const firedInCountedRun = new Set<string>();
   const leftMs = (file: string): number => timeMs - 1000 * survivors.get(file)!.seconds;
 
+  /** Runs one attempt and updates the scores. Returns the smaller attempts that must follow. */
   const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
     for (const file of trial.fired) everFired.add(file);
-    // A survivor with `tookEffect` has fired in an earlier run without being caught.
-    const { settled, again } = splitGroup(group, trial, (file) => survivors.get(file)!.tookEffect);
-    for (const file of settled) {
-      const score = withTrial(survivors.get(file)!, trial, trial.fired.includes(file));
+    const { countsFor, again } = splitGroup(group, trial, firedInCountedRun);
+    for (const file of countsFor) {
+      const hasFired = trial.fired.includes(file);
+      if (hasFired) firedInCountedRun.add(file);
+      const score = withTrial(survivors.get(file)!, trial, hasFired);
       if (score.caughtBy.length === 0) survivors.set(file, score);
       else {
         survivors.delete(file);
@@ -110,30 +114,33 @@ export async function scoreMutants(
     for (const [file, score] of survivors) onScore({ ...score, tookEffect: everFired.has(file) });
 }
 
-/** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
+/**
+ * The mutants of a group for which a trial counts, and the smaller groups that need the job again.
+ * `firedBefore` has those that have already fired without being caught.
+ */
 function splitGroup(
   group: readonly string[],
   { hasFailed, fired }: MutantTrial,
-  hasPassedBefore: (file: string) => boolean,
-): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
-  if (!hasFailed || group.length === 1) return { settled: group, again: [] };
+  firedBefore: ReadonlySet<string>,
+): { readonly countsFor: readonly string[]; readonly again: readonly (readonly string[])[] } {
+  if (!hasFailed || group.length === 1) return { countsFor: group, again: [] };
   // If none has fired, the servers may not even have started, and any mutant can be the cause.
   const suspects = fired.length === 0 ? group : fired;
   const groupWithout = (files: readonly string[]): readonly string[] =>
     group.filter((file) => !files.includes(file));
   // The cause is clear. But its failure may have hidden the others, so they need the job again.
-  if (suspects.length === 1) return { settled: suspects, again: [groupWithout(suspects)] };
+  if (suspects.length === 1) return { countsFor: suspects, again: [groupWithout(suspects)] };
 
   // Most mutants are caught when they first take effect, so halving those would only add runs.
-  const newlyFired = fired.filter((file) => !hasPassedBefore(file));
+  const newlyFired = fired.filter((file) => !firedBefore.has(file));
   if (newlyFired.length > 0) {
     const parts = [...newlyFired.map((file) => [file]), groupWithout(newlyFired)];
-    return { settled: [], again: parts.filter((part) => part.length > 0) };
+    return { countsFor: [], again: parts.filter((part) => part.length > 0) };
   }
 
   // No suspect is likelier than another, so they are bisected.
   const half = suspects.slice(0, Math.floor(suspects.length / 2));
-  return { settled: [], again: [half, groupWithout(half)] };
+  return { countsFor: [], again: [half, groupWithout(half)] };
 }
 
 function untried(file: string): MutantScore {
@@ -149,6 +156,7 @@ function untried(file: string): MutantScore {
   };
 }
 
+/** Adds a trial that counts for this mutant to its score. */
 function withTrial(score: MutantScore, trial: MutantTrial, hasFired: boolean): MutantScore {
   const spent = { ...score, seconds: score.seconds + trial.seconds, runs: score.runs + 1 };
   // A violation in a run in which the mutant did nothing has another cause.

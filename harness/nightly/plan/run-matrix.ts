@@ -8,6 +8,11 @@ import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { WrittenMatrix } from "./plan-schema.ts";
 import type { Combination, RunMatrix } from "./plan.ts";
 
+/** A run without a list of faults gets the default of `zabcheck run`. */
+const notGiven = undefined;
+/** The real seeds are drawn later. Any seed will do to validate the other options. */
+const placeholderSeed = 0;
+
 /**
  * Expands an entry of `runs` into releases × workloads × faults. All its other options are shared by these
  * combinations. Throws InputError unless each of the runs could begin.
@@ -18,15 +23,17 @@ export async function parseMatrix(
 ): Promise<RunMatrix> {
   refuseSingularAndPlural(matrix);
   const { workload, workloads, release, releases, faults, seed, seeds, limit, runsMax, ...shared } = matrix;
+  // A workload's source is a built-in name, or the path of a module.
   const sources = expandWorkloads(workloads ?? workload);
   requireUpgradeFault(matrix);
+  // `logPatterns` belongs to the whole plan, but only runs in Docker accept that option.
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
 
   const combinations: Combination[] = [];
   for (const oneRelease of releases ?? [release]) {
     for (const source of sources) {
       const loadedWorkload = await loadWorkload(source);
-      for (const faultList of faults ?? [defaultFaults]) {
+      for (const faultList of faults ?? [notGiven]) {
         const options = {
           ...patterns,
           ...shared,
@@ -37,7 +44,7 @@ export async function parseMatrix(
           faultCommand: mayHaveFault("command", faultList, shared) ? shared.faultCommand : undefined,
         };
         // This only validates the run. Its errors name options by their keys, not by their flags.
-        const spec = parseRunSpec(source, { ...options, seed: seed ?? 0 }, (key) => key);
+        const spec = parseRunSpec(source, { ...options, seed: seed ?? placeholderSeed }, (key) => key);
         prepareClients(spec, loadedWorkload);
         combinations.push({ workload: source, name: loadedWorkload.name, options });
       }
@@ -48,9 +55,6 @@ export async function parseMatrix(
   const defaultSeeds = seed === undefined ? 1 : [seed];
   return { combinations, seeds: seeds ?? defaultSeeds, limit, runsMax };
 }
-
-/** An option that is undefined gets the default of `zabcheck run`. */
-const defaultFaults = undefined;
 
 function refuseSingularAndPlural(matrix: WrittenMatrix): void {
   for (const key of ["workload", "release", "seed"] as const) {

@@ -8,7 +8,7 @@ import { dockerOverheadMs } from "./make-job.ts";
 import type { WrittenPlan } from "./plan.ts";
 import { explorationsWithin } from "./shipped-explorations.ts";
 
-/** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` takes releases. */
+/** Makes a built-in plan. Only `docker` uses `parallel`, the number of runs at a time, and `releases`. */
 type PlanMaker = (
   timeMs: number | undefined,
   parallel: number,
@@ -24,7 +24,7 @@ export const shippedPlans: { readonly [name: string]: PlanMaker } = {
 
 const embeddedRuns = 20;
 /** Long enough that each kind of fault has its turn. The rate limits the work. */
-const embedded = { time: "24s", rate: 500 };
+const embeddedOptions = { time: "24s", rate: 500 };
 /** The number of kinds of faults in one run. */
 const kindsTogether = 3;
 
@@ -35,24 +35,31 @@ const kindsTogether = 3;
  */
 async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
   const cluster: Cluster = new EmbeddedCluster({ seed: 0 });
-  const known: string[] = [];
-  for (const { name, needs } of families) if ((await cluster.supports(needs)).supported) known.push(name);
+  const supportedKinds: string[] = [];
+  for (const { name, needs } of families) {
+    const { supported } = await cluster.supports(needs);
+    if (supported) supportedKinds.push(name);
+  }
   const runs = Array.from({ length: embeddedRuns }, (_, i) => ({
     workloads: [workloadNames[i % workloadNames.length]!],
-    faults: [kindsOf(known, i).join(",")],
+    faults: [kindsOf(supportedKinds, i).join(",")],
     seeds: 1,
-    ...embedded,
+    ...embeddedOptions,
   }));
   const { explorations } = explorationsWithin((timeMs ?? 0) / 2);
   return { name: "embedded", ...budget(timeMs), keep: { days: 30, size: "4g" }, runs, explorations };
 }
 
-/** This run's kinds of faults. Each run begins at a different kind, and each round has a different order. */
-function kindsOf(known: readonly string[], run: number): readonly string[] {
-  const round = Math.floor((run * kindsTogether) / known.length);
-  const first = run * kindsTogether + round;
-  const count = Math.min(kindsTogether, known.length);
-  return [...new Set(Array.from({ length: count }, (_, k) => known[(first + k) % known.length]!))];
+/**
+ * The kinds of faults for the run with this number. Runs take the next three kinds from the list, as from a
+ * ring. Each lap skips one kind, so that other kinds meet. With the kinds a to f, the runs get abc, def, then
+ * bcd, efa, and so on.
+ */
+function kindsOf(kinds: readonly string[], run: number): readonly string[] {
+  const lap = Math.floor((run * kindsTogether) / kinds.length);
+  const first = run * kindsTogether + lap;
+  const count = Math.min(kindsTogether, kinds.length);
+  return Array.from({ length: count }, (_, k) => kinds[(first + k) % kinds.length]!);
 }
 
 /** The two newest lines, and an old one that is still widely used. */
@@ -64,7 +71,7 @@ const runMs = 40_000;
 const longerMs: { readonly [faults: string]: number } = { targeted: 90_000, failpoints: 60_000 };
 /** The length of a quiet run, which is one without faults. */
 const quietMs = 6000;
-/** The share of the time for runs without faults. */
+/** The share of the time for quiet runs. Most defects need no fault, and no busy machine hides them there. */
 const quietShare = 0.2;
 /** Runs with faults send the same requests, so a longer nightly run needs no more of these. */
 const quietRunsMax = 8;
@@ -126,7 +133,8 @@ async function dockerPlan(
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
   const { explorations, totalMs: explorationsMs } = explorationsWithin(modelShare * timeMs);
-  // Most defects need no fault, and a busy machine does not hide them in a run without one.
+  // The time goes to the explorations, then to quiet runs, and the rest to runs with faults. `quietBudgetMs`
+  // is a sum over all jobs, of which `parallel` run at once. `faultBudgetMs` is wall-clock time.
   const quietBudgetMs = quietShare * timeMs * parallel - explorationsMs;
   const quietJobMs = quietMs + dockerOverheadMs;
   const quietRuns = Math.min(quietRunsMax, Math.max(1, Math.floor(quietBudgetMs / quietJobMs)));
@@ -143,6 +151,7 @@ async function dockerPlan(
 
 const variedInDocker = { cluster: "docker", vary: true };
 
+/** The entries for `count` quiet runs: at least one ordinary run, and as many of `specialRuns` as fit. */
 function runsWithoutFaults(count: number, releases: readonly string[]) {
   const common = {
     workloads: ["api"],
@@ -160,10 +169,12 @@ function runsWithoutFaults(count: number, releases: readonly string[]) {
 }
 
 /**
- * Divides the time among `dockerParts`, in rounds of `parallel` runs. Rounding errors carry over to the next
- * part.
+ * Divides the time among `dockerParts`, in whole rounds of `parallel` runs. A part that gets more than its
+ * share through rounding takes that from the next one. Each part gets at least one round, unless the budget
+ * has no room for it.
  */
 function runsWithFaults(budgetMs: number, parallel: number, releases: readonly string[]) {
+  // For the parts so far: the time that their shares amount to, and the time that their rounds take.
   let dueMs = 0;
   let plannedMs = 0;
   return dockerParts.flatMap(({ share, ...part }) => {
@@ -181,8 +192,12 @@ function runsWithFaults(budgetMs: number, parallel: number, releases: readonly s
   });
 }
 
+/** The plan's schema allows no more seeds for one combination. */
+const seedsMax = 1000;
+
+/** The seeds that each combination needs for this many runs in all. `runsMax` cuts off the rest. */
 function seedsFor(runs: number, combinations: number): number {
-  return Math.min(1000, Math.ceil(runs / combinations));
+  return Math.min(seedsMax, Math.ceil(runs / combinations));
 }
 
 /** Guards the harness: it must still find the defects that it has found before. */

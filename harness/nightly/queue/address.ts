@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import { InputError, OperationError } from "../../../model/errors.ts";
+import { InputError, OperationError, messageOf } from "../../../model/errors.ts";
 
 /** The address of a Redis server, from `--queue`. */
 export interface QueueAddress {
@@ -36,6 +36,8 @@ export function requireQueuePackages(): void {
 }
 
 const connectMs = 5000;
+/** The pause before a new attempt to reconnect grows by this step, up to the maximum. */
+const retryStepMs = 200;
 const retryDelayMsMax = 5000;
 
 /**
@@ -44,18 +46,20 @@ const retryDelayMsMax = 5000;
  * nothing answers.
  */
 export async function connectRedis(address: QueueAddress, log: (line: string) => void): Promise<Redis> {
+  // The package may be missing, and every `zabcheck nightly` imports this file.
   const { Redis } = await import("ioredis");
-  let connected = false;
-  let reason = "";
+  let hasAnswered = false;
+  let lastConnectionError: string | undefined;
   let isReconnecting = false;
   const redis = new Redis(address.url, {
     lazyConnect: true,
     // BullMQ requires this: commands wait until the connection is back.
     maxRetriesPerRequest: null,
     connectTimeout: connectMs,
-    retryStrategy: (times) => (connected ? Math.min(retryDelayMsMax, 200 * times) : null),
+    // Null means no further attempt, so a wrong address fails at once.
+    retryStrategy: (times) => (hasAnswered ? Math.min(retryDelayMsMax, retryStepMs * times) : null),
   });
-  redis.on("error", (error: Error) => (reason = error.message));
+  redis.on("error", (error: Error) => (lastConnectionError = error.message));
   redis.on("reconnecting", () => {
     if (!isReconnecting) log(`the connection to ${address.shown} was lost and is being restored`);
     isReconnecting = true;
@@ -67,11 +71,11 @@ export async function connectRedis(address: QueueAddress, log: (line: string) =>
   try {
     await redis.connect();
     await redis.ping();
-    connected = true;
+    hasAnswered = true;
     return redis;
   } catch (error) {
     redis.disconnect();
-    const cause = reason === "" && error instanceof Error ? error.message : reason;
+    const cause = lastConnectionError || messageOf(error);
     throw new OperationError(
       "queue",
       `no Redis server answers at ${address.shown}: ${cause}`,

@@ -22,7 +22,7 @@ export interface ChildOptions {
   readonly onStart?: (pid: number) => void;
 }
 
-/** Why a child ended. */
+/** Why a child ended: "its limit" means `limitMs`, and "the supervisor" means that `stop` was aborted. */
 export type ChildEnding = "by itself" | "its limit" | "its memory" | "the supervisor";
 
 export interface ChildEnd {
@@ -60,10 +60,10 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
 }
 
 async function start({ command, log, onStart }: ChildOptions): Promise<ChildProcess> {
-  const [program = "", ...words] = command;
+  const program = command[0]!;
   const descriptor = openSync(log, "a");
   try {
-    const child = spawn(program, words, {
+    const child = spawn(program, command.slice(1), {
       stdio: ["pipe", descriptor, descriptor],
       detached: true,
       env: { ...process.env, [supervisedVariable]: "1" },
@@ -83,7 +83,8 @@ async function start({ command, log, onStart }: ChildOptions): Promise<ChildProc
         ),
       );
     });
-    onStart?.(child.pid ?? 0);
+    // From the event "spawn" on, the child has a pid.
+    onStart?.(child.pid!);
     return child;
   } finally {
     // The child has its own copy of the descriptor.
@@ -107,7 +108,7 @@ async function enforceLimits(
   await sleepUnlessExited(ending === "its memory" ? 0 : options.graceMs, exited);
   if (exited.aborted) return { ending, killed: false };
 
-  killGroup(child.pid ?? 0);
+  killGroup(child.pid!);
   await once(exited, "abort");
   return { ending, killed: true };
 }
@@ -124,7 +125,7 @@ async function awaitEnding(
     const leftMs = limitMs - (performance.now() - startMs);
     if (stop.aborted) return "the supervisor";
     if (leftMs <= 0) return "its limit";
-    if (residentBytes(child.pid ?? 0) > memoryBytesMax) return "its memory";
+    if (residentBytes(child.pid!) > memoryBytesMax) return "its memory";
     await Promise.race([sleepUnlessExited(Math.min(pollMs, leftMs), exited), stopped]);
   }
   return "by itself";
