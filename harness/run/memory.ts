@@ -20,13 +20,18 @@ const baseBytes = 48 * mebibyte;
 /** What one operation adds to the history and to the servers' messages. */
 const fileBytesPerOperation = 900;
 /**
- * An operation of a recipe, such as a lock, is several requests. Clients then often wait for each other and
- * miss their rate, so this factor refuses no run. It only makes sure that a suggestion fits.
+ * An operation of a recipe, such as a lock, is several requests, and so needs this many times more memory.
+ * But clients of recipes often wait for each other and miss their rate. So no run is refused because of this
+ * factor. It only lowers the time and the rate that the error suggests.
  */
 const recipeFactor = 4;
+/** The workloads to which `recipeFactor` does not apply. */
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
-/** The heap that the check needs for each byte of these files. It also reads every server's log. */
+/**
+ * The bytes of heap that the check needs for each byte of the history and of the servers' messages. Up to
+ * three servers get 6, the most that was measured. Each further one adds 1, because its log is read too.
+ */
 function heapPerByte(servers: number): number {
   return 3 + Math.max(3, servers);
 }
@@ -43,29 +48,43 @@ function availableHeapBytes(): number {
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
   const { rate, time, app, servers = 0, observers = 0 } = spec;
-  // Programs choose their own rate, and `end` its own time. `isMemoryFull` guards these.
-  if (hasPrograms(spec) || app !== undefined || schedule?.steps.some((step) => step.do === "end") === true)
-    return;
+  // The number of operations is unknown if programs choose their own rate, or if the step `end` decides how
+  // long the run takes. `isMemoryFull` guards such runs while they work.
+  const hasOwnRate = hasPrograms(spec) || app !== undefined;
+  const hasOwnEnd = schedule?.steps.some((step) => step.do === "end") === true;
+  if (hasOwnRate || hasOwnEnd) return;
+
   const operations = Math.round((rate * time) / 1000);
   const neededBytes = operations * fileBytesPerOperation * heapPerByte(servers + observers);
   if (neededBytes <= availableHeapBytes()) return;
 
-  // The share of this run that would fit.
-  const share =
-    availableHeapBytes() / neededBytes / (plainWorkloads.includes(spec.workload) ? 1 : recipeFactor);
-  const needed = Math.ceil((neededBytes + baseBytes) / mebibyte);
-  const available = Math.ceil((availableHeapBytes() + baseBytes) / mebibyte);
-  const remedies: string[] = [];
-  if (share * time >= 1000)
-    remedies.push(`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`);
-  if (share * rate >= 1) remedies.push(`--rate ${Math.floor(share * rate)}`);
-  if (neededBytes + baseBytes < heapShareMax * machineMemory())
-    remedies.push(`NODE_OPTIONS=--max-old-space-size=${needed}`);
-  remedies.push("several shorter runs");
+  const needed = totalMebibytes(neededBytes);
+  const available = totalMebibytes(availableHeapBytes());
   throw new InputError(
     `the check of ${operations.toLocaleString("en")} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,
-    `use ${remedies.join(", or ")}`,
+    `use ${remediesFor(spec, neededBytes).join(", or ")}`,
   );
+}
+
+/** The size of a heap that has these bytes for events. */
+function totalMebibytes(eventBytes: number): number {
+  return Math.ceil((eventBytes + baseBytes) / mebibyte);
+}
+
+/** The changes of which each would let the check fit, such as "--time 40s" and "--rate 500". */
+function remediesFor({ workload, time, rate }: RunSpec, neededBytes: number): readonly string[] {
+  const factor = plainWorkloads.includes(workload) ? 1 : recipeFactor;
+  const fittingShare = availableHeapBytes() / neededBytes / factor;
+  const fittingSeconds = Math.floor((fittingShare * time) / 1000);
+  const fittingRate = Math.floor(fittingShare * rate);
+
+  const remedies: string[] = [];
+  if (fittingSeconds >= 1) remedies.push(`--time ${formatDuration(1000 * fittingSeconds)}`);
+  if (fittingRate >= 1) remedies.push(`--rate ${fittingRate}`);
+  if (neededBytes + baseBytes < heapShareMax * machineMemory())
+    remedies.push(`NODE_OPTIONS=--max-old-space-size=${totalMebibytes(neededBytes)}`);
+  remedies.push("several shorter runs");
+  return remedies;
 }
 
 /**
@@ -75,8 +94,6 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
 export function isMemoryFull(directory: RunDirectory): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
-  return (
-    (size("history") + size("messages")) * heapPerByte(directory.manifest.cluster.servers.length) >
-    availableHeapBytes()
-  );
+  const fileBytes = size("history") + size("messages");
+  return fileBytes * heapPerByte(directory.manifest.cluster.servers.length) > availableHeapBytes();
 }

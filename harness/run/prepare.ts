@@ -55,7 +55,13 @@ const scriptedSessionMs = 60_000;
  * Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is
  * written.
  *
- * A schedule is either *fixed* (given by the user, or by a run that is repeated) or *drawn* from the seed.
+ * The faults have one of three sources. The first two give a *fixed* schedule.
+ *
+ *     source                 the servers' faults      the faults of a program's copies
+ *     overrides.schedule     from that schedule       from that schedule
+ *     requested.schedule     from that schedule       from that schedule, and drawn if --faults names any
+ *     neither                drawn from the seed      drawn from the seed
+ *
  * The spec is completed and validated first, because that needs no cleanup. Faults are drawn last, because
  * only the cluster knows which of them it supports.
  */
@@ -99,6 +105,7 @@ export async function prepareRun(
   }
 }
 
+/** Adapts the options to a fixed schedule. Without one, adds those that the seed decides. */
 async function completeSpec(
   requested: RunSpec,
   workload: Workload,
@@ -129,6 +136,7 @@ async function withDrawnOptions(requested: RunSpec, workload: Workload): Promise
   return drawsUpgrade ? withReadyUpgrade(spec) : spec;
 }
 
+/** Draws the faults of a program's copies, adds them to the schedule, and says which must take effect. */
 function withClientFaults(
   { families, schedule, searchActions }: ServerFaults,
   { clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
@@ -148,6 +156,7 @@ function withClientFaults(
   };
 }
 
+/** Throws InputError unless the run can play scenarios, which say when each copy joins and leaves. */
 function requireScenarios(spec: RunSpec, { programs }: Workload): void {
   const hasTurns = spec.program !== undefined && programs?.task.turns !== undefined;
   const usesOwnZookeeper = spec.system === undefined && spec.connect === undefined;

@@ -31,7 +31,7 @@ const failuresOfServers: ReadonlySet<string> = new Set(["no-quorum", "server-die
 
 /** How long clients may take to finish their operations after the ensemble serves again. */
 const settleMs = 30_000;
-/** The same after a scenario, whose last step has already waited for them. */
+/** The same if the schedule's steps have directed the clients. The last step has already waited for them. */
 const settleDirectedMs = 10_000;
 /**
  * Additional time in session timeouts, because clients that wait for a dead client or for a lost response
@@ -98,7 +98,7 @@ async function healAndRead(
   if (silent.length > 0)
     return inconclusive(`No final read succeeded on ${silent.join(", ")}: see the server logs.`);
 
-  // A run holds back the packets of programs, so their waits say nothing about the servers.
+  // Faults also delay the packets of a user's program, so its waits say nothing about the servers.
   const outage = spec.program === undefined ? describeOutage(context) : "";
   return { verdict: "holds", detail: `Every server served at the end of the run.${outage}` };
 }
@@ -110,7 +110,7 @@ function describeOutage({ tally, stoppedNs }: RunContext): string {
   return ` After the last fault, the longest write outage was ${duration(outageMs)}.`;
 }
 
-/** Undefined if every server serves in time. */
+/** Waits until every server serves. Returns the verdict if they do not; undefined if they do. */
 async function awaitService(cluster: Cluster, healedNs: number): Promise<Conclusion | undefined> {
   try {
     await cluster.awaitQuorum(recoveryMs);
@@ -153,10 +153,7 @@ async function readThrough(
   return isAnswered;
 }
 
-/**
- * One finding for each server that is down or does not serve. If all claim to serve, they do not agree on one
- * leader.
- */
+/** The findings for an ensemble that has not recovered. There is at least one. */
 async function notRecovered(
   cluster: Cluster,
   error: OperationError,
@@ -170,25 +167,29 @@ async function notRecovered(
     };
     return { ...report, severity: "violation", blame, timeNs, events: [] };
   };
+
+  // If the cluster can name the servers that have exited, they are down, and the others are judged apart.
   const hasDied = error.code === "server-died";
-  const { exited, stuck } = hasDied ? await awaitSurvivors(cluster) : { exited: [], stuck: [] };
-  if (exited.length > 0) {
-    return [
-      ...exited.map((server) => finding({ all: [server] }, "server-down", error.message)),
-      ...stuck.map((server) => finding({ all: [server] }, "not-serving", `${server} runs, but has no role`)),
-    ];
+  if (hasDied) {
+    const { exited, stuck } = await awaitSurvivors(cluster);
+    const down = exited.map((server) => finding({ all: [server] }, "server-down", error.message));
+    const notServing = stuck.map((server) =>
+      finding({ all: [server] }, "not-serving", `${server} runs, but has no role`),
+    );
+    if (down.length > 0) return [...down, ...notServing];
   }
 
+  // Otherwise each server without a role is blamed for the error.
   const kind = hasDied ? "server-down" : "not-serving";
   const roleless = await withoutRole(cluster);
-  // Every server claims a role, so no particular one can be blamed.
+  // If all servers claim a role, they do not agree on one leader, and no particular one can be blamed.
   if (roleless.length === 0) return [finding({ oneOf: [] }, kind, error.message)];
   return roleless.map((server) => finding({ all: [server] }, kind, error.message));
 }
 
 /**
- * After a server has died, the others still get their time to recover. Without a quorum, none of them is to
- * blame.
+ * After a server has died, the others still get their time to recover. `stuck` has those that run, but have
+ * no role at the end of that time. If too few run to form a quorum, they are not to blame, and it is empty.
  */
 async function awaitSurvivors(
   cluster: Cluster,

@@ -60,10 +60,11 @@ export async function runWorkload(
       startNs = cluster.clock.now();
     }
 
-    const faulting = Promise.all([
-      faults.run(),
-      searchActions.length > 0 && searchFailpoints(searchActions, faultContext, faults.striker!, directory),
-    ]);
+    const faultTasks: Promise<unknown>[] = [faults.run()];
+    // A run with a search has servers with failpoints, and so it has a striker.
+    if (searchActions.length > 0)
+      faultTasks.push(searchFailpoints(searchActions, faultContext, faults.striker!, directory));
+    const faulting = Promise.all(faultTasks);
     const isSteady = needsSteadyWrites(request, context);
     const background = isSteady ? [writeSteadily(context)] : [];
     if (isSteady && spec.vary) background.push(monitor(context));

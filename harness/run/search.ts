@@ -24,6 +24,7 @@ import { LaneLimit, SearchClock } from "./search-limits.ts";
  * - A *copy* is one process of that program. A *scenario* says in which order the copies join and leave.
  * - A *trial* is a scenario with no, one or two faults. Each trial that passes adds those with one more fault
  *   to the queue (../scenarios/trials.ts).
+ * - The *level* of a trial is its number of faults: "scenarios" have none, "singles" one, and "pairs" two.
  * - A *lane* is a set of copies that plays one trial after another. All lanes share one ensemble.
  *
  *     queue --> a lane plays the trial --passed--> its successors join the queue
@@ -41,7 +42,10 @@ const pollMs = 50;
 /** A bound for the run of one trial, which ends with its last step. */
 const trialMsMax = 600_000;
 
-/** The first requests of a copy differ from later ones, so a lane begins with this. */
+/**
+ * The first requests of a copy differ from later ones, so a lane begins with this trial. It never enters the
+ * queue, so nothing reads its `key`.
+ */
 const warmUp: FaultTrial = {
   scenario: "all join at once",
   steps: [takeTurns],
@@ -55,6 +59,7 @@ const raceRounds = { usual: 12, slowScenario: 2 };
 
 /** The schedules that may show a lane's failure again, in the order in which they are tried. */
 function repetitionsOf({ steps, from }: FaultTrial, lane: Lane): readonly (readonly ProgramStep[])[] {
+  // `scenariosFor` marks the scenarios that take seconds by allowing them no further faults.
   const isSlowScenario = from === noMoreFaults;
   const roundCount = isSlowScenario ? raceRounds.slowScenario : raceRounds.usual;
   const rounds = Array.from({ length: roundCount }, () => steps);
@@ -94,13 +99,16 @@ class Search {
   readonly #laneLimit = new LaneLimit();
   readonly #clock: SearchClock;
   /** How many trials have passed. */
-  readonly #passedByFaultCount: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
+  readonly #passedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Lanes whose failure no fresh run has repeated. */
   readonly #unconfirmedLanes: Lane[] = [];
   /** Trials in which the targeted packet never came. */
   #missedTrials = 0;
+  /** Trials that a lane has taken from the queue, and still plays or investigates. */
   #activeTrials = 0;
+  /** Lanes that are not closed yet. `#lanes` also has the closed ones. */
   #activeLanes = 0;
+  /** While one lane starts its copies, no other lane is added. */
   #isLaneStarting = false;
   /** While a suspicion is examined, no trial begins. */
   #isConfirming = false;
@@ -130,9 +138,8 @@ class Search {
     await cluster.stop();
 
     progress.stage("writing the report");
-    const result =
-      this.#violatingRun ??
-      (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#passedByFaultCount));
+    const first = scenarios[0]!;
+    const result = this.#violatingRun ?? (await this.#runAfresh(first, first.steps, this.#passedByLevel));
     for (const [i, { folder }] of this.#unconfirmedLanes.entries())
       cpSync(folder, join(result.directory, `unconfirmed-${i + 1}`), { recursive: true });
     rmSync(this.#folder, { recursive: true });
@@ -141,11 +148,13 @@ class Search {
     return result;
   }
 
+  /** True if even the running trials are abandoned: after a violation, an error or an interruption. */
   get #isAborted(): boolean {
     const hasResult = this.#violatingRun !== undefined || this.#laneError !== undefined;
     return hasResult || this.#environment.signal.aborted;
   }
 
+  /** True if no further trial may begin. */
   get #isOver(): boolean {
     if (this.#isAborted || this.#clock.isTimeUp) return true;
     // An empty queue is not enough, because a trial that is still running may add more.
@@ -160,10 +169,9 @@ class Search {
     while (!this.#isOver || this.#activeLanes > 0) {
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
-      // The progress shows only the counts, so `warmUp` is a placeholder for the trial.
       this.#environment.progress.update(
         this.#clock.elapsedShare,
-        describeSearch(this.#summary(warmUp, this.#passedByFaultCount)),
+        describeSearch(this.#shares(this.#passedByLevel)),
       );
 
       // How late this sleep ends shows how busy the machine is, which limits the number of lanes.
@@ -195,6 +203,7 @@ class Search {
       .finally(() => this.#activeLanes--);
   }
 
+  /** Lets a new lane play trials until it fails, the search is over, or the machine is overloaded. */
   async #runLane(lane: Lane): Promise<void> {
     this.#isLaneStarting = true;
     await lane.start();
@@ -227,7 +236,7 @@ class Search {
       return;
     }
     const level = levelOf(trial);
-    this.#passedByFaultCount[level]++;
+    this.#passedByLevel[level]++;
     if (level !== "pairs") this.#queue.add(withOneMoreFault(trial, places));
   }
 
@@ -281,7 +290,7 @@ class Search {
       `repeating a suspicious trial with fresh processes of the program: ${what}`,
     );
     // If this run becomes the result, its own trial counts as tried.
-    const tried = { ...this.#passedByFaultCount };
+    const tried = { ...this.#passedByLevel };
     tried[levelOf(trial)]++;
 
     const result = await this.#runAfresh(trial, steps, tried);
@@ -290,6 +299,7 @@ class Search {
     this.#isConfirming = false;
   }
 
+  /** Takes the steps in an ordinary run, with new servers and copies. Its manifest describes the search. */
   async #runAfresh(
     trial: FaultTrial,
     steps: readonly ProgramStep[],
@@ -308,12 +318,19 @@ class Search {
     return performRun(run, { ...this.#environment, progress: noProgress, report: false, search });
   }
 
-  #summary({ scenario, faults }: FaultTrial, triedCounts: TrialCounts): FaultSearch {
+  /** For each level, how many trials were tried, and how many the queue knows of. */
+  #shares(triedCounts: TrialCounts): Pick<FaultSearch, "scenarios" | "singles" | "pairs"> {
     const { totals } = this.#queue;
     return {
       scenarios: { tried: triedCounts.scenarios, of: totals.scenarios },
       singles: { tried: triedCounts.singles, of: totals.singles },
       pairs: { tried: triedCounts.pairs, of: totals.pairs },
+    };
+  }
+
+  #summary({ scenario, faults }: FaultTrial, triedCounts: TrialCounts): FaultSearch {
+    return {
+      ...this.#shares(triedCounts),
       missed: this.#missedTrials,
       unconfirmed: this.#unconfirmedLanes.length,
       scenario,

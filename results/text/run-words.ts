@@ -34,7 +34,11 @@ export function workSentence({
 }
 
 /** "10 of 10 scenarios, 180 of 180 single faults, 95 of 7,000 pairs" */
-export function describeSearch({ scenarios, singles, pairs }: NonNullable<RunManifest["search"]>): string {
+export function describeSearch({
+  scenarios,
+  singles,
+  pairs,
+}: Pick<NonNullable<RunManifest["search"]>, "scenarios" | "singles" | "pairs">): string {
   const share = ({ tried, of }: typeof pairs, what: string): string =>
     `${tried.toLocaleString("en")} of ${plural(of, what)}`;
   return `${share(scenarios, "scenario")}, ${share(singles, "single fault")}, ${share(pairs, "pair")}`;
