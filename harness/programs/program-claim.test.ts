@@ -20,6 +20,7 @@ test.each([
   ["a loss before it left", "true false leave respond true leave", false],
   ["a program that leads again while it leaves", "true leave false true respond", true],
   ["a silent program that stops waiting too late", `${silent} true gone`, false],
+  ["the same, if it has reported only once", `${reported} ${silent} true gone`, false],
   ["a reporting program that leads after it stopped waiting", `${reported} true gone`, true],
 ])("%s (%s): the claim lasts: %s", (_, script, expected) => {
   const recorded: boolean[] = [];

@@ -2,38 +2,30 @@
 type RecordClaim = (isHeld: boolean, token?: number) => void;
 
 /**
- * How often a program has reported the loss of its role while it handled a `leave`. Many libraries never do.
- * The first `leave` of a leader gives "always" or "never", and one that differs gives "sometimes" for good.
+ * Whether a program reports `false` when it leaves as the leader. Many libraries do not. One report makes a
+ * program "reliable", and one silent `leave` makes it "unreliable" for good.
  */
-type ReportingHabit = "not known yet" | "always" | "sometimes" | "never";
+type Reporting = "not known yet" | "reliable" | "unreliable";
 
 /**
  * Whether one client's program claims to lead, or to hold a lock. A claim follows the program's reports, and
- * also ends when we take the role away. A lock's claim ends when we send `release`. An election has two cases
- * (docs/programs.md).
+ * also ends when we take the role away (docs/programs.md):
  *
- * 1. A leader's turn is over. The client calls `beginLeaving`, sends `leave`, and calls `endLeaving` with the
- *    response. The longer claim of "always" reveals a leader that deletes its znode before it steps down.
+ *     situation                   calls                        the claim ends      if it is reliable
+ *     it releases a lock          `release`                    with our request    the same
+ *     a leader's turn is over     `beginLeaving, endLeaving`   with our request    with report or response
+ *     it leads just as it stops   `endWaiting`                 with its response   with its report
+ *     waiting for its turn
  *
- *        habit                 the claim ends
- *        always                when the program reports `false`, or at the latest when it responds
- *        any other             when we send `leave`
- *
- * 2. A candidate stops waiting for its turn, but may become the leader while our `leave` is on its way. The
- *    client does not call `beginLeaving`, so this case never changes the habit. It calls `endWaiting` after
- *    the response.
- *
- *        habit                 the claim ends
- *        always, sometimes     when the program reports `false`, even if that is after its response
- *        any other             when the program reports `false`, or at the latest when it responds
+ * The longer claim of a reliable program reveals a leader that deletes its znode before it steps down.
  */
 export class ProgramClaim {
   readonly #record: RecordClaim;
   #isHeld = false;
-  /** The progress of case 1. A report is pending only if the program led when we sent `leave`. */
+  /** The progress of a `leave`. A report is pending only if the program led when we sent `leave`. */
   #leaving: "not leaving" | "report pending" | "no report pending" = "not leaving";
-  /** The habit belongs to the program, so it outlives the process that has shown it. */
-  #habit: ReportingHabit = "not known yet";
+  /** This describes the program, so it outlives the process that has shown it. */
+  #reporting: Reporting = "not known yet";
 
   constructor(record: RecordClaim) {
     this.#record = record;
@@ -46,7 +38,7 @@ export class ProgramClaim {
   /** The program says that it has the role, or has lost it. */
   report(isHeld: boolean, token?: number): void {
     if (this.#leaving !== "not leaving" && !isHeld) {
-      this.#learnHabit("always");
+      if (this.#reporting === "not known yet") this.#reporting = "reliable";
       this.#leaving = "no report pending";
     }
     this.#set(isHeld, token);
@@ -57,37 +49,30 @@ export class ProgramClaim {
     this.#set(false);
   }
 
-  /** Case 1: the program is about to be asked to leave the election. */
+  /** The program is about to be asked to leave the election. */
   beginLeaving(): void {
     this.#leaving = this.#isHeld ? "report pending" : "no report pending";
-    if (this.#habit !== "always") this.#set(false);
+    if (this.#reporting !== "reliable") this.#set(false);
   }
 
-  /** Case 1: the program has responded to `leave`. Does nothing without an earlier `beginLeaving`. */
+  /** The program has responded to `leave`. Does nothing without an earlier `beginLeaving`. */
   endLeaving(): void {
     if (this.#leaving === "report pending") {
-      this.#learnHabit("never");
+      this.#reporting = "unreliable";
       this.#set(false);
     }
     this.#leaving = "not leaving";
   }
 
-  /** Case 2: a candidate that stopped waiting has responded to `leave`. */
+  /** A candidate that stopped waiting has responded to `leave`. It may have become the leader just before. */
   endWaiting(): void {
-    const mayStillReport = this.#habit === "always" || this.#habit === "sometimes";
-    if (!mayStillReport) this.#set(false);
+    if (this.#reporting !== "reliable") this.#set(false);
   }
 
   /** The program has exited. The event `killed` ends the claim in the history. */
   forget(): void {
     this.#isHeld = false;
     this.#leaving = "not leaving";
-  }
-
-  /** `suggested` is the habit that the current `leave` alone would show. */
-  #learnHabit(suggested: "always" | "never"): void {
-    if (this.#habit === "not known yet") this.#habit = suggested;
-    else if (this.#habit !== suggested) this.#habit = "sometimes";
   }
 
   /** Changes the claim, and records it if that is news. */
