@@ -6,6 +6,9 @@ import type { SeenMessages } from "./seen-messages.ts";
 import { parseStep, formatStep } from "./step-text.ts";
 import { needsInterposer } from "./step.ts";
 
+/** These steps direct the clients of a run. A served ensemble has no such clients. */
+const stepsOfClients: readonly string[] = ["write", "overwrite", "read", "connect", "send", "program"];
+
 /** The state of a served ensemble, as the control port shows it. */
 export interface ServedState {
   readonly servers: readonly { readonly name: string; readonly address: string; readonly role: string }[];
@@ -63,9 +66,7 @@ export class RequestedFaults {
    */
   performSteps(texts: readonly string[]): Promise<void> {
     const steps = texts.map(parseStep);
-    const impossible = steps.find(
-      (step) => needsInterposer(step) || ["write", "read", "program"].includes(step.do),
-    );
+    const impossible = steps.find((step) => needsInterposer(step) || stepsOfClients.includes(step.do));
     if (impossible !== undefined)
       throw new InputError(`the step '${formatStep(impossible)}' is only for a run`, "leave it out");
     return this.#enqueue(async () => {

@@ -43,7 +43,7 @@ export async function choosePlan(planName: string, flags: PlanFlags, build: RunO
 async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
   // A file wins over a built-in plan of the same name. For a missing path, `readPlan` reports the error.
   const isFile = existsSync(planName);
-  const makeBuiltIn = isFile ? undefined : shippedPlans[planName];
+  const makeBuiltIn = isFile || !Object.hasOwn(shippedPlans, planName) ? undefined : shippedPlans[planName];
   const isUnknown = !isFile && makeBuiltIn === undefined;
   const isBareName = /^[\w-]+$/.test(planName);
   if (isUnknown && isBareName) {
