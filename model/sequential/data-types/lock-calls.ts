@@ -4,15 +4,22 @@ import type { Call, RecordedCall } from "../specification.ts";
 /*
  * Histories of locks come from many tools, and have no common form. In `acquire "a"`, the "a" may name the
  * lock, its owner, or just this call. A refusal may be `false`, "timeout" or nil. This file reads these forms
- * as `LockCall`s.
+ * as `LockCall`s. A *plain value* is an argument that is a text, a number or a boolean, like that "a".
+ *
+ * `parseLockCall` reads one call. Two questions can be answered only from the whole history, so a caller asks
+ * them first: which other responses mean "no" (`withPlainRefusals`), and what the plain values name
+ * (`valuesNameIn`).
  */
+
+/** The `LockCall.lock` of a call that names no lock. */
+export const unnamedLock = "null";
 
 /** What a call on a lock means. */
 export interface LockCall {
   readonly action: "acquire" | "release";
   /** The lock mode; undefined if the function does not say, which for an acquire means writing. */
   readonly mode: "read" | "write" | undefined;
-  /** The lock's name as JSON; "null" where there is one lock only. */
+  /** The lock's name as JSON, or `unnamedLock`. */
   readonly lock: string;
   /** Who called, as JSON, where the call says so. */
   readonly owner: string | undefined;
@@ -101,7 +108,7 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
   const permits = field("permits");
   return {
     ...actionAndMode,
-    lock: nameFor("lock") ?? "null",
+    lock: nameFor("lock") ?? unnamedLock,
     owner: nameFor("owner"),
     isRefused: isRefusal(call.result),
     fence: isFence(fence) ? fence : undefined,
@@ -122,8 +129,11 @@ export function isRefusal(result: Json | undefined): boolean {
 }
 
 /**
- * The calls, with `false` for each response that is a refusal only in the light of other answers: nil if some
- * acquire was answered true or "OK", and 0 if one was answered 1, as Redis does.
+ * Replaces the response of an acquire by `false` if other acquires show that this response means "no":
+ *
+ *     some acquire was answered    then this means "no"
+ *     true or "OK"                 null
+ *     1, as in Redis               0
  */
 export function withPlainRefusals<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
@@ -200,7 +210,8 @@ function areOwnerNames(uses: readonly ValueUse[]): boolean {
   const lastUserByValue = new Map<string, Process>();
   const seen = new Set<Process>();
   for (const { process, value } of uses) {
-    // One test covers both cases: this process has used another value so far, or has lost this one.
+    // A known process must have been the last to use this value. Otherwise the process has changed its
+    // value, or another process has taken the value over.
     if (seen.has(process) && lastUserByValue.get(value) !== process) return false;
     seen.add(process);
     lastUserByValue.set(value, process);
@@ -213,8 +224,9 @@ export const unclearValues: string =
   "the values may name locks, each with a holder of its own: write {lock: ...} or {owner: ...}";
 
 /**
- * Whether the plain values may name locks even though `valuesNameIn` decides otherwise. This happens in an
- * excerpt, which shows few values, and when the values are numbers other than their process numbers.
+ * Whether the plain values may name locks, although `valuesNameIn` takes them for owners or calls. That guess
+ * is doubtful in two cases. An excerpt of a history shows too few values to tell. And a supposed owner that
+ * is a number, but not the number of its process, may as well be the number of a lock.
  */
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
   const namedCalls = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));

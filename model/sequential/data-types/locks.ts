@@ -2,10 +2,10 @@ import { compareNumbers } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import {
-  lockFunction,
   lockFunctions,
   parseLockCall,
   type LockCall,
+  unnamedLock,
   valuesNameIn,
   withPlainRefusals,
 } from "./lock-calls.ts";
@@ -13,14 +13,17 @@ import {
 /*
  * Sequential specifications of mutexes and semaphores. A check has two stages. First `interpretLockCalls`
  * looks at the whole history, and rewrites each call so that it names its lock and its owner. Then `step`
- * judges one call at a time.
+ * judges one call at a time. For example, if each of two processes calls `acquire "/lock"`:
+ *
+ *     as recorded           as `step` gets it
+ *     p1 acquire "/lock"    acquire {lock: "/lock", permits: 1, owner: 1}
+ *     p2 acquire "/lock"    acquire {lock: "/lock", permits: 1, owner: 2}
+ *
+ * A `LockCall` and a state name locks and owners by JSON texts.
  *
  * Two words are close. A call `isRefused` if the lock answered "no". A specification's `refuse` rejects a
  * call that is malformed.
  */
-
-/** Locks and owners are named by JSON texts. This is the lock of a call that names none. */
-const unnamedLock = "null";
 
 /** What all locks have in common: how their calls are read, separated and shown. */
 export const lockCalls: Required<
@@ -141,7 +144,7 @@ function afterAcquire(
   return { holders, fence: fence ?? state.fence };
 }
 
-/** A new owner needs a greater token. A further acquire may repeat the token. */
+/** The first holder of a free lock needs a greater token. While the lock is held, the token may repeat. */
 function isStaleFence(state: MutexState, fence: number | string): boolean {
   const isNewOwner = state.holders.length === 0;
   const order = compareNumbers(fence, state.fence);
@@ -204,13 +207,16 @@ export function refuseLockCall(
   call: Call,
   { mayShare = false }: { readonly mayShare?: boolean } = {},
 ): string | undefined {
-  const { permits = 1 } = parseAlone(call) ?? {};
-  if (!Number.isInteger(permits)) return `${call.f} needs a whole number of permits, not ${permits}`;
+  const lock = parseAlone(call);
+  if (lock !== undefined && !Number.isInteger(lock.permits))
+    return `${call.f} needs a whole number of permits, not ${lock.permits}`;
+  if (lock !== undefined && (mayShare || lock.mode !== "read")) return undefined;
+
   const known = mayShare ? lockFunctions : ["acquire", "release"];
-  const what = lockFunction(call.f);
-  if (what !== undefined && (mayShare || what.mode !== "read")) return undefined;
   return `there is no operation ${JSON.stringify(call.f)}, only ${known.join(", ")}`;
 }
+
+// The rest of this file is the first stage: `interpretLockCalls`, and the two ways in which it infers owners.
 
 /** Infers the owner of a call that names none. Returns undefined if the owner may be anybody. */
 type OwnerInference = (call: RecordedCall, index: number) => string | undefined;
@@ -276,11 +282,11 @@ function interpretLockCalls<Recorded extends RecordedCall>(
     const lock = parsed[index];
     if (lock === undefined) return call;
     const owner = lock.owner ?? ownerOf(call, index);
-    const argument = {
-      ...(namesLocks ? { lock: JSON.parse(lock.lock) as Json } : {}),
-      permits: lock.permits,
-      ...(owner === undefined ? {} : { owner: JSON.parse(owner) as Json }),
-    };
+    const argument: { [field: string]: Json } = {};
+    // Without this field, `partition` keeps all calls together.
+    if (namesLocks) argument["lock"] = JSON.parse(lock.lock) as Json;
+    argument["permits"] = lock.permits;
+    if (owner !== undefined) argument["owner"] = JSON.parse(owner) as Json;
     return { ...call, argument };
   });
 }

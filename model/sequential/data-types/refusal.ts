@@ -1,48 +1,47 @@
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
-/**
- * Refuses a call whose name is not one of these, or whose response or argument has the wrong form for its
- * name.
+/*
+ * Two parties can refuse a call. A specification's `refuse` rejects a malformed call: `refusal` and
+ * `refuseNoList` return the reason, or undefined for a valid call. And the tested container can refuse an
+ * element: `withoutRefused` drops such calls.
  */
+
+/** Refuses a call whose name is not one of these, or whose argument or response has the wrong form. */
 export function refusal(call: Call, names: readonly string[]): string | undefined {
   if (!names.includes(call.f))
     return `there is no operation ${JSON.stringify(call.f)}, only ${names.join(", ")}`;
-  const form = forms[call.f];
-  return form === undefined ? undefined : form(call);
+
+  const { f, argument, result } = call;
+  // With Jepsen's independent keys, a read has the value [key, nil]. Such a history covers many registers.
+  if (f === "read" && Array.isArray(argument))
+    return `read takes no argument, not ${JSON.stringify(argument)}; is this a history of several keys?`;
+  if (f === "cas" && !isPair(argument)) return `cas needs [old, new], not ${JSON.stringify(argument)}`;
+  if (f === "contains" && result !== undefined && typeof result !== "boolean")
+    return `contains answers true or false, not ${JSON.stringify(result)}`;
+  return undefined;
 }
 
-const aPair = (value: Json): boolean => Array.isArray(value) && value.length === 2;
+function isPair(value: Json): boolean {
+  return Array.isArray(value) && value.length === 2;
+}
 
-const forms: { readonly [f: string]: (call: Call) => string | undefined } = {
-  // With Jepsen's independent keys, a read has the value [key, nil]. Such a history covers many registers.
-  read: (call) =>
-    Array.isArray(call.argument)
-      ? `read takes no argument, not ${JSON.stringify(call.argument)}; is this a history of several keys?`
-      : undefined,
-  cas: (call) =>
-    aPair(call.argument) ? undefined : `cas needs [old, new], not ${JSON.stringify(call.argument)}`,
-  contains: (call) =>
-    call.result === undefined || typeof call.result === "boolean"
-      ? undefined
-      : `contains answers true or false, not ${JSON.stringify(call.result)}`,
-};
-
-/** For `read` of collections. */
+/** Refuses a `read` of a collection whose response is not a list. */
 export function refuseNoList(call: Call): string | undefined {
   if (call.f !== "read" || call.result === undefined || Array.isArray(call.result)) return undefined;
   return `read answers the list of all elements, not ${JSON.stringify(call.result)}`;
 }
 
 /**
- * The calls, minus each `put` that was answered `false` because the container was full. Such a call says no
- * more than a failed one.
+ * The calls, minus each insertion that was answered `false` because the container was full. Such a call says
+ * no more than a failed one. `insertion` is the name of the container's operation, such as "enqueue".
  */
 export function withoutRefused<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
-  put: string,
+  insertion: string,
 ): readonly Recorded[] {
+  // A response may repeat its argument. So `enqueue false` -> false does not show a refusal.
   const isRefused = ({ f, argument, result }: Recorded): boolean =>
-    f === put && result === false && argument !== false;
+    f === insertion && result === false && argument !== false;
   return calls.some(isRefused) ? calls.filter((call) => !isRefused(call)) : calls;
 }

@@ -2,8 +2,18 @@ import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification, TimedCall } from "../specification.ts";
 import { casRegister, register as plainRegister } from "./registers.ts";
 
-/** The value of a register or, while that is unknown, the values that it does not hold, as JSON. */
-export type PerhapsKnown = { readonly value: Json } | { readonly except: readonly string[] };
+/*
+ * Two registers that begin in a special state: `withUnknownValue` and `withNullAtFirst`. Once either has a
+ * known value, it behaves like the ordinary register that it wraps.
+ */
+
+type Known = { readonly value: Json };
+/** `except` has the values that the register does not hold, as JSON. */
+type Unknown = { readonly except: readonly string[] };
+type Unwritten = { readonly isUnwritten: true };
+
+/** The value of a register or, while that is unknown, the values that it does not hold. */
+export type PerhapsKnown = Known | Unknown;
 
 type Register = SequentialSpecification<Json>;
 
@@ -12,21 +22,24 @@ type Register = SequentialSpecification<Json>;
  * successful `cas`, reveals the value. A failed `cas` rules one out.
  */
 export function withUnknownValue(register: Register): SequentialSpecification<PerhapsKnown> {
-  const make = register.name === "register" ? plainRegister : casRegister;
+  const registerHolding = register.name === "register" ? plainRegister : casRegister;
   return {
-    ...beginningWith(register, stepOfUnknownValue, "an unknown value"),
+    ...beginningWith<Unknown>(register, {
+      initial: { except: [] },
+      key: ({ except }) => except.join(" "),
+      step: stepOfUnknownValue,
+      description: "an unknown value",
+    }),
     // Even a read or a failed cas changes the state, because it changes what is known.
     readOnly: (call) => call.f === "read" && call.result === undefined,
     // A checker may instead try an ordinary register for each candidate of the initial value.
-    beginnings: (calls) => firstValues(calls).map((value) => make(value) as SequentialSpecification<unknown>),
+    beginnings: (calls) =>
+      firstValues(calls).map((value) => registerHolding(value) as SequentialSpecification<unknown>),
   };
 }
 
-/** The states that can follow a call while the value is unknown. `except` has the values ruled out so far. */
-function stepOfUnknownValue(
-  { f, argument, result }: Call,
-  except: readonly string[],
-): readonly PerhapsKnown[] {
+/** The states that can follow a call while the value is unknown. */
+function stepOfUnknownValue({ except }: Unknown, { f, argument, result }: Call): readonly PerhapsKnown[] {
   const mayBe = (value: Json): boolean => !except.includes(JSON.stringify(value));
   if (f === "write") return [{ value: argument }];
   if (f === "read") {
@@ -65,42 +78,60 @@ const unseen = "\u0000 a value that nobody has seen";
  * A register that may answer `null` until it is written, whatever its initial value: Jepsen's checker reads
  * that as "not known".
  */
-export function withNullAtFirst(register: Register): SequentialSpecification<PerhapsKnown> {
-  const initial = register.key(register.initial);
-  // This register rules no values out. It uses the unknown state only to say that nothing was written yet.
-  const unwritten: PerhapsKnown = { except: [] };
-  const stepWhileUnwritten = (call: Call): readonly PerhapsKnown[] => {
+export function withNullAtFirst(register: Register): SequentialSpecification<Known | Unwritten> {
+  const initialKey = register.key(register.initial);
+  const stepWhileUnwritten = (unwritten: Unwritten, call: Call): readonly (Known | Unwritten)[] => {
     if (call.f === "read" && call.result === null) return [unwritten];
     const states = register.step(register.initial, call);
     return states.map((value) => {
       // A write counts even if it writes the initial value. Any other call counts only if the value changes.
-      const isWritten = call.f === "write" || register.key(value) !== initial;
+      const isWritten = call.f === "write" || register.key(value) !== initialKey;
       return isWritten ? { value } : unwritten;
     });
   };
-  return beginningWith(register, stepWhileUnwritten, `${initial} or null`);
+  return beginningWith<Unwritten>(register, {
+    initial: { isUnwritten: true },
+    key: () => "",
+    step: stepWhileUnwritten,
+    description: `${initialKey} or null`,
+  });
 }
 
-/** A register that handles calls with `stepWhileUnknown` until its value is known. */
-function beginningWith(
+/** How a register behaves until its value is known. */
+interface Beginning<Early> {
+  readonly initial: Early;
+  /** It must not begin with "=", because the keys of known values do. */
+  readonly key: (state: Early) => string;
+  readonly step: (state: Early, call: Call) => readonly (Known | Early)[];
+  /** How reports show these states. */
+  readonly description: string;
+}
+
+/** A specification that follows `beginning` until the value is known, and `register` from then on. */
+function beginningWith<Early extends Unknown | Unwritten>(
   register: Register,
-  stepWhileUnknown: (call: Call, except: readonly string[]) => readonly PerhapsKnown[],
-  described: string,
-): SequentialSpecification<PerhapsKnown> {
+  beginning: Beginning<Early>,
+): SequentialSpecification<Known | Early> {
   const { readOnly, effect, refuse, describeCall, describeState = register.key } = register;
-  return {
+  const specification: SequentialSpecification<Known | Early> = {
     name: register.name,
-    initial: { except: [] },
-    key: (state) => ("value" in state ? `=${register.key(state.value)}` : state.except.join(" ")),
-    step: (state, call) =>
-      "value" in state
-        ? register.step(state.value, call).map((value) => ({ value }))
-        : stepWhileUnknown(call, state.except),
+    initial: beginning.initial,
+    key: (state) => (isKnown(state) ? `=${register.key(state.value)}` : beginning.key(state)),
+    step: (state, call) => {
+      if (!isKnown(state)) return beginning.step(state, call);
+      return register.step(state.value, call).map((value) => ({ value }));
+    },
     // An answered read may change what is known.
     readOnly: (call) => (call.f === "read" ? call.result === undefined : (readOnly?.(call) ?? false)),
-    ...(effect === undefined ? {} : { effect }),
-    ...(refuse === undefined ? {} : { refuse }),
-    ...(describeCall === undefined ? {} : { describeCall }),
-    describeState: (state) => ("value" in state ? describeState(state.value) : described),
+    describeState: (state) => (isKnown(state) ? describeState(state.value) : beginning.description),
   };
+  // These members look only at the call, so they apply unchanged.
+  if (effect !== undefined) specification.effect = effect;
+  if (refuse !== undefined) specification.refuse = refuse;
+  if (describeCall !== undefined) specification.describeCall = describeCall;
+  return specification;
+}
+
+function isKnown(state: Known | Unknown | Unwritten): state is Known {
+  return "value" in state;
 }
