@@ -179,7 +179,7 @@ export class Broadcast {
       this.#syncs.shift();
       const { session, server, origin } = first.request;
       if (origin === undefined) continue;
-      const code = this.#preparation.checkSession(session, this.#server.nameOf(server));
+      const code = this.#preparation.bindAndCheckSession(session, this.#server.nameOf(server));
       const error = code === "SessionExpired" || code === "SessionMoved" ? code : undefined;
       if (server === id) service.onSynced(origin, error);
       else this.#leader.linkWith(server)?.toLearner.send({ type: "SYNC", request: origin, error });

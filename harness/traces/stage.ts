@@ -36,7 +36,7 @@ export class ModelStage implements TraceStage {
   async connect(options: ConnectOptions): Promise<ConnectResult> {
     const { server, resume, sessionTimeoutMs: timeoutMs } = options;
     const session = resume?.session ?? this.#open(timeoutMs);
-    if (this.#preparation.checkSession(session) !== undefined)
+    if (this.#preparation.bindAndCheckSession(session) !== undefined)
       return { connected: false, failure: "expired", reason: "the session has ended" };
     const credentials = { session, password: "", timeoutMs, lastZxidSeen: 0, lastXid: 0, ...resume };
     const client: ClusterClient = {

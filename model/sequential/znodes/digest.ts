@@ -2,10 +2,18 @@ import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { PersistedZnode } from "./znode.ts";
 
+/*
+ * What depends on the exact bytes of a znode: its digest, and the length of its data. The tree keeps data as
+ * text, so this file also converts between that text and the bytes (`dataText`, `dataBytes`).
+ */
+
 /** The version of the digest that `nodeDigest` computes (DigestCalculator.DIGEST_VERSION, 3.6 and later). */
 export const digestVersion = 2;
 
-/** The persisted Stat as DigestCalculator lays it out: five longs, three ints and the owner. */
+/**
+ * The persisted Stat as DigestCalculator lays it out: five longs, three ints and the owner. Each call of
+ * `nodeDigest` overwrites all 60 bytes.
+ */
 const fields = new DataView(new ArrayBuffer(60));
 const fieldBytes = new Uint8Array(fields.buffer);
 
@@ -93,20 +101,30 @@ export function byteLength(text: string | null): number {
   if (text === null) return 0;
   const data = dataBytes(text);
   if (typeof data !== "string") return data.length;
-  // The pages run this too, and a browser has no `Buffer.byteLength`.
-  // Every UTF-16 unit takes at least one byte. The loop adds the further bytes.
-  let bytes = text.length;
+  return utf8Length(data);
+}
+
+/** Like `Buffer.byteLength`. The pages run this too, and a browser has no `Buffer`. */
+function utf8Length(text: string): number {
+  let bytes = 0;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
-    if (unit < 0x80) continue;
-    // Each half of a surrogate pair counts as two of the four bytes; a lone half becomes U+FFFD, three bytes.
-    if (unit < 0x800) bytes += 1;
-    else if (unit >= 0xd800 && unit < 0xdc00 && isLowSurrogate(text.charCodeAt(i + 1))) {
-      bytes += 2;
+    if (unit < 0x80) bytes += 1;
+    else if (unit < 0x800) bytes += 2;
+    else if (isHighSurrogate(unit) && isLowSurrogate(text.charCodeAt(i + 1))) {
+      // These two units are one character.
+      bytes += 4;
       i++;
-    } else bytes += 2;
+    } else {
+      // This includes a lone surrogate, which is encoded as U+FFFD.
+      bytes += 3;
+    }
   }
   return bytes;
+}
+
+function isHighSurrogate(unit: number): boolean {
+  return unit >= 0xd800 && unit < 0xdc00;
 }
 
 function isLowSurrogate(unit: number): boolean {

@@ -120,11 +120,11 @@ export class RequestPreparation {
   }
 
   /**
-   * Returns the error for a request of this session through this server, or undefined if there is none. Call
-   * it for sync and other requests without a transaction. It also binds a session without a server to this
-   * one, because a new leader does not know where the old sessions are connected.
+   * Binds a session that has no server yet to this one, because a new leader does not know where the old
+   * sessions are connected. Then returns the error for a request of the session through this server, if there
+   * is one (SessionTracker.checkSession). Call it for sync and other requests without a transaction.
    */
-  checkSession(session: string, server?: string): ErrorCode | undefined {
+  bindAndCheckSession(session: string, server?: string): ErrorCode | undefined {
     if (!this.#checkSessions) return undefined;
     const tracked = this.#sessions.get(session);
     if (tracked === undefined || tracked.closing) return "SessionExpired";
@@ -169,7 +169,9 @@ export class RequestPreparation {
       case "reconfig":
         return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
       case "setACL":
-        return this.checkSession(context.header.session, context.server) ?? this.#setAcl(request, context);
+        return (
+          this.bindAndCheckSession(context.header.session, context.server) ?? this.#setAcl(request, context)
+        );
       default:
         return this.#prepareOperation(request, context);
     }
@@ -206,7 +208,7 @@ export class RequestPreparation {
       const ttlError = this.#checkTtl(request.ttlMs);
       if (ttlError !== undefined) return ttlError;
     }
-    const sessionError = this.checkSession(context.header.session, context.server);
+    const sessionError = this.bindAndCheckSession(context.header.session, context.server);
     if (sessionError !== undefined) return sessionError;
 
     switch (request.op) {
@@ -383,7 +385,8 @@ function isTtl(mode: CreateMode): boolean {
 
 function ownerFor(mode: CreateMode, session: string, ttlMs: number | undefined): string {
   if (mode === "container") return containerOwner;
-  if (isTtl(mode)) return ttlOwner(ttlMs ?? 0);
+  // `#checkTtl` has refused a TTL mode without `ttlMs`.
+  if (isTtl(mode) && ttlMs !== undefined) return ttlOwner(ttlMs);
   return isEphemeral(mode) ? session : noOwner;
 }
 

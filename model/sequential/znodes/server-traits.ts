@@ -26,23 +26,39 @@ export interface ServerConfiguration {
  */
 export function serverTraits(release: string, configuration?: ServerConfiguration): ServerTraits {
   const features = serverFeatures(release);
-  const setting = (name: string): string | undefined =>
-    configuration?.settings[name] ??
-    configuration?.jvmFlags.findLast((flag) => flag.startsWith(`-Dzookeeper.${name}=`))?.split("=")[1];
-  const isEnforced = features.hardQuotas && setting("enforceQuota") === "true";
-  const realQuotas = isEnforced ? "enforced" : "counted";
+  // 3.5.3 has TTLs in a format that was dropped again.
+  const hasTtls = includesChange(release, ["3.5.4"]);
+  if (configuration === undefined) return embeddedTraits(features, hasTtls);
+
+  const setting = (name: string): string | undefined => settingIn(configuration, name);
+  const isQuotaEnforced = features.hardQuotas && setting("enforceQuota") === "true";
   return {
     features,
-    extendedTypes:
-      // 3.5.3 has TTLs in a format that was dropped again.
-      includesChange(release, ["3.5.4"]) &&
-      (configuration === undefined || setting("extendedTypesEnabled") === "true"),
+    extendedTypes: hasTtls && setting("extendedTypesEnabled") === "true",
     optimizedWatches:
       features.persistentWatches && setting("watchManagerName")?.endsWith("Optimized") === true,
     checksAcls: setting("skipACL") !== "yes",
     localSessions: features.extendedOperations && setting("localSessionsEnabled") === "true",
-    quotas: configuration === undefined ? "ignored" : realQuotas,
+    quotas: isQuotaEnforced ? "enforced" : "counted",
   };
+}
+
+function embeddedTraits(features: ServerFeatures, hasTtls: boolean): ServerTraits {
+  return {
+    features,
+    extendedTypes: hasTtls,
+    optimizedWatches: false,
+    checksAcls: true,
+    localSessions: false,
+    quotas: "ignored",
+  };
+}
+
+/** The value of `name` in zoo.cfg, or else that of the last flag `-Dzookeeper.name=value`. */
+function settingIn({ settings, jvmFlags }: ServerConfiguration, name: string): string | undefined {
+  return (
+    settings[name] ?? jvmFlags.findLast((flag) => flag.startsWith(`-Dzookeeper.${name}=`))?.split("=")[1]
+  );
 }
 
 /**
@@ -53,9 +69,8 @@ export function ensembleTraits(
   version: string,
   configuration?: ServerConfiguration,
 ): readonly [ServerTraits, ...ServerTraits[]] {
-  const [oldest = defaultRelease, ...others] = [...new Set(version.match(/\d+\.\d+\.\d+/g))].toSorted(
-    compareReleases,
-  );
+  const releases = new Set(version.match(/\d+\.\d+\.\d+/g));
+  const [oldest = defaultRelease, ...others] = [...releases].toSorted(compareReleases);
   return [
     serverTraits(oldest, configuration),
     ...others.map((release) => serverTraits(release, configuration)),

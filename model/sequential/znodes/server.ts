@@ -184,6 +184,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     if (!hidden) this.#deliver(watcher, event);
   };
 
+  /** Answers one part of a multiRead, like the same read on its own. */
   #readOne({ op, path }: SubRead, watcher: Watcher): ReadResult {
     const response = this.respond({ op, path }, watcher);
     if (response.error !== null) return { op: "error", error: response.error };
@@ -191,6 +192,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return op === "getData" && stat !== undefined ? { op, data, stat } : { op: "getChildren", children };
   }
 
+  /** Calls `respond` if the node exists, and the connection has the permission `wanted`. */
   #read(
     path: string,
     watcher: Watcher,
@@ -247,8 +249,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return { error: null, zxid, result: {} };
   }
 
+  /** The kinds "data" and "children" ask for standard watches, and "any" asks for every mode. */
   #hasWatch(path: string, kind: WatcherKind, watcher: Watcher): boolean {
-    const mode = kind === "any" ? undefined : "standard";
+    const mode = kind === "any" ? "any" : "standard";
     if (kind !== "data" && this.#childWatches.has(path, watcher, mode)) return true;
     return kind !== "children" && this.#dataWatches.has(path, watcher, mode);
   }
@@ -257,8 +260,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
     if (kind === "data") return this.#dataWatches.remove(path, watcher, "standard");
     if (kind === "children") return this.#childWatches.remove(path, watcher, "standard");
     // Both removals must run, so they are not joined by `||` directly.
-    const children = this.#childWatches.remove(path, watcher);
-    const data = this.#dataWatches.remove(path, watcher);
+    const children = this.#childWatches.remove(path, watcher, "any");
+    const data = this.#dataWatches.remove(path, watcher, "any");
     return children || data;
   }
 

@@ -69,16 +69,19 @@ export interface RefusedPart {
 }
 
 /**
- * Why a transaction has no effect; undefined if it has one. A server may log a failed multi after it has
- * replaced the parts before the culprit, too.
+ * Why the leader refused a transaction; undefined if it did not. For a multi, this is the part that failed.
+ *
+ * The other parts of a failed multi may be logged as the error RuntimeInconsistency, even those before the
+ * failed part. So that error is returned only if no part has another one. For [RuntimeInconsistency, NoNode,
+ * RuntimeInconsistency], the result is NoNode at 1.
  */
 export function refusalIn(body: TransactionBody): RefusedPart | undefined {
   const parts = body.type === "multi" ? body.transactions : [body];
-  let refused: RefusedPart | undefined;
+  let firstInconsistency: RefusedPart | undefined;
   for (const [at, part] of parts.entries()) {
     if (part.type !== "error") continue;
     if (part.error !== "RuntimeInconsistency") return { error: part.error, at };
-    refused ??= { error: part.error, at };
+    firstInconsistency ??= { error: part.error, at };
   }
-  return refused;
+  return firstInconsistency;
 }

@@ -4,6 +4,9 @@ import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 
 export type WatchMode = "standard" | "persistent" | "recursive";
 
+/** Which watches `has` and `remove` mean: those of one mode, or all. */
+type ModeFilter = WatchMode | "any";
+
 /** The watches that one watcher has on one path. */
 type Modes = Readonly<Record<WatchMode, boolean>>;
 
@@ -72,8 +75,8 @@ export class WatchManager<Watcher> {
     this.#setModes(path, watcher, withMode(keptModes, mode));
   }
 
-  /** Looks for any mode if `mode` is absent or the server's modes replace each other. */
-  has(path: string, watcher: Watcher, mode?: WatchMode): boolean {
+  /** True if the watcher has such a watch on the path. */
+  has(path: string, watcher: Watcher, mode: ModeFilter): boolean {
     const modes = this.#modesOf(path, watcher);
     return this.#selectsOneMode(mode) ? modes[mode] : hasAnyMode(modes);
   }
@@ -83,11 +86,8 @@ export class WatchManager<Watcher> {
     return this.#modesOf(path, watcher).persistent;
   }
 
-  /**
-   * Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no
-   * watch.
-   */
-  remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
+  /** Removes such watches of the watcher from the path. Returns false if there was none. */
+  remove(path: string, watcher: Watcher, mode: ModeFilter): boolean {
     if (!this.has(path, watcher, mode)) return false;
     const keptModes = this.#selectsOneMode(mode) ? withoutMode(this.#modesOf(path, watcher), mode) : noModes;
     this.#setModes(path, watcher, keptModes);
@@ -103,7 +103,7 @@ export class WatchManager<Watcher> {
 
   /**
    * Notifies the watchers of the path and the recursive watchers above it, except those in `suppress`.
-   * Returns all matching watchers, notified or suppressed.
+   * Returns all matching watchers, notified or suppressed, or undefined if there are none.
    */
   trigger(
     { type, path, zxid }: WatchEvent,
@@ -159,8 +159,9 @@ export class WatchManager<Watcher> {
     return concerned;
   }
 
-  #selectsOneMode(mode: WatchMode | undefined): mode is WatchMode {
-    return mode !== undefined && this.#features.watchModesCoexist;
+  /** A server whose modes replace each other ignores the filter: it treats every filter as "any". */
+  #selectsOneMode(mode: ModeFilter): mode is WatchMode {
+    return mode !== "any" && this.#features.watchModesCoexist;
   }
 
   #modesOf(path: string, watcher: Watcher): Modes {

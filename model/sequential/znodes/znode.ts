@@ -2,19 +2,32 @@ import type { Stat } from "../../history/events.ts";
 import type { Zxid } from "../../zxid.ts";
 import type { Acl } from "./operations.ts";
 
+/*
+ * A znode's `ephemeralOwner` is a 64-bit number in hex. It also says what kind of znode this is:
+ *
+ *     0x0                   an ordinary znode
+ *     0x8000000000000000    a container
+ *     0xff000000000003e8    a TTL znode: `ttlPrefix`, then five bytes with the time to live (1000 ms)
+ *     any other             an ephemeral znode of the session with this id
+ */
+
 /** The ephemeralOwner of ordinary nodes. */
 export const noOwner = "0x0";
 /** The ephemeralOwner of container nodes: Long.MIN_VALUE. */
 export const containerOwner = "0x8000000000000000";
 
-/** The ephemeralOwner of a TTL node: the high byte set, the time to live in the lower five bytes. */
+const ttlPrefix = "0xff0000";
+const ttlDigits = 10;
+
+/** The ephemeralOwner of a TTL node. */
 export function ttlOwner(ttlMs: number): string {
-  return `0xff${ttlMs.toString(16).padStart(14, "0")}`;
+  // The two zero bytes of `ttlPrefix` come from the padding.
+  return `0xff${ttlMs.toString(16).padStart(4 + ttlDigits, "0")}`;
 }
 
 /** The time to live in such an owner, in ms. */
 export function ttlOf(ephemeralOwner: string): number {
-  return Number.parseInt(ephemeralOwner.slice(8), 16);
+  return Number.parseInt(ephemeralOwner.slice(ttlPrefix.length), 16);
 }
 
 export type OwnerKind = "none" | "session" | "container" | "ttl";
@@ -22,7 +35,9 @@ export type OwnerKind = "none" | "session" | "container" | "ttl";
 export function ownerKind(ephemeralOwner: string): OwnerKind {
   if (ephemeralOwner === noOwner) return "none";
   if (ephemeralOwner === containerOwner) return "container";
-  return ephemeralOwner.length === 18 && ephemeralOwner.startsWith("0xff0000") ? "ttl" : "session";
+  const isTtl =
+    ephemeralOwner.length === ttlPrefix.length + ttlDigits && ephemeralOwner.startsWith(ttlPrefix);
+  return isTtl ? "ttl" : "session";
 }
 
 /** A node as the server keeps it. Mutable: only the tree changes it, readers take a Stat. */
@@ -41,7 +56,9 @@ export interface Znode {
   creates: number;
   aversion: number;
   readonly ephemeralOwner: string;
+  /** The children's names. The set is created with the first child. */
   children: Set<string> | undefined;
+  /** The node's share of the tree's digest (digest.ts); 0 in a tree that keeps none. */
   digest: number;
 }
 
