@@ -12,6 +12,8 @@ export function freeze<T extends Value>(value: T): T {
   const parts = partsOf(value);
   for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
   if (isCollection(value)) disableMutators(value);
+  // The constructor of WithMemo stores the hashes in `value` itself. A value that the model has already
+  // passed to `Object.freeze` gets no memo.
   if (Object.isExtensible(value)) {
     const { lo, hi } = hashOf(value);
     new WithMemo(value, lo, hi, fieldOrderOf(value));
@@ -19,13 +21,13 @@ export function freeze<T extends Value>(value: T): T {
   return Object.freeze(value);
 }
 
+/** `Object.freeze` does not stop `set.add(x)`. So an own property that throws hides each such method. */
 function disableMutators(collection: Collection<Value>): void {
   for (const name of mutatorsOf(collection)) {
-    // A library such as immer may have disabled it already.
-    if (
-      !Reflect.defineProperty(collection, name, { value: refuseChange }) &&
-      !Object.hasOwn(collection, name)
-    )
+    const isDisabledNow = Reflect.defineProperty(collection, name, { value: refuseChange });
+    // That fails for a collection that is frozen already. This is harmless if a library such as immer has
+    // hidden the method in the same way.
+    if (!isDisabledNow && !Object.hasOwn(collection, name))
       throw new ModelError("Object.freeze does not protect a Map or a Set: leave it out, and zabcheck will");
   }
 }
@@ -36,14 +38,15 @@ function refuseChange(): never {
   );
 }
 
-/** True if `freeze` has frozen this object. */
+/** True if `freeze` has frozen this object, and has given it a memo. */
 export function isFrozen(value: object): boolean {
   return WithMemo.has(value);
 }
 
 /** True if a frozen collection was changed anyway. Nothing can prevent `Set.prototype.add.call(set, x)`. */
 export function isChangedSinceFreeze(collection: Collection<Value>): boolean {
-  return (
-    isFrozen(collection) && hashOf(collection).lo !== hashOf(mapCollection(collection, (part) => part)).lo
-  );
+  if (!isFrozen(collection)) return false;
+  // The collection's hash comes from its memo. A copy has no memo, so its hash shows the present contents.
+  const copy = mapCollection(collection, (part) => part);
+  return hashOf(collection).lo !== hashOf(copy).lo;
 }

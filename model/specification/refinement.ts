@@ -37,6 +37,7 @@ export function refinement<State>(
     );
   const model = abstract as Model<AbstractState>;
   const example = model.initial[0]!;
+  // Two abstract states count as the same if these variables are equal. `valuesOf` lists their values.
   const compared = Object.keys(example).filter((variable) => !model.ghosts?.includes(variable));
   const valuesOf = (state: AbstractState): Value => compared.map((variable) => state[variable]);
   const abstractState = (now: Now<State>): AbstractState => {
@@ -51,8 +52,27 @@ export function refinement<State>(
   const starts = new FiniteSet(model.initial.map(valuesOf));
   const refinesInitialStates = initial.every((state) => starts.has(valuesOf(abstractState(state))));
 
+  const abstractSuccessors = cachedSuccessors(model, valuesOf);
+
+  const named =
+    typeof name === "string" ? { name, meaning: `Every step is a step of ${abstract.name}.` } : name;
+  return vocabulary<State>().stepProperty(named, (before, after): PropertyResult => {
+    // A step property never sees an initial state on its own. So a wrong initial state fails every step.
+    if (!refinesInitialStates) return false;
+    const from = abstractState(before);
+    const to = abstractState(after);
+    const isStuttering = equal(valuesOf(from), valuesOf(to));
+    return isStuttering ? vacuous : abstractSuccessors(from).has(valuesOf(to));
+  });
+}
+
+/** Returns a function that gives the successors of an abstract state, each reduced by `valuesOf`. */
+function cachedSuccessors(
+  model: Model<AbstractState>,
+  valuesOf: (state: AbstractState) => Value,
+): (state: AbstractState) => FiniteSet<Value> {
   const cache = new Map<string, FiniteSet<Value>>();
-  const abstractSuccessors = (state: AbstractState): FiniteSet<Value> => {
+  return (state) => {
     // The abstract model may depend on the order of fields by mistake. If the key ignored that order, the
     // cache would hide the mistake from the engine's audit.
     const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state)}`;
@@ -63,13 +83,4 @@ export function refinement<State>(
     cache.set(key, reached);
     return reached;
   };
-
-  const named =
-    typeof name === "string" ? { name, meaning: `Every step is a step of ${abstract.name}.` } : name;
-  return vocabulary<State>().stepProperty(named, (before, after): PropertyResult => {
-    if (!refinesInitialStates) return false;
-    const from = abstractState(before);
-    const to = abstractState(after);
-    return equal(valuesOf(from), valuesOf(to)) ? vacuous : abstractSuccessors(from).has(valuesOf(to));
-  });
 }

@@ -115,7 +115,9 @@ export function hashOf(value: Value): Hash {
 }
 
 /**
- * False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash.
+ * False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash:
+ * 0 equals -0, and `new Set([1, 2])` equals `new Set([2, 1])`. While this is true, `FiniteSet.has` can rule
+ * out an element by its hash alone.
  */
 let equalValuesHashAlike = true;
 
@@ -151,6 +153,7 @@ function hashInteger(value: number): number {
   return mix(lowBits, highBits);
 }
 
+/** Hashes a Map or a Set, in the order of insertion. Throws for an instance of any other class. */
 function hashCollection(collection: Value & object): number {
   if (!isCollection(collection)) return refuse(collection);
   equalValuesHashAlike = false;
@@ -165,6 +168,7 @@ function hashList(list: readonly Value[]): number {
   for (let i = 0; i < list.length; i++) {
     const element = list[i];
     if (isInt32(element)) {
+      // A small integer needs no hash of its own, because `finalize` scrambles it below.
       lo ^= element;
     } else {
       const isHole = element === undefined && !(i in list);
@@ -196,7 +200,10 @@ function hashSetElements(elements: readonly Value[]): number {
   return mixSet(elements.length, lo, hi);
 }
 
-/** Adds up the hashes of the fields, so that their order does not matter. */
+/**
+ * Adds up the hashes of the fields, so that their order does not matter. `hashValue` sends Maps and Sets
+ * here, too, and they are passed on.
+ */
 function hashRecord(record: Fields): number {
   if (!isPlain(record)) return hashCollection(record);
   let lo = 0;
@@ -392,7 +399,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   #elements: readonly T[] = none;
   /**
    * The same array, for `isDeepStrictEqual` and its relatives. They see no private fields, and would find all
-   * sets equal.
+   * sets equal. The quotes make this an ordinary property, although its name looks private.
    */
   protected "#contents": readonly T[] = none;
   /** Half of each element's hash, once `has` has needed them. */
