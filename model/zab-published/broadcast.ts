@@ -34,6 +34,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const history = [...now.history[i], { zxid, value: now.nClientRequest, ackSid: setOf(i), epoch }];
     next.history[i] = history;
     next.nClientRequest = now.nClientRequest + 1;
+    // The bound applies to the longest history of any server.
     next.nTransaction = Math.max(
       ...servers.members.map((s) => (s === i ? history.length : now.history[s].length)),
     );
@@ -79,9 +80,14 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
   /**
    * The leader counts an acknowledgement, and tries to commit the transaction.
    *
-   * Zab.tla gives its reasons not to commit as disjunctions of two. If both are true, TLC yields the same
-   * successor twice. To count the same transitions, this action has a second instance with `disjunct` 2,
-   * which is enabled only then.
+   * The parameter `disjunct` is not part of the protocol. It only makes the count of transitions match TLC's.
+   * In three places, Zab.tla has the form `(A \/ B) /\ effect`. TLC yields that successor once for each
+   * disjunct that is true. So the action is tried with `disjunct` 1 and 2, and is enabled only if TLC yields
+   * the successor at least that often:
+   *
+   *     true disjuncts      disjunct 1    disjunct 2
+   *     A or B              taken         disabled
+   *     A and B             taken         taken, with the same successor
    */
   const acknowledgements = eachPair.flatMap(([i, j]) => [1, 2].map((disjunct) => [i, j, disjunct] as const));
   const LeaderProcessACK = zab.action("LeaderProcessACK", acknowledgements, (now, next, i, j, disjunct) => {
@@ -140,8 +146,8 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
 }
 
 /**
- * `LeaderTryToCommit`: commits the transaction at `index` if it is the next one and has a quorum. Returns how
- * often TLC yields the successor.
+ * `LeaderTryToCommit`: consumes the follower's ACK, and commits the transaction at `index` if it is the next
+ * one and has a quorum. Returns how often TLC yields the successor, 1 or 2 (see `disjunct`).
  */
 function tryToCommit(
   { isQuorum }: Constants,

@@ -37,8 +37,12 @@ export function lastZxidOfHistory(history: History): ZabZxid {
 }
 
 /**
- * `ZxidToIndex`: the position from 1 of the transaction with this zxid; 0 for the zxid zero, -1 if there are
- * several such transactions, the length plus one if there is none.
+ * `ZxidToIndex`: the position of the transaction with this zxid, from 1. As in Zab.tla, the other cases are
+ * numbers outside of the history:
+ *
+ *     0             the zxid is `zxidZero`
+ *     -1            several transactions have this zxid
+ *     length + 1    no transaction has it
  */
 export function zxidToIndex(history: History, zxid: ZabZxid): number {
   if (zxidEqual(zxid, zxidZero)) return 0;
@@ -53,18 +57,17 @@ export function isNextZxid([epoch, counter]: ZabZxid, [nextEpoch, nextCounter]: 
   return epoch === nextEpoch && counter + 1 === nextCounter;
 }
 
-/** `InitAcksid`: every transaction is acknowledged by the server alone. */
+/** `InitAcksid`: the history in which exactly these servers have acknowledged every transaction. */
 export function initAcksid(history: History, acknowledged: FiniteSet<Server>): History {
   return history.map((transaction) => ({ ...transaction, ackSid: acknowledged }));
 }
 
 /** `UpdateAcksid`: the learner acknowledges every transaction up to this zxid. */
 export function updateAcksid(history: History, learner: Server, endZxid: ZabZxid): History {
-  const beyond = history.findIndex((transaction) => zxidGreater(transaction.zxid, endZxid));
+  const firstLater = history.findIndex((transaction) => zxidGreater(transaction.zxid, endZxid));
+  const acknowledgedCount = firstLater === -1 ? history.length : firstLater;
   return history.map((transaction, index) =>
-    beyond !== -1 && index >= beyond
-      ? transaction
-      : { ...transaction, ackSid: transaction.ackSid.with(learner) },
+    index < acknowledgedCount ? { ...transaction, ackSid: transaction.ackSid.with(learner) } : transaction,
   );
 }
 
@@ -78,6 +81,7 @@ export function lastAckIndex(history: History, follower: Server): number | undef
  * The first `length` transactions. Throws ModelError when there are fewer: an index out of range, as for TLC.
  */
 export function prefix(history: History, length: number): History {
+  // `at` is called only for its check of the index.
   if (length > 0) at(history, length);
   return history.slice(0, length);
 }
