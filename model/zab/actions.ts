@@ -7,6 +7,7 @@ import { takeMerged, type Merged, type Take } from "./reduction.ts";
 export interface Setting extends Protocol {
   readonly transactionsMax: number;
   readonly failuresMax: number;
+  /** The steps that are no actions of their own, but follow another step at once (reduction.ts). */
   readonly merged: Merged;
 }
 
@@ -24,6 +25,8 @@ export function actionsOf(setting: Setting): readonly Action<Zab>[] {
       name,
       fault,
       parameters: lists[name],
+      // Pages show the guards of `wrapped`. The cast is needed because a step takes `(zab, rules, ...)`, and
+      // an effect takes `(now, next, ...)`.
       wrapped: steps[name] as never,
       effect(now, next, ...parameters) {
         if (fault && now.failures === failuresMax) return disabled;
@@ -36,8 +39,8 @@ export function actionsOf(setting: Setting): readonly Action<Zab>[] {
 }
 
 /**
- * Takes a step, and those that are merged with it. `onStep` is called after each. False if the step is not
- * possible.
+ * Takes a step, and those that are merged with it, by changing `zab` in place. `onStep` is called after each.
+ * Returns false if the first step is not possible.
  */
 export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step: Taken) => void): boolean {
   const { steps, rules, merged } = setting;
@@ -50,12 +53,14 @@ export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step
   const [actor] = parameters;
   const leaderBefore = zab.leader[actor];
   if (!take(taken.action as StepName, ...parameters)) return false;
-  // The actor may have left its leader in this step, or may just have found one.
+  // The merged steps happen under the actor's leader. The actor has one before the step, except in Follow,
+  // which gives it one. After a step such as Crash, it has none any more.
   const leader = leaderBefore ?? zab.leader[actor]!;
   takeMerged(zab, rules.servers, merged, take, leader, actor);
   return true;
 }
 
+/** For each step, all the parameters with which the model checker tries it. */
 function parameterLists({ rules: { servers }, transactionsMax }: Setting): {
   readonly [Name in StepName]: readonly StepParameters[Name][];
 } {
@@ -65,6 +70,7 @@ function parameterLists({ rules: { servers }, transactionsMax }: Setting): {
   // A leader is also its own follower, so it counts its own acknowledgements.
   const allPairs = withEach(servers);
   const distinctPairs = allPairs.filter(([first, second]) => first !== second);
+  const logLengths = Array.from({ length: transactionsMax + 1 }, (_, length) => length);
   return {
     Follow: distinctPairs,
     CountEpoch: distinctPairs,
@@ -78,7 +84,7 @@ function parameterLists({ rules: { servers }, transactionsMax }: Setting): {
     CountAck: allPairs,
     Deliver: eachServer,
     Crash: eachServer,
-    CrashInSync: withEach(Array.from({ length: transactionsMax + 1 }, (_, length) => length)),
+    CrashInSync: withEach(logLengths),
     DropFollower: distinctPairs,
     LoseFollower: distinctPairs,
     LoseLeader: eachServer,

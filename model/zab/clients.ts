@@ -52,11 +52,13 @@ type ReadOperation = "getData" | "sync+getData";
 export const workload = "register";
 const root = "/zabcheck";
 const path = `${root}/register-0`;
-/** The two znodes are older than the first epoch. */
+/** `setupHistory` creates `root` and `path` before the first epoch, with the zxids 0:1 and 0:2. */
+const rootCreatedAt: Zxid = makeZxid(0, 1);
 const createdAt: Zxid = makeZxid(0, 2);
 
-/** Writers have the numbers of their writes, from 1. */
+// The processes of a history. The n-th write has process n, so the writers lie between these two.
 const setupProcess = 0;
+/** The reader of `withReader`. `observedHistory` numbers its readers from here on. */
 const readerProcess = 100;
 
 /** A server refuses a client that has seen more than the server has delivered. */
@@ -107,6 +109,7 @@ export function isInSync(zab: Zab, server: Server): boolean {
   const term = zab.term[leader];
   // The leader must still be connected to this server, and be in its broadcast phase.
   if (zab.progress[leader][server] === null || term?.awaits !== "ACK") return false;
+  // `open` has the leader's uncommitted proposals.
   return zab.delivered[server] === term.committed.length + term.open.length;
 }
 
@@ -127,14 +130,8 @@ export function observedHistory(states: readonly Zab[], steps: readonly Taken[])
       // Until its first write, a real leader answers with the zxid epoch:0. That tells the checkers that the
       // read comes after all writes of earlier epochs, so they notice if one of those is missing.
       const epochStart = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
-      history = recordRead(
-        history,
-        process++,
-        "getData",
-        server,
-        visible,
-        Math.max(epochStart, zxidOf(visible)),
-      );
+      const zxid = Math.max(epochStart, zxidOf(visible));
+      history = recordRead(history, process++, "getData", server, visible, zxid);
     }
   }
   return history;
@@ -142,14 +139,14 @@ export function observedHistory(states: readonly Zab[], steps: readonly Taken[])
 
 /** The creation of the znodes. */
 export function setupHistory(): RecordedHistory {
-  return [root, path].reduce<RecordedHistory>((history, created, index) => {
-    const request = { path: created, data: "", mode: "persistent" };
-    const begun = invoke(history, setupProcess, "create", request);
-    return complete(begun, setupProcess, "ok", request, {
-      zxid: index + 1,
-      session: sessionOf(setupProcess),
-    });
-  }, []);
+  const withRoot = recordCreation([], root, rootCreatedAt);
+  return recordCreation(withRoot, path, createdAt);
+}
+
+function recordCreation(history: RecordedHistory, created: string, zxid: Zxid): RecordedHistory {
+  const request = { path: created, data: "", mode: "persistent" };
+  const begun = invoke(history, setupProcess, "create", request);
+  return complete(begun, setupProcess, "ok", request, { zxid, session: sessionOf(setupProcess) });
 }
 
 /**
@@ -193,6 +190,7 @@ function recordResponse(
   return complete(history, writeNumber, "ok", { ...request, stat }, { ...evidence, zxid: makeZxid(...zxid) });
 }
 
+/** Records a read and its response. `visible` is what the server shows. The response carries `zxid`. */
 function recordRead(
   history: RecordedHistory,
   process: number,

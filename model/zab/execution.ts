@@ -51,7 +51,11 @@ export class ZabExecution {
 
 /**
  * A prefix of an array that other logs share, like a slice in Go. Appending copies the array only where two
- * logs diverge.
+ * logs diverge. Suppose the array is [a b], and this log is its prefix [a]:
+ *
+ *     concat([b])      shares [a b]
+ *     concat([b, c])   extends the array to [a b c]; the other logs keep their lengths, and do not see c
+ *     concat([x])      gets a new array [a x], because another log may still need b
  */
 export class SharedLog implements Log {
   readonly length: number;
@@ -63,7 +67,8 @@ export class SharedLog implements Log {
   }
 
   at(index: number): Transaction | undefined {
-    return index < this.length ? this.#shared[index < 0 ? this.length + index : index] : undefined;
+    const position = index < 0 ? this.length + index : index;
+    return position < this.length ? this.#shared[position] : undefined;
   }
 
   slice(_: 0, end: number): Log {
@@ -74,7 +79,8 @@ export class SharedLog implements Log {
     let shared = this.#shared;
     for (const [offset, transaction] of transactions.entries()) {
       const at = this.length + offset;
-      if (at < shared.length && shared[at] !== transaction) shared = shared.slice(0, at);
+      const diverges = at < shared.length && shared[at] !== transaction;
+      if (diverges) shared = shared.slice(0, at);
       shared[at] = transaction;
     }
     return new SharedLog(shared, this.length + transactions.length);

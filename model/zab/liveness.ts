@@ -5,6 +5,11 @@ import { offeredLog } from "./protocol/failures.ts";
 import type { Rules } from "./protocol/rules.ts";
 import type { Zab } from "./protocol/state.ts";
 
+/*
+ * `leader[server]` is null while a server looks for a leader, and `delivered[server]` is null while it does
+ * not serve clients (protocol/state.ts).
+ */
+
 const { leadsTo, weakFairness, witness } = vocabulary<Zab>();
 
 type Liveness = Pick<Model<Zab>, "fairness" | "temporalProperties" | "recoverable">;
@@ -16,8 +21,9 @@ type Liveness = Pick<Model<Zab>, "fairness" | "temporalProperties" | "recoverabl
 export function liveness({ servers, quorum }: Rules, actions: readonly Action<Zab>[]): Liveness {
   const eachServer = servers.map((server) => [server] as const);
   return {
+    // Each list of parameters is fair on its own, so the steps of one server cannot starve those of another.
     fairness: actions
-      .filter(({ name, fault }) => fault !== true && name !== "Follow" && name !== "Propose")
+      .filter(isObligatory)
       .map((action) => weakFairness([action], (...parameters) => parameters)),
     temporalProperties: [
       leadsTo(
@@ -51,10 +57,12 @@ export function witnesses({ servers }: Rules): NonNullable<Model<Zab>["witnesses
   return [
     witness(
       { name: "TwoEpochsCommit", meaning: "A server delivers transactions of two epochs." },
+      // A zxid is [epoch, counter]. The first and the last transaction differ in their epochs.
       ({ everDelivered }) => everDelivered.at(0)?.zxid[0] !== everDelivered.at(-1)?.zxid[0],
     ),
     witness(
       { name: "LogIsTruncated", meaning: "A server must drop a transaction that was never committed." },
+      // The server has a transaction that will be gone once it has handled the messages on their way to it.
       (zab) => servers.some((each) => afterFork(zab.log[each], offeredLog(zab, each)).length > 0),
     ),
     witness(
@@ -64,10 +72,20 @@ export function witnesses({ servers }: Rules): NonNullable<Model<Zab>["witnesses
   ];
 }
 
+/**
+ * True for a step that must be taken if it stays possible. Nothing forces a failure to happen, a server to
+ * pick a leader, or a client to write.
+ */
+function isObligatory({ name, fault }: Action<Zab>): boolean {
+  return fault !== true && name !== "Follow" && name !== "Propose";
+}
+
+/** True if a server serves clients, but has not caught up with its leader, or is cut off from it. */
 function isBehind(zab: Zab, server: Server): boolean {
   return zab.delivered[server] !== null && !isInSync(zab, server);
 }
 
+/** How many servers serve clients under this leader, including the leader itself. */
 function servingFor(zab: Zab, servers: readonly Server[], leader: Server): number {
   return servers.filter((each) => zab.leader[each] === leader && zab.delivered[each] !== null).length;
 }

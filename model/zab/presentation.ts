@@ -14,7 +14,7 @@ import { perform, type Setting } from "./actions.ts";
 import { contains, serversOf } from "./properties.ts";
 import { showZxid, type Transaction } from "./protocol/log.ts";
 import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protocol/state.ts";
-import type { StepName } from "./protocol/steps.ts";
+import type { StepName, StepParameters } from "./protocol/steps.ts";
 import { describeHarm, describeMessage, describeStep, distinguishingValue } from "./sentences.ts";
 
 /** How pages and the terminal show a path. */
@@ -54,6 +54,7 @@ const phases = { CEPOCH: "discovery", "ACK-E": "discovery", "ACK-LD": "synchroni
 function roleOf(zab: Zab, server: Server): Pick<PicturePart, "role" | "tone"> {
   if (zab.leader[server] === null) return { role: "looking", tone: "looks" };
   if (zab.leader[server] !== server) return { role: "follower", tone: "follows" };
+  // A leader is shown as "elected" until it is established, and awaits only the ACKs of its proposals.
   return zab.term[server]!.awaits === "ACK"
     ? { role: "leader", tone: "leads" }
     : { role: "elected", tone: "looks" };
@@ -89,8 +90,8 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
   if (!(taken.action in setting.steps)) return [];
   const traffic: Traffic[] = [];
   if (taken.action === "DropFollower") {
-    const [from, to] = (taken.parameters as readonly Server[]).map(nameOf);
-    traffic.push({ kind: "cut", from: from!, to: to! });
+    const [leader, follower] = taken.parameters as StepParameters["DropFollower"];
+    traffic.push({ kind: "cut", from: nameOf(leader), to: nameOf(follower) });
   }
   const zab = draft(start);
   let before = start;
@@ -130,14 +131,18 @@ const closingSteps: readonly StepName[] = [
   "StepDown",
 ];
 
-/** The messages from one server to another. A follower has one queue; a leader has one for each follower. */
+/**
+ * The messages from one server to another. If `to` follows `from`, they are in its one queue as a follower.
+ * Otherwise they can only be in the queue that `to` has as a leader for `from`, which is empty if there is no
+ * such connection.
+ */
 function underWay(zab: Zab, from: Server, to: Server): readonly (ToFollower | ToLeader)[] {
   return zab.leader[to] === from ? zab.toFollower[to] : zab.toLeader[to][from];
 }
 
 const { discovery, synchronization, broadcast } = zabPaper;
 
-/** Where each step is in the paper, and in ZooKeeper. */
+/** Where each step is in the paper, and in ZooKeeper. The number is the line at which the method begins. */
 const sources: { readonly [action: string]: readonly Source[] } = {
   ...Object.fromEntries(closingSteps.map((name) => [name, [zabPaper.failures]])),
   Follow: [discovery, javaSource("quorum/Learner.registerWithLeader", 486)],

@@ -1,4 +1,13 @@
-/* Phase 2: the followers adopt the leader's initial history. When a quorum has it, it is committed. */
+/*
+ * Phase 2: the followers adopt the leader's initial history. When a quorum has it, it is committed.
+ *
+ *     leader     NEWLEADER   its history
+ *     follower   ACK-LD      it has adopted that history
+ *     leader     COMMIT-LD   a quorum has adopted it, so the follower may deliver it and serve clients
+ *
+ * A leader is in this phase while its term `awaits` "ACK-LD". Once the term awaits "ACK", the leader is
+ * established. A follower that comes later, a *latecomer*, gets the same messages without waiting for others.
+ */
 import { disabled, type Server } from "../../specification/index.ts";
 import { deliverUpTo } from "./broadcast.ts";
 import { lastZxid } from "./log.ts";
@@ -9,9 +18,10 @@ import type { Outcome, Zab } from "./state.ts";
 /**
  * Steps l.2.1 and l.3.3: the leader sends its history to a follower.
  *
- * Differs: as in ZooKeeper, a latecomer gets the open proposals one by one, so that it acknowledges each. But
- * those that it has acknowledged on an earlier connection are part of the history. The leader counts on them,
- * so they must stay on its disk. ZooKeeper truncates those, too, and can lose a write that way
+ * Differs: as in ZooKeeper, a latecomer gets the open (uncommitted) proposals one by one, so that it
+ * acknowledges each. There is one exception: a proposal that this follower has acknowledged on an earlier
+ * connection is sent as part of the history. The leader still counts that acknowledgement, so the proposal
+ * must stay on the follower's disk. ZooKeeper lacks this exception, and can lose a write that way
  * (docs/findings/kept-ack.md).
  */
 export function sendHistory(zab: Zab, leader: Server, follower: Server): void {
@@ -19,6 +29,7 @@ export function sendHistory(zab: Zab, leader: Server, follower: Server): void {
   if (term.awaits === "ACK-LD") send(zab, leader, [follower], { type: "NEWLEADER", history: term.initial });
   if (term.awaits !== "ACK") return;
 
+  // A follower acknowledges in order, so these are the first of the open proposals.
   const acknowledged = term.open.filter(({ acks }) => acks.has(follower));
   const history = term.committed.concat(acknowledged.map(({ transaction }) => transaction));
   send(zab, leader, [follower], { type: "NEWLEADER", history });
@@ -46,6 +57,7 @@ export function CountSynced(zab: Zab, rules: Rules, leader: Server, follower: Se
   if (message === undefined) return disabled;
   zab.progress[leader][follower] = "ACK-LD";
   const term = zab.term[leader]!;
+  // The leader is already established, and this latecomer may serve at once.
   if (term.awaits === "ACK")
     send(zab, leader, [follower], { type: "COMMIT-LD", zxid: lastZxid(term.committed) });
   if (term.awaits !== "ACK-LD") return;
