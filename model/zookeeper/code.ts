@@ -63,13 +63,18 @@ export function codeOf(
   };
 }
 
-/** The fixes that a release lacks, except those for these defects: for the parameter `with`. */
-export function repairs(release: string, but: readonly string[] = []): string {
-  const missing = modelledDefects.filter((defect) => !isFixedIn(release, defect) && !but.includes(defect.id));
+/**
+ * The value of the model's parameter `with`, such as "4712,4925", that adds every fix that a release lacks.
+ * The defects with the ids in `leftUnfixed` stay.
+ */
+export function repairs(release: string, leftUnfixed: readonly string[] = []): string {
+  const missing = modelledDefects.filter(
+    (defect) => !isFixedIn(release, defect) && !leftUnfixed.includes(defect.id),
+  );
   return missing.map(({ id }) => shortId(id)).join(",");
 }
 
-/** The parameters with which the model finds this defect and no other. */
+/** The parameters with which the model finds this defect. All others are fixed, except those in `beside`. */
 export function parametersOfExploration(
   id: string,
   { release, bounds, beside = [] }: DefectExploration,
