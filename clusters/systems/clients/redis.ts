@@ -24,19 +24,11 @@ export function redisClient(options: ClientOptions): SystemClient {
   // `servers` and `addresses` list all Redis servers first, and then their Sentinels.
   const dataServers = connections.slice(0, addresses.length / 2);
   const sentinels = connections.slice(dataServers.length);
+  const master = async (): Promise<Redis> =>
+    dataServers[addresses.indexOf(await masterAddress(sentinels, firstServer))]!;
   const awaitedReplicas = settings["wait"] === "all" ? dataServers.length - 1 : 0;
   /** Each attempt to take the lock has its own owner, so a late release cannot end a newer grant. */
   let attempts = 0;
-
-  /** Asks the Sentinels in turn, beginning at `firstServer`. An answer is [address, port] of the master. */
-  async function master(): Promise<Redis> {
-    for (const i of sentinels.keys()) {
-      const sentinel = sentinels[(firstServer + i) % sentinels.length]!;
-      const found = await sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main").catch(() => null);
-      if (Array.isArray(found)) return dataServers[addresses.indexOf(String(found[0]))]!;
-    }
-    throw new Error("no Sentinel answers");
-  }
 
   /** With `wait=all`, rejects unless all replicas have this connection's writes. */
   async function awaitReplicas(server: Redis): Promise<void> {
@@ -55,14 +47,13 @@ export function redisClient(options: ClientOptions): SystemClient {
       await unlock(server, owner);
       throw error;
     }
-    return {
-      giveBack: () => unlock(server, owner),
-      async keep() {
-        const isExtended = (await server.eval(extendScript, 1, lock, owner, sessionMs)) === 1;
-        if (isExtended) await awaitReplicas(server);
-        return isExtended;
-      },
-    };
+    return { giveBack: () => unlock(server, owner), keep: () => extend(server, owner) };
+  }
+
+  async function extend(server: Redis, owner: string): Promise<boolean> {
+    const isExtended = (await server.eval(extendScript, 1, lock, owner, sessionMs)) === 1;
+    if (isExtended) await awaitReplicas(server);
+    return isExtended;
   }
 
   return {
@@ -77,6 +68,16 @@ export function redisClient(options: ClientOptions): SystemClient {
     },
     lock: take,
   };
+}
+
+/** Asks the Sentinels in turn, beginning at `first`. An answer is [address, port] of the master. */
+async function masterAddress(sentinels: readonly Redis[], first: number): Promise<string> {
+  for (const i of sentinels.keys()) {
+    const sentinel = sentinels[(first + i) % sentinels.length]!;
+    const found = await sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main").catch(() => null);
+    if (Array.isArray(found)) return String(found[0]);
+  }
+  throw new Error("no Sentinel answers");
 }
 
 /** If the server has become a replica, the lock cannot be deleted there, and is left to expire. */
