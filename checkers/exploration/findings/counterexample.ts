@@ -33,7 +33,7 @@ export interface CounterexampleStep {
 }
 
 /** What a path shows: the kind of property that it breaks, or that it is a witness or a random walk. */
-export const counterexampleKinds = [
+export const counterexampleKinds: readonly Counterexample["kind"][] = [
   "invariant",
   "step",
   "deadlock",
@@ -41,12 +41,12 @@ export const counterexampleKinds = [
   "temporal",
   "witness",
   "walk",
-] as const;
+];
 
 /** A path from an initial state to where a property breaks, or to a witness; or a random walk. */
 export interface Counterexample {
   readonly property: string;
-  readonly kind: (typeof counterexampleKinds)[number];
+  readonly kind: "invariant" | "step" | "deadlock" | "recoverable" | "temporal" | "witness" | "walk";
   /** The number of states up to where the property breaks, with the initial one. */
   readonly length: number;
   readonly initial: EncodedValue;

@@ -94,7 +94,7 @@ export class SessionEndCheck {
 
   /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
-    // PrepRequestProcessor does not check the session of a closeSession, so closing an ended session can succeed.
+    // PrepRequestProcessor does not check the session of a closeSession, so a late one can succeed.
     if (step.outcome !== "ok" || step.kind.op === "closeSession") return;
     const end = this.#endedAt.get(step.session);
     // An operation that began before the end was reported may have taken effect while the session lived.
