@@ -40,9 +40,9 @@ const deadlock: ViolatedProperty = { kind: "deadlock", property: deadlockName };
 
 /**
  * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
- * Then it searches breadth-first near the path. If there are too many states for that, it tries walks that
- * vary the path, and then new walks. Each shorter path starts this again, until nothing helps or `signal` is
- * aborted.
+ * Then it searches breadth-first near the path. If there are too many states for that, it replaces single
+ * steps, tries walks that vary the path, and then new walks. Each shorter path starts this again, until
+ * nothing helps or `signal` is aborted.
  *
  * The result need not be the shortest. It may break another property, because one defect often breaks
  * several, and some of them sooner.
@@ -117,12 +117,12 @@ class Shortening {
     }
   }
 
-  /** Allows ever more detours from the best path. When that gets too expensive, it turns to random walks. */
+  /** Allows ever more detours from the best path. When that gets too expensive, it only samples. */
   async #findShorter(): Promise<FailingPath | undefined> {
     for (let detours = 0; detours < this.#bestLength(); detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
-      if (found === "over budget") return this.#findByWalks();
+      if (found === "over budget") return this.#findByReplacing() ?? this.#findByWalks();
       if (found !== undefined) return found;
     }
     return undefined;
@@ -143,6 +143,28 @@ class Shortening {
       }
     }
     return shortest;
+  }
+
+  /**
+   * Replaces each step by every other one that is enabled there. The replacement may make other steps
+   * needless. For example, a power cut needs earlier steps that save the data, and a lost connection does not.
+   */
+  #findByReplacing(): FailingPath | undefined {
+    const stepper = this.#stepper;
+    const { instances } = this.best;
+    let row = this.#start;
+    for (const [position, original] of instances.entries()) {
+      const enabled = stepper.moves(row).map(({ instance }) => instance);
+      for (const replacement of enabled.filter((instance) => instance !== original)) {
+        if (!this.#mayContinue()) return undefined;
+        const variant = this.#replay(instances.with(position, replacement));
+        if (variant === undefined) continue;
+        const path = this.#withoutNeedlessSteps(variant);
+        if (path.instances.length < instances.length) return path;
+      }
+      row = stepper.after(row, stepper.move(row, original)!);
+    }
+    return undefined;
   }
 
   /**
