@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { readHistory } from "../../checkers/index.ts";
-import { endOfTime } from "../../checkers/time-units.ts";
+import { endOfTime, nsPerMs } from "../../checkers/time-units.ts";
 import { readMessageRecord, readServerDisks } from "../../clusters/index.ts";
 import {
   type Event,
@@ -12,6 +12,8 @@ import {
   serverName,
 } from "../../model/index.ts";
 import { type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
+import { parseStep } from "../faults/step-text.ts";
+import type { ScheduleStep } from "../faults/step.ts";
 import type { RunResult } from "../run/run.ts";
 import { finalDisk } from "./final-disk.ts";
 
@@ -29,6 +31,17 @@ const messagesMax = 100;
 const entriesMax = 150;
 const quorumPort = 2888;
 
+/** These waits get no entry, because the messages show what they wait for. */
+const omittedSteps: readonly ScheduleStep["do"][] = ["sleep", "await message", "await role", "await quiet"];
+
+/** A line of the timeline before it is merged. Its time is on the history's clock, as all times here are. */
+interface Moment {
+  readonly timeMs: number;
+  /** "L → A" for a message. A step has none. */
+  readonly link?: string;
+  readonly text: string;
+}
+
 /** The part of a run that a report quotes. `on` names the release or the setting that it ran on. */
 export async function excerptOf(
   { directory, history, manifest }: RunResult,
@@ -40,9 +53,10 @@ export async function excerptOf(
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
 
   // The timeline begins with the first step. Earlier messages only show who was the leader at that moment.
-  const beginMs = steps[0] === undefined ? endOfTime : 1000 * steps[0].seconds;
+  const beginMs = steps[0]?.timeMs ?? endOfTime;
+  const endMs = stoppedNs / nsPerMs;
   const beforeSteps = messages.filter(({ timeMs }) => timeMs < beginMs);
-  const during = messages.filter(({ timeMs }) => timeMs >= beginMs && timeMs <= stoppedNs / 1e6);
+  const during = messages.filter(({ timeMs }) => beginMs <= timeMs && timeMs <= endMs);
   const letters = assignLetters(cluster.servers, beforeSteps);
 
   const folder = join(directory, runFiles.servers);
@@ -57,7 +71,7 @@ export async function excerptOf(
   };
 }
 
-/** The messages in order, on the history's clock. `zeroMs` is the history's time 0 on their own clock. */
+/** The messages in order, without pings. `zeroMs` is the history's time 0 on the clock of the record. */
 function readMessages(directory: string, zeroMs: number): readonly MessageEvent[] {
   const file = join(directory, runFiles.messages);
   if (!existsSync(file)) return [];
@@ -66,18 +80,18 @@ function readMessages(directory: string, zeroMs: number): readonly MessageEvent[
     .toSorted((one, other) => one.timeMs - other.timeMs);
 }
 
-/** The steps of the schedule, without those waits that the messages show anyway. */
-function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
-  // A step has several events. Only its first one becomes an entry.
-  const begun = new Set<number>();
-  return faultEvents(events).flatMap(({ id, plan, time }) => {
+/** When each step of the schedule began. */
+function stepsIn(events: readonly Event[]): readonly Moment[] {
+  const steps: Moment[] = [];
+  // A step has several events with the same id. Only the first one counts.
+  const seenIds = new Set<number>();
+  for (const { id, plan, time } of faultEvents(events)) {
     const text = plan?.["step"];
-    if (typeof text !== "string" || begun.has(id)) return [];
-    begun.add(id);
-    const isPlainWait = text.startsWith("wait ") && !/^wait for (answer|break)/.test(text);
-    if (isPlainWait) return [];
-    return [{ seconds: time / 1e9, text }];
-  });
+    if (typeof text !== "string" || seenIds.has(id)) continue;
+    seenIds.add(id);
+    if (!omittedSteps.includes(parseStep(text).do)) steps.push({ timeMs: time / nsPerMs, text });
+  }
+  return steps;
 }
 
 /**
@@ -103,53 +117,54 @@ function assignLetters(
  * Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests.
  */
 export function timelineOf(
-  steps: readonly ExcerptEntry[],
+  steps: readonly Moment[],
   messages: readonly MessageEvent[],
   letters: ReadonlyMap<string, string>,
 ): readonly ExcerptEntry[] {
   const nameOf = (server: number): string => letters.get(serverName(server)) ?? serverName(server);
-  const quorumMessages = messages
-    .filter(({ port }) => port === quorumPort)
-    .filter(({ type }) => type !== undefined && type !== "PING");
-  const shownEvents =
-    quorumMessages.length <= messagesMax ? quorumMessages : withoutOrdinaryWrites(quorumMessages);
-  const entries = shownEvents.map((message): ExcerptEntry => ({
-    seconds: message.timeMs / 1000,
+  // An entry of the record without a type is about the connection itself.
+  const all = messages.filter(({ port, type }) => port === quorumPort && type !== undefined);
+  const shown = all.length <= messagesMax ? all : withoutOrdinaryWrites(all);
+  const ofMessages = shown.map((message): Moment => ({
+    timeMs: message.timeMs,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
     text: describeMessage(message),
   }));
 
-  const merged = mergeByLink([...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds));
+  const merged = mergeByLink([...steps, ...ofMessages].toSorted((one, other) => one.timeMs - other.timeMs));
+  const kept = merged.slice(0, entriesMax);
 
-  const notes: string[] = [];
-  if (shownEvents.length < quorumMessages.length)
-    notes.push(`${quorumMessages.length - shownEvents.length} messages of the broadcast`);
-  if (merged.length > entriesMax) notes.push(`${merged.length - entriesMax} later entries`);
-  const keptEntries = merged.slice(0, entriesMax);
-  const seconds = keptEntries.at(-1)?.seconds ?? 0;
-  return notes.length === 0
-    ? keptEntries
-    : [...keptEntries, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+  const omissions: string[] = [];
+  if (shown.length < all.length) omissions.push(`${all.length - shown.length} messages of the broadcast`);
+  if (kept.length < merged.length) omissions.push(`${merged.length - kept.length} later entries`);
+  if (omissions.length > 0)
+    kept.push({ timeMs: kept.at(-1)?.timeMs ?? 0, text: `(left out: ${omissions.join(", and ")})` });
+  return kept.map(toEntry);
+}
+
+/** A report gives times in seconds, with two decimals. */
+function toEntry({ timeMs, ...rest }: Moment): ExcerptEntry {
+  return { seconds: Math.round(timeMs / 10) / 100, ...rest };
 }
 
 /**
- * Drops the messages of ordinary writes, unless the schedule has interfered with them. A held message has
- * two events, one when it is held and one when it passes, and both are kept.
+ * Drops the messages of ordinary writes, unless the schedule has interfered with them. The record has a held
+ * message twice, when it is held and when it passes, and both are kept.
  */
-function withoutOrdinaryWrites(events: readonly MessageEvent[]): readonly MessageEvent[] {
-  const messageId = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
-  const disturbed = new Set(events.filter(({ action }) => action !== "pass").map(messageId));
-  return events.filter((event) => disturbed.has(messageId(event)) || !isBroadcast(event));
+function withoutOrdinaryWrites(messages: readonly MessageEvent[]): readonly MessageEvent[] {
+  const idOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
+  const disturbed = new Set(messages.filter(({ action }) => action !== "pass").map(idOf));
+  return messages.filter((message) => disturbed.has(idOf(message)) || !isBroadcast(message));
 }
 
-function mergeByLink(entries: readonly ExcerptEntry[]): readonly ExcerptEntry[] {
-  const merged: ExcerptEntry[] = [];
-  for (const entry of entries) {
+function mergeByLink(moments: readonly Moment[]): readonly Moment[] {
+  const merged: Moment[] = [];
+  for (const moment of moments) {
     const last = merged.at(-1);
     // Steps have no link, and are never merged.
-    if (last?.link !== undefined && last.link === entry.link)
-      merged[merged.length - 1] = { ...last, text: `${last.text}, ${entry.text}` };
-    else merged.push({ ...entry, seconds: Math.round(entry.seconds * 100) / 100 });
+    if (last?.link !== undefined && last.link === moment.link)
+      merged[merged.length - 1] = { ...last, text: `${last.text}, ${moment.text}` };
+    else merged.push(moment);
   }
   return merged;
 }

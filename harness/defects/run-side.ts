@@ -46,7 +46,7 @@ export interface ReproductionResult extends ReproductionSide {
 }
 
 export interface SideOptions extends Pick<RunEnvironment, "results" | "progress" | "signal"> {
-  /** By default up to 3 on each release, until one is conclusive. */
+  /** Exactly this many runs. By default, there are up to `attemptsMax`, until one `settlesSide`. */
   readonly runs?: number | undefined;
   /** Receives each series as soon as it has ended. */
   readonly trackRecord?: TrackRecorder | undefined;
@@ -54,17 +54,24 @@ export interface SideOptions extends Pick<RunEnvironment, "results" | "progress"
 
 const attemptsMax = 3;
 
-/** What one run of a reproduction has shown. */
+/**
+ * How one run has ended. The first case that fits decides:
+ *
+ *     "symptom"           it has the defect's own symptom
+ *     "other violation"   it should be free of the defect, but has broken a guarantee in another way
+ *     "unfinished"        it has not taken all its steps, and so proves nothing
+ *     "no symptom"        any other run
+ */
+type Ending =
+  | { readonly kind: "symptom"; readonly symptom: readonly string[] }
+  | { readonly kind: "other violation" }
+  | { readonly kind: "unfinished"; readonly reason: string }
+  | { readonly kind: "no symptom" };
+
 interface Attempt {
-  readonly directory: string;
+  readonly run: RunResult;
   readonly durationMs: number;
-  readonly hasSymptom: boolean;
-  /** True if the run counts in `ReproductionResult.shown`. */
-  readonly isShown: boolean;
-  readonly violatedChecks: readonly string[];
-  /** Why the run proves nothing; undefined if it is conclusive. */
-  readonly unfinished: string | undefined;
-  readonly excerpt: RunExcerpt | undefined;
+  readonly ending: Ending;
 }
 
 /** Performs the runs of one side, and adds them to the track record. */
@@ -86,65 +93,89 @@ export async function runSide(
     // An interrupted run proves nothing, so it is not counted.
     if (signal.aborted) break;
 
-    const attempt = await evaluateRun(chosenReproduction, side, run, performance.now() - beginMs);
-    attempts.push(attempt);
-    // A defect can depend on timing, so an affected side tries again until it shows. The other sides try
-    // again only if a run did not take all its steps.
-    const isConclusive = side.isAffected ? attempt.isShown : attempt.unfinished === undefined;
-    if (runs === undefined && isConclusive) break;
+    const durationMs = performance.now() - beginMs;
+    const ending = endingOf(run, chosenReproduction, side);
+    attempts.push({ run, durationMs, ending });
+    if (runs === undefined && settlesSide(ending, side)) break;
   }
 
-  const result = summarizeAttempts(side, attempts);
+  // Only a server's defect has messages and disks to quote.
+  const isQuotable = side.isAffected && isServerDefect(chosenReproduction.defect);
+  const excerpt = isQuotable ? await excerptOfLastSymptom(attempts, side.on) : undefined;
+  const result = summarizeAttempts(side, attempts, excerpt);
   if (attempts.length > 0)
-    trackRecord?.add(chosenReproduction.name, toSeries(chosenReproduction, result, attempts), result.excerpt);
+    trackRecord?.add(chosenReproduction.name, toSeries(chosenReproduction, result, attempts), excerpt);
   return result;
 }
 
-async function evaluateRun(
-  { defect, reproduction }: NamedReproduction,
-  { on, isAffected, isControl }: ReproductionSide,
+function endingOf(
   run: RunResult,
-  durationMs: number,
-): Promise<Attempt> {
-  const { directory } = run;
+  { defect, reproduction }: NamedReproduction,
+  { isAffected, isControl }: ReproductionSide,
+): Ending {
   const { verdicts, stoppedAt } = run.manifest;
-  const symptom = symptomIn({ directory, verdicts }, defect.id, reproduction);
-  const hasSymptom = symptom !== undefined;
-  const violatedChecks = verdicts.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
-  // On a side that should be free of the defect, any violation spoils the comparison, so it counts too.
-  const isShown = hasSymptom || (!isAffected && violatedChecks.length > 0);
+  const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
+  if (symptom !== undefined) return { kind: "symptom", symptom };
+  if (!isAffected && violatedChecks(run).length > 0) return { kind: "other violation" };
 
-  // A fix can make a step impossible. A run that stops at that step is conclusive.
-  const expectedStop = isAffected || isControl ? undefined : reproduction.fixedStopsAt;
-  const isStoppedByFix = expectedStop !== undefined && stoppedAt === expectedStop;
+  // A fix can make a step impossible. A run that stops at that step has gone as far as it can.
+  const hasFix = !isAffected && !isControl;
+  if (hasFix && stoppedAt !== undefined && stoppedAt === reproduction.fixedStopsAt)
+    return { kind: "no symptom" };
   const untested = verdicts.find(({ name, verdict }) => name === "run-coverage" && verdict === "unknown");
-  const unfinished = isShown || isStoppedByFix ? undefined : untested?.detail;
-
-  const showsServerDefect = hasSymptom && isServerDefect(defect);
-  const excerpt = showsServerDefect && isAffected ? await excerptOf(run, on, symptom) : undefined;
-  return { directory, durationMs, hasSymptom, isShown, violatedChecks, unfinished, excerpt };
+  return untested === undefined ? { kind: "no symptom" } : { kind: "unfinished", reason: untested.detail };
 }
 
-function summarizeAttempts(side: ReproductionSide, attempts: readonly Attempt[]): ReproductionResult {
-  const withoutSymptom = attempts.filter(({ hasSymptom }) => !hasSymptom);
-  const excerpt = attempts.findLast((attempt) => attempt.excerpt !== undefined)?.excerpt;
+/**
+ * True if no further run is needed. A defect can depend on timing, so an affected side tries again until it
+ * has the symptom. The other sides only repeat an unfinished run.
+ */
+function settlesSide({ kind }: Ending, { isAffected }: ReproductionSide): boolean {
+  return isAffected ? kind === "symptom" : kind !== "unfinished";
+}
+
+/** Another violation spoils the comparison as much as the symptom would, so it counts too. */
+function countsAsShown({ ending }: Attempt): boolean {
+  return ending.kind === "symptom" || ending.kind === "other violation";
+}
+
+function violatedChecks({ manifest }: RunResult): readonly string[] {
+  return manifest.verdicts.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
+}
+
+async function excerptOfLastSymptom(
+  attempts: readonly Attempt[],
+  on: string,
+): Promise<RunExcerpt | undefined> {
+  for (const { run, ending } of attempts.toReversed())
+    if (ending.kind === "symptom") return excerptOf(run, on, ending.symptom);
+  return undefined;
+}
+
+function summarizeAttempts(
+  side: ReproductionSide,
+  attempts: readonly Attempt[],
+  excerpt: RunExcerpt | undefined,
+): ReproductionResult {
+  const withoutSymptom = attempts.filter(({ ending }) => ending.kind !== "symptom");
   return omitUndefined({
     ...side,
     runs: attempts.length,
-    shown: attempts.filter(({ isShown }) => isShown).length,
-    unfinished: attempts.flatMap(({ unfinished }) => unfinished ?? []),
-    otherViolations: [...new Set(withoutSymptom.flatMap(({ violatedChecks }) => violatedChecks))],
-    directories: attempts.map(({ directory }) => directory),
+    shown: attempts.filter(countsAsShown).length,
+    unfinished: attempts.flatMap(({ ending }) => (ending.kind === "unfinished" ? [ending.reason] : [])),
+    otherViolations: [...new Set(withoutSymptom.flatMap(({ run }) => violatedChecks(run)))],
+    directories: attempts.map(({ run }) => run.directory),
     excerpt,
   });
 }
 
+/** The entry for the track record, which keeps only figures. */
 function toSeries(
   { reproduction }: NamedReproduction,
   { on, isControl, runs, shown, unfinished }: ReproductionResult,
   attempts: readonly Attempt[],
 ): Omit<Series, "date" | "commit"> {
-  const violatedByRun = attempts.filter(({ isShown }) => isShown).map(({ violatedChecks }) => violatedChecks);
+  const violatedByRun = attempts.filter(countsAsShown).map(({ run }) => violatedChecks(run));
   const alwaysViolated = (violatedByRun[0] ?? []).filter((check) =>
     violatedByRun.every((checks) => checks.includes(check)),
   );

@@ -17,10 +17,10 @@ export const clientActions: ActionTranslations = {
   Propose: write,
   ProcessConnectRequest({ out }, { actor }) {
     // A follower's response comes later.
-    out.emit(...out.requestSteps("connect", out.name(actor), responseWaitMs));
+    out.request("connect", actor, responseWaitMs);
   },
   SubmitRequest({ out }, { actor }) {
-    out.emit(...out.requestSteps("send", out.name(actor), responseWaitMs));
+    out.request("send", actor, responseWaitMs);
   },
   RevalidateSession: passRevalidate,
   Revalidate: passRevalidate,
@@ -28,7 +28,7 @@ export const clientActions: ActionTranslations = {
     out.emit(step.pass("REQUEST", out.name(partner), out.name(actor)));
   },
   ReadWithoutLeader({ out }, { actor }) {
-    out.emit(...out.requestSteps("read", out.name(actor)));
+    out.request("read", actor);
   },
 };
 
@@ -42,7 +42,7 @@ function write(
   const overwrites = writes.size > 0 && hasAction(transitions, "OrphanedCommitProcessor");
   out.emit({ do: overwrites ? "overwrite" : "write", server: out.name(actor) });
   const peer = after.peer[actor];
-  if (peer.state === "LEADING") writes.set(peer.lastProposed, out.countOperation());
+  if (peer.state === "LEADING") writes.set(peer.lastProposed, out.lastOperation);
   busy.add(actor);
 }
 

@@ -102,7 +102,7 @@ function passToFollower(context: TranslationContext, transition: LocatedTransiti
     out.emit(step.awaitMessage(["UPTODATE"], from, to), stop);
   }
   // Passing NEWLEADER also passes all messages before it, so their own `pass` steps are not needed.
-  if (type === "NEWLEADER") out.dropPasses(from, to);
+  if (type === "NEWLEADER") out.dropPasses(leader, follower);
   out.emit(step.pass(type, from, to));
   busy.add(follower);
   // A real follower answers UPTODATE with an ACK. The leader ignores that ACK, and the model leaves it out.
@@ -130,7 +130,7 @@ function passAck(context: TranslationContext, transition: LocatedTransition): vo
   if (pausesInStart) return out.emit(step.awaitBreak(name));
   out.emit(step.awaitRole(name, "leads"));
   // In the model, a client reads as soon as the leader serves. A real client must see the same writes.
-  if (after.read.length > before.read.length) out.emit(...out.requestSteps("read", name));
+  if (after.read.length > before.read.length) out.request("read", leader);
 }
 
 /** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
@@ -140,6 +140,6 @@ export function stopInNewLeader(
 ): void {
   const from = out.name(leader);
   const to = out.name(follower);
-  out.dropPasses(from, to);
+  out.dropPasses(leader, follower);
   out.emit(step.breakAt(breakpointOf(action), to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
 }

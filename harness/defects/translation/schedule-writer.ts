@@ -7,6 +7,14 @@ import { SlowThreads } from "./slow-threads.ts";
 
 const firstOfSynchronization = ["DIFF", "TRUNC", "SNAP"] as const;
 
+const clientOperations: readonly string[] = [
+  "write",
+  "overwrite",
+  "read",
+  "connect",
+  "send",
+] satisfies ScriptedOperation["do"][];
+
 /** A schedule while it is written, and what its steps have done to the servers so far. */
 export class ScheduleWriter {
   readonly steps: ScheduleStep[] = [];
@@ -15,7 +23,6 @@ export class ScheduleWriter {
   readonly #dead = new Set<Server>();
   readonly #cutOff = new Set<Server>();
   readonly #withSlowDisk = new Set<Server>();
-  #operationCount = 0;
 
   constructor(letters: Letters) {
     this.#letters = letters;
@@ -31,27 +38,30 @@ export class ScheduleWriter {
     return this.#letters.get(server)!;
   }
 
-  /** Counts an operation of a client, and returns the number by which steps refer to it. The first is 1. */
-  countOperation(): number {
-    return ++this.#operationCount;
+  /** The number of the last client operation so far, as in "wait for answer 3". The first is 1. */
+  get lastOperation(): number {
+    return this.steps.filter((each) => clientOperations.includes(each.do)).length;
   }
 
   /**
-   * The steps for a client's operation and the wait for its response, which ends after `orMs` if that is
-   * given. Each call uses up an operation's number, so emit all results, in the order of the calls.
+   * Lets a client perform an operation, and waits for the response, at most for `orMs`. The server "leader"
+   * is whichever leads at that moment.
    */
-  requestSteps(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
-    return [{ do: what, server }, step.awaitResponse(this.countOperation(), orMs)];
+  request(what: ScriptedOperation["do"], server: Server | "leader", orMs?: number): void {
+    this.emit({ do: what, server: server === "leader" ? server : this.name(server) });
+    this.emit(step.awaitResponse(this.lastOperation, orMs));
   }
 
   /**
-   * Removes the `pass` steps of this link from the end of the schedule. Call it before NEWLEADER passes,
-   * which releases all earlier messages anyway. A release with the fix may send different ones.
+   * Takes back the steps at the end of the schedule that let single messages of a synchronization pass. Call
+   * it before NEWLEADER passes, which releases all earlier messages anyway. A release with the fix may send
+   * other messages, and those steps would then wait in vain.
    */
-  dropPasses(from: string, to: string): void {
-    const isPassed = (last: ScheduleStep): boolean =>
-      last.do === "pass" && last.from === from && last.to === to;
-    while (isPassed(this.steps.at(-1)!)) this.steps.pop();
+  dropPasses(leader: Server, follower: Server): void {
+    const isPass = (each: ScheduleStep): boolean =>
+      each.do === "pass" && each.from === this.name(leader) && each.to === this.name(follower);
+    const lastKept = this.steps.findLastIndex((each) => !isPass(each));
+    this.steps.splice(lastKept + 1);
   }
 
   /** Restores the `returning` servers, and waits until the leader begins to synchronize the follower. */

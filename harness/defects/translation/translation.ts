@@ -87,19 +87,18 @@ export function translate(parameters: Parameters, counterexample: Counterexample
 
 /** Brings the servers into the model's first state, and holds their messages. */
 function beginSchedule({ out, transitions, servers }: TranslationContext, parameters: Parameters): void {
-  const leader = out.name(servers[0]!);
+  const leader = servers[0]!;
   const usualCommittedLog = Number(zookeeperModel.parameters["committedLog"]!.default);
   const needsEmptyCommittedLog = Number(parameters["committedLog"]) < usualCommittedLog;
-  out.emit(...stepsToElect(leader, needsEmptyCommittedLog));
-  // Steps refer to operations by number, so the writes of this preparation must be counted.
-  for (const { do: what } of out.steps) if (what === "write") out.countOperation();
+  out.emit(...stepsToElect(out.name(leader), needsEmptyCommittedLog));
 
   // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
   for (const transition of transitions.filter(({ action }) => action === "StartSnapshotThread")) {
     const server: Server = transition.servers[0]!;
     out.emit(out.threads.stopUntil(server, "StartSnapshotThread"));
     // With the `snapCount` of `runOptionsFor`, two writes begin a snapshot.
-    out.emit(...out.requestSteps("write", leader), ...out.requestSteps("write", leader));
+    out.request("write", leader);
+    out.request("write", leader);
     out.emit(step.awaitBreak(out.name(server)), { do: "await quiet" });
   }
 
@@ -143,18 +142,18 @@ function endSchedule(context: TranslationContext): void {
     if (peer.state !== "FOLLOWING" || peer.committedRequests.length === 0) continue;
     // This follower has not applied all commits. The reader sees them at the leader, and then moves here. A
     // correct server refuses a client that has seen more than it has, so the second read has a time limit.
-    out.emit(
-      ...out.requestSteps("read", out.name(peer.leader)),
-      ...out.requestSteps("read", out.name(server), refusedReadWaitMs),
-    );
+    out.request("read", peer.leader);
+    out.request("read", server, refusedReadWaitMs);
   }
   // A leader behind a partition still answers reads, so read its stale data before the partition heals.
-  for (const leader of deposedLeaders)
-    out.emit(...out.requestSteps("read", out.name(leader)), step.undo("partition", out.name(leader)));
+  for (const leader of deposedLeaders) {
+    out.request("read", leader);
+    out.emit(step.undo("partition", out.name(leader)));
+  }
 
   out.emit(step.releaseAll, ...serversIn(after).flatMap((server) => out.threads.resumeAll(server)));
   for (const server of servers) out.restore(server);
   // A run in which no client gets a response has tested nothing.
-  if (!out.steps.some((step) => step.do === "await answer")) out.emit(...out.requestSteps("read", "leader"));
+  if (!out.steps.some((step) => step.do === "await answer")) out.request("read", "leader");
   out.emit(step.end);
 }
