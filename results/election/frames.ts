@@ -2,7 +2,7 @@ import type { MessageArrow } from "../../checkers/exploration/index.ts";
 import { type Event, watchesProcess } from "../../model/index.ts";
 import { invocationsOf, pathOf, pauseNs } from "./requests.ts";
 import { type ElectionScene, service } from "./scene.ts";
-import { narrationOf, type WinnerRole } from "./sentences.ts";
+import { type Narration, narrationOf, type WinnerRole } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /*
@@ -19,9 +19,17 @@ import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 /** A long storyboard keeps this many events at its start (the cause) and at its end (the symptom). */
 const keptAtEachEnd = 24;
 
+/** These events usually follow from their client's previous one, as a claim follows from a read. */
+const consequences: readonly string[] = ["believes", "disconnect", "leave", "release"];
+
+/** What a frame says about its event: whose it is, and what has happened. */
+interface Line extends Narration {
+  readonly lane: string;
+}
+
 /**
- * Plays all `events` on the scene, and makes a frame for each of the `chosenEvents`. These must be among the
- * `events`, in the same order. Each of them must belong to a client, and have a narration.
+ * Plays all `events` on the scene, and makes a frame for each of the `chosenEvents` among them. An event that
+ * belongs to no client, or has no narration, gets no frame.
  */
 export function buildFrames(
   events: readonly Event[],
@@ -30,23 +38,29 @@ export function buildFrames(
   role: WinnerRole,
 ): Omit<Storyboard, "marked"> {
   const leftOut = Math.max(0, chosenEvents.length - 2 * keptAtEachEnd);
-  const shownEvents = chosenEvents.toSpliced(keptAtEachEnd, leftOut);
-  const clients = [...new Set(shownEvents.map((event) => scene.clientOf(event)!))].sort();
+  const lines = new Map<Event, Line>();
+  for (const event of chosenEvents.toSpliced(keptAtEachEnd, leftOut)) {
+    const lane = scene.clientOf(event);
+    const narration = narrationOf(event, role);
+    if (lane !== undefined && narration !== undefined) lines.set(event, { lane, ...narration });
+  }
+  const clients = [...new Set([...lines.values()].map(({ lane }) => lane))].sort();
   const recorder = new FrameRecorder(scene, clients, role, invocationsOf(events));
 
-  let shownCount = 0;
+  const shown: Event[] = [];
   for (const event of events) {
-    if (event !== shownEvents[shownCount]) {
+    const line = lines.get(event);
+    if (line === undefined) {
       recorder.play(event);
       continue;
     }
-    if (shownCount === 0) recorder.addCaption(`The state at ${secondsOf(event)}`);
-    if (leftOut > 0 && shownCount === keptAtEachEnd) recorder.addCaption(`${leftOut} events are left out.`);
-    const previous = shownEvents[shownCount - 1] ?? event;
-    recorder.playAndShow(event, event.time - previous.time);
-    shownCount++;
+    if (shown.length === 0) recorder.addCaption(`The state at ${secondsOf(event)}`);
+    if (leftOut > 0 && shown.length === keptAtEachEnd) recorder.addCaption(`${leftOut} events are left out.`);
+    const previous = shown.at(-1) ?? event;
+    recorder.playAndShow(event, line, event.time - previous.time);
+    shown.push(event);
   }
-  if (shownCount === 0) recorder.addCaption("No client took part.");
+  if (shown.length === 0) recorder.addCaption("No client took part.");
   return { lanes: [...clients, service], arrows: recorder.arrows, frames: recorder.frames };
 }
 
@@ -60,7 +74,7 @@ class FrameRecorder {
   /** The request of each reply. */
   readonly #invocations: ReadonlyMap<Event, Event | undefined>;
   /** The step after which each request was sent. Requests from before the first frame have no entry. */
-  readonly #sentSteps = new Map<Event | undefined, number>();
+  readonly #sentSteps = new Map<Event, number>();
 
   constructor(
     scene: ElectionScene,
@@ -85,20 +99,22 @@ class FrameRecorder {
     if (event.type === "invoke" && this.frames.length > 0) this.#sentSteps.set(event, this.frames.length - 1);
   }
 
-  /** Shows a narrated event, `afterNs` after the last shown one. The first frame must be a caption. */
-  playAndShow(event: Event, afterNs: number): void {
+  /** Advances the scene, and shows the event. It came `afterNs` after the last one that was shown. */
+  playAndShow(event: Event, { lane, text, isFault = false }: Line, afterNs: number): void {
     // The remark describes the scene before the event.
     const remark = remarkOn(event, this.#scene);
     this.play(event);
 
-    const lane = this.#scene.clientOf(event)!;
-    const { text, isFault = false } = narrationOf(event, this.#role)!;
     const title = `event ${event.index} at ${secondsOf(event)}`;
     const frame = { text: `${lane} ${text}.${remark}`, title, lane, isFault, picture: this.#picture() };
-    // The arrow of a request that was sent before the first frame starts in step 0.
-    const sentStep = this.#sentSteps.get(this.#invocations.get(event)) ?? 0;
-    this.arrows.push(...arrowsOf(event, lane, sentStep, this.frames.length));
     addOrMergeFrame(this.frames, frame, event, afterNs);
+    this.arrows.push(...arrowsOf(event, lane, this.#stepOfRequest(event), this.frames.length - 1));
+  }
+
+  /** The step in which the request of this reply was sent; 0 if that was before the first frame. */
+  #stepOfRequest(reply: Event): number {
+    const request = this.#invocations.get(reply);
+    return request === undefined ? 0 : (this.#sentSteps.get(request) ?? 0);
   }
 
   #picture(): StoryboardFrame["picture"] {
@@ -122,9 +138,8 @@ function addOrMergeFrame(
   { f }: Event,
   afterNs: number,
 ): void {
-  const last = frames.at(-1)!;
-  const isConsequence =
-    last.lane === frame.lane && ["believes", "disconnect", "leave", "release"].includes(f);
+  const last = frames.at(-1);
+  const isConsequence = last !== undefined && last.lane === frame.lane && consequences.includes(f);
   if (afterNs >= pauseNs) {
     frames.push({ ...frame, text: `${(afterNs / 1e9).toFixed(1)} s later, ${frame.text}` });
   } else if (isConsequence) {
