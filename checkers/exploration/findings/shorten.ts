@@ -147,7 +147,7 @@ class Shortening {
 
   /**
    * Replaces each step by every other one that is enabled there. The replacement may make other steps
-   * needless. For example, a power cut needs earlier steps that save the data, and a lost connection does not.
+   * needless. For example, a power cut needs earlier steps that save the data; a lost connection does not.
    */
   #findByReplacing(): FailingPath | undefined {
     const stepper = this.#stepper;

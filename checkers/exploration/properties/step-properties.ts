@@ -22,6 +22,12 @@ import { trackedTaken, type StepPredicate } from "./step-predicates.ts";
 /** Stands for an id that differs between the steps of one effect. */
 const unknownId = -1;
 
+/** A result of a predicate: `outcome.true`, `outcome.false` or `outcome.vacuous`. All three are negative. */
+type Leaf = number;
+
+/** How far a lookup in a trie has come: to a node (positive), to a `Leaf`, or to a `missing` child (0). */
+type Reference = number;
+
 /** A step predicate with its remembered results. */
 interface CachedPredicate extends StepPredicate {
   readonly outcomes: Outcomes;
@@ -31,7 +37,7 @@ interface CachedPredicate extends StepPredicate {
 interface PendingLookup {
   readonly predicate: CachedPredicate;
   /** The node at which to continue, `outcome.false`, or `missing`. */
-  readonly reference: number;
+  readonly reference: Reference;
 }
 
 /** The parts of a `Program` that step properties use. */
@@ -53,8 +59,13 @@ interface StepContext {
  *     n to 2n - 1    a component of the state after
  *     2n             the instance: the action with its parameters
  *
- * Most results are decided once for each effect. If it has read epoch 1 and written epoch 2, then
- * `after.epoch >= before.epoch` holds in all its steps. Otherwise each step continues the lookup in its row.
+ * A lookup has two parts, and most end in the first:
+ *
+ * 1. Once for each effect, `#beginLookup` uses the ids that the effect has read and written. If it has read
+ *    epoch 1 and written epoch 2, then `after.epoch >= before.epoch` holds in all its steps.
+ * 2. If the trie asks for another id, `#finishLookup` continues for each step, with the ids in its row.
+ *
+ * Methods get a step as three values, `record, rows, rowStart`, so that no step needs an object of its own.
  *
  * A step that writes nothing that a property has ever read *stutters* for that property. It is skipped,
  * unless the property's flags say that stuttering could matter.
@@ -125,9 +136,12 @@ export class StepProperties {
 
   /** The name of the first property that a step violates. */
   check(record: number, rows: Row, rowStart: number = 0): string | undefined {
-    const lookups =
-      this.effectLists.get(record) ??
-      this.effectLists.set(record, this.#findPendingLookups(record, rows, rowStart));
+    let lookups = this.effectLists.get(record);
+    if (lookups === undefined) {
+      // The new list must be based on all that is known now. Catching up may outdate the other lists.
+      this.catchUp();
+      lookups = this.effectLists.set(record, this.#findPendingLookups(record, rows, rowStart));
+    }
 
     let violated: string | undefined;
     for (const lookup of lookups) {
@@ -141,19 +155,20 @@ export class StepProperties {
   /** True if a step violates the property with this name. */
   breaks(name: string, record: number, row: Row): boolean {
     const predicates = this.#predicates.filter((predicate) => predicate.name === name);
-    return predicates.some((predicate) => this.#evaluate(predicate, record, row) === outcome.false);
+    return predicates.some(
+      (predicate) => this.#evaluateAndRemember(predicate, record, row) === outcome.false,
+    );
   }
 
   /** Decides what the effect's own reads and writes can decide, and returns the rest. */
   #findPendingLookups(record: number, rows: Row, rowStart: number): PendingLookup[] {
-    this.catchUp();
     const affectedPredicates = this.#findAffected(this.#effects.writeSetOf(record));
     if (affectedPredicates.length === 0) return [];
 
     this.#loadEffectIds(record);
     const lookups: PendingLookup[] = [];
     for (const predicate of affectedPredicates) {
-      const reference = this.#followEffectIds(predicate, record, rows, rowStart);
+      const reference = this.#beginLookup(predicate, record, rows, rowStart);
       // True and vacuous results need no more work in any step of this effect. A false one stays in the list,
       // so that `check` reports it.
       if (reference === outcome.true) this.#noteExercised(predicate);
@@ -200,32 +215,34 @@ export class StepProperties {
     ids[this.#instancePosition] = this.#effects.instanceOf(record);
   }
 
-  /** Follows a predicate's trie until it ends or asks for an id that `#effectIds` lacks. */
-  #followEffectIds(predicate: CachedPredicate, record: number, rows: Row, rowStart: number): number {
+  /**
+   * Follows a predicate's trie until it ends or asks for an id that `#effectIds` lacks. Where the trie lacks
+   * a part, the given step serves as a sample of the effect: evaluating it adds that part.
+   */
+  #beginLookup(predicate: CachedPredicate, record: number, rows: Row, rowStart: number): Reference {
     const { outcomes } = predicate;
-    // The first evaluation creates the trie. Its result is not needed here.
-    if (outcomes.root === missing) this.#evaluate(predicate, record, rows, rowStart);
+    if (outcomes.root === missing) this.#evaluateAndRemember(predicate, record, rows, rowStart);
 
     let reference = outcomes.root;
     while (isNode(reference)) {
       const id = this.#effectIds[this.#trie.component(reference)]!;
       if (id === unknownId) break;
 
-      // Evaluating one step of the effect adds the child, unless the predicate has stopped caching results.
+      // A *direct* predicate has stopped remembering results, so its child would stay missing.
       const lacksChild = this.#trie.child(reference, id) === missing;
-      if (lacksChild && !outcomes.isDirect) this.#evaluate(predicate, record, rows, rowStart);
+      if (lacksChild && !outcomes.isDirect) this.#evaluateAndRemember(predicate, record, rows, rowStart);
       reference = this.#trie.child(reference, id);
     }
     return reference;
   }
 
-  #finishLookup(lookup: PendingLookup, record: number, rows: Row, rowStart: number): number {
+  #finishLookup(lookup: PendingLookup, record: number, rows: Row, rowStart: number): Leaf {
     let { reference } = lookup;
     while (isNode(reference)) {
       const id = this.#idAt(this.#trie.component(reference), record, rows, rowStart);
       reference = this.#trie.child(reference, id);
     }
-    if (reference === missing) return this.#evaluate(lookup.predicate, record, rows, rowStart);
+    if (reference === missing) return this.#evaluateAndRemember(lookup.predicate, record, rows, rowStart);
 
     lookup.predicate.outcomes.noteFound();
     return reference;
@@ -239,7 +256,7 @@ export class StepProperties {
   }
 
   /** A predicate's outcome in one step. It runs the author's function unless the outcome is remembered. */
-  #evaluate(predicate: CachedPredicate, record: number, rows: Row, rowStart: number = 0): number {
+  #evaluateAndRemember(predicate: CachedPredicate, record: number, rows: Row, rowStart: number = 0): Leaf {
     const { name, author, evaluate, outcomes } = predicate;
     const { recorder } = this.#context;
     this.#packing.unpack(rows, rowStart, this.#stepIds);
@@ -254,13 +271,13 @@ export class StepProperties {
         evaluate(before, recorder.trackState(this.#componentCount), this.#takenAction),
       ),
     );
-    this.#publishReads(predicate, record, result);
+    this.#publishReads(predicate, recorder, record, result);
     return result;
   }
 
-  /** Reports what a predicate has just read: to the workers for `#isAffected`, and to the audit. */
-  #publishReads({ name, index }: StepPredicate, record: number, result: number): void {
-    const { recorder, knowledge, transitions } = this.#context;
+  /** `recorder` holds the reads of an evaluation. This reports them to the workers, and to the audit. */
+  #publishReads({ name, index }: StepPredicate, recorder: Recorder, record: number, result: Leaf): void {
+    const { knowledge, transitions } = this.#context;
     // A component counts as read, whether the read was in the state before or in the state after.
     const components = recorder.reads
       .filter((position) => position !== this.#instancePosition)
