@@ -59,13 +59,14 @@ class Handshake {
     this.#options = options;
     this.#resolve = resolve;
     this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
-    const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
-    this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
     const { host, port, tls, dial } = options;
     const socket = dial?.(port) ?? createConnection({ host, port, noDelay: true });
     // TLS does not allow an IP address as a server's name. The empty name sends none.
     const servername = isIP(host) === 0 ? host : "";
     this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
+    // The timer starts only now, because a wrong key makes the line above throw.
+    const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
+    this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
       if (this.#phase.name === "dialing") this.#phase = { name: "awaiting-session" };
       this.#socket.write(request);

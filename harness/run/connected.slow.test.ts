@@ -33,6 +33,7 @@ test("a file of credentials", () => {
   expect(read({ tls: { ca: join(folder, "ca.pem") } })).toEqual({ tls: { ca: Buffer.from("x") } });
   expect(() => read({ digest: "secret" })).toThrow(/credentials.json: .*user:password/);
   expect(() => read({ tls: { ca: "missing.pem" } })).toThrow(/missing.pem cannot be read/);
+  expect(() => read({ tls: { key: join(folder, "ca.pem") } })).toThrow(/tls: the key or the certificate/);
 });
 
 async function run(...flags: readonly string[]): Promise<{ readonly code: unknown; readonly text: string }> {

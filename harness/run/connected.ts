@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
+import { createSecureContext } from "node:tls";
 import { z } from "zod";
 import type { ConnectedOptions, Endpoint } from "../../clusters/index.ts";
+import { messageOf } from "../../model/errors.ts";
 import { InputError, learnSecrets } from "../../model/index.ts";
 import { fields, firstIssue, readJsonFile } from "../input/json-file.ts";
 import { requireConsent } from "../terminal/consent.ts";
@@ -56,7 +58,15 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
     }
   };
   const passphrase = tls.passphrase === undefined ? {} : { passphrase: tls.passphrase };
-  return { ...logins, tls: { ...readPem("ca"), ...readPem("cert"), ...readPem("key"), ...passphrase } };
+  const tlsOptions = { ...readPem("ca"), ...readPem("cert"), ...readPem("key"), ...passphrase };
+  try {
+    // Each connection would throw the same error, in the middle of the run.
+    createSecureContext(tlsOptions);
+  } catch (error) {
+    const problem = `${path}: tls: the key or the certificate cannot be used: ${messageOf(error)}`;
+    throw new InputError(problem, "check that both are PEM files that match, and the passphrase", error);
+  }
+  return { ...logins, tls: tlsOptions };
 }
 
 /**
