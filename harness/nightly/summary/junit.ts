@@ -88,7 +88,9 @@ function outcome(job: JobSummary, result: Result): Html {
       return xml`<failure type="${type}" message="${message}">${text}</failure>`;
     }
     case "error": {
-      const { type, message, text } = describeProblem(job, failed[0]);
+      // A known defect that is only reported has not caused the error.
+      const undecided = failed.find(({ verdict }) => verdict === "unknown");
+      const { type, message, text } = describeProblem(job, undecided);
       return xml`<error type="${type}" message="${message}">${text}</error>`;
     }
   }
