@@ -66,7 +66,7 @@ function parseJsonEntry(line: string): readonly string[] {
 }
 
 function firstField(fields: JsonObject, names: readonly string[]): Json | undefined {
-  return names.map((name) => fields[name]).find((value) => value !== undefined);
+  return names.map((name) => fields[name]).find((value) => value !== undefined && value !== null);
 }
 
 /** A smaller timestamp counts seconds. As ms it would be before 1974; as seconds it reaches the year 5138. */
@@ -76,7 +76,7 @@ const timestampMsMin = 1e11;
 function timeMsIn(fields: JsonObject): number {
   const time = firstField(fields, ["@timestamp", "timestamp", "time", "timeMillis", "ts"]);
   // Log4j 2 has none of these fields, but writes {"instant": {"epochSecond": ...}}.
-  if (time === undefined || time === null) {
+  if (time === undefined) {
     const { epochSecond, nanoOfSecond = 0 } = fieldsOf(fields["instant"]);
     return 1000 * Number(epochSecond) + Number(nanoOfSecond) / 1e6;
   }
@@ -98,6 +98,7 @@ function stackTraceIn(fields: JsonObject): string {
   const thrown = firstField(fields, names);
   if (typeof thrown === "string") return thrown;
   const { stacktrace, name, message } = fieldsOf(thrown);
-  const firstLine = name === undefined ? "" : `${String(name)}: ${String(message)}`;
-  return String(stacktrace ?? firstLine);
+  if (stacktrace !== undefined && stacktrace !== null) return String(stacktrace);
+  if (name === undefined) return "";
+  return typeof message === "string" ? `${String(name)}: ${message}` : String(name);
 }
