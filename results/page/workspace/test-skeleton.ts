@@ -60,7 +60,7 @@ function plain(value: EncodedValue): unknown {
 
   const table = map as readonly (readonly [key: EncodedValue, entry: EncodedValue])[];
   const plainFields = Object.entries(fields).map(([name, field]) => [name, plain(field)] as const);
-  const plainEntries = table.map(([key, entry]) => [String(plain(key)), plain(entry)] as const);
+  const plainEntries = table.map(([key, entry]) => [keyText(plain(key)), plain(entry)] as const);
   return Object.fromEntries([...plainFields, ...plainEntries]);
 }
 
@@ -71,4 +71,9 @@ function literal(value: unknown): string {
 /** One line, whatever the text contains. */
 function comment(text: string): string {
   return visible(text).replaceAll(/\s+/g, " ");
+}
+
+/** `String` would turn all records into the same text. */
+function keyText(key: unknown): string {
+  return typeof key === "object" && key !== null ? JSON.stringify(key) : String(key);
 }
