@@ -29,7 +29,10 @@ interface ScheduleEntry {
 type TimedEntry = ScheduleEntry & { readonly family: string };
 type StepEntry = ScheduleEntry & { readonly step: ScheduleStep };
 
-/** A sentence for each requested fault or step that never took effect. */
+/**
+ * A sentence for each requested fault or step that never took effect. The sentences name the missing steps
+ * or, if there are none, the missing families. The missing failpoints follow in both cases.
+ */
 export function missingFaults(
   run: FaultRequest,
   resultsById: ReadonlyMap<number, FaultResult>,
@@ -42,15 +45,9 @@ export function missingFaults(
   }));
 
   const stepReasons = missingSteps(steps, timed);
-  const failpointReasons = missingFailpoints(timed);
   // A step that failed is the more precise reason, so the families are examined only if there is none.
-  if (stepReasons.length > 0) return [...stepReasons, ...failpointReasons];
-
-  const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
-  // No step is missing, so the family of the steps counts as applied.
-  if (steps.length > 0) appliedFamilies.add(stepFamily);
-  const hasBegun = appliedFamilies.size > 0 || resultsById.size > 0;
-  return [...missingFamilies(run, timed, { appliedFamilies, hasBegun }), ...failpointReasons];
+  const reasons = stepReasons.length > 0 ? stepReasons : missingFamilies(run, timed, resultsById.size > 0);
+  return [...reasons, ...missingFailpoints(timed)];
 }
 
 function isApplied({ result }: ScheduleEntry): boolean {
@@ -86,44 +83,46 @@ function isBarrier(step: ScheduleStep): boolean {
   return step.do === "hold" && step.instead === undefined;
 }
 
-/** How far a run has come in its schedule. */
-interface ScheduleProgress {
-  readonly appliedFamilies: ReadonlySet<string>;
-  /** True if the run has reached some fault, even one that had no effect. */
-  readonly hasBegun: boolean;
-}
-
-/** Each requested family must take effect at least once. With "any", one fault of any family is enough. */
+/**
+ * The requested families that never took effect, in a run without missing steps. `hasResults` says that the
+ * run has reached some fault, even one that had no effect.
+ */
 function missingFamilies(
   run: FaultRequest,
   timed: readonly TimedEntry[],
-  { appliedFamilies, hasBegun }: ScheduleProgress,
+  hasResults: boolean,
 ): readonly string[] {
-  const { requestedFaults, interrupted } = run;
-  const wanted = requestedFaults === "any" ? [] : requestedFaults;
-  const missing = wanted.filter((family) => !appliedFamilies.has(family));
-  const isSatisfied = requestedFaults === "any" ? appliedFamilies.size > 0 : missing.length === 0;
-  if (isSatisfied) return [];
+  const { requestedFaults, interrupted, schedule } = run;
+  const appliedFamilies = new Set(timed.filter(isApplied).map(({ family }) => family));
+  // No step is missing, so the family of the steps counts as applied.
+  if (schedule.steps.length > 0) appliedFamilies.add(stepFamily);
+  if (isSatisfied(requestedFaults, appliedFamilies)) return [];
 
-  // Something is missing. The explanations go from the most general to the most specific.
+  // The explanations go from the most general to the most specific.
+  const hasBegun = hasResults || appliedFamilies.size > 0;
   if (interrupted && !hasBegun) return ["The run was interrupted before its first fault: repeat it."];
-  if (timed.length === 0) return [explainEmptySchedule(run, wanted)];
+  if (timed.length === 0) return [explainEmptySchedule(run)];
   if (requestedFaults === "any") return [`No fault took effect: ${explainNoEffect(timed)}`];
-
-  return missing.map((family) => {
-    const entries = timed.filter((entry) => entry.family === family);
-    if (entries.length === 0) return `${family} was requested but did not fit into the run: increase --time.`;
-    return `${family} was requested but never took effect: ${explainNoEffect(entries)}`;
-  });
+  return requestedFaults
+    .filter((family) => !appliedFamilies.has(family))
+    .map((family) => explainMissingFamily(family, timed));
 }
 
-function explainEmptySchedule(
-  { machineLimits, durationMs }: FaultRequest,
-  wanted: readonly string[],
-): string {
+/** Each requested family must take effect at least once. With "any", one fault of any family is enough. */
+function isSatisfied(requested: FaultRequest["requestedFaults"], applied: ReadonlySet<string>): boolean {
+  return requested === "any" ? applied.size > 0 : requested.every((family) => applied.has(family));
+}
+
+function explainMissingFamily(family: string, timed: readonly TimedEntry[]): string {
+  const entries = timed.filter((entry) => entry.family === family);
+  if (entries.length === 0) return `${family} was requested but did not fit into the run: increase --time.`;
+  return `${family} was requested but never took effect: ${explainNoEffect(entries)}`;
+}
+
+function explainEmptySchedule({ requestedFaults, machineLimits, durationMs }: FaultRequest): string {
   if (machineLimits !== undefined)
     return "None of the requested faults works on this machine: see zabcheck faults.";
-  if (wanted.includes(failpointFamily.name))
+  if (requestedFaults !== "any" && requestedFaults.includes(failpointFamily.name))
     return "No thread of the servers reported a failpoint: Byteman may not work with their JVM. Try another --image.";
   return `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`;
 }
@@ -132,8 +131,9 @@ function explainEmptySchedule(
 function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
   const failpoints = timed.filter(({ family }) => family === failpointFamily.name);
   const missedEntries = failpoints.filter((entry) => !isApplied(entry));
-  // If all were missed, that is a matter for `missingFamilies`.
-  if (missedEntries.length === 0 || missedEntries.length === failpoints.length) return [];
+  if (missedEntries.length === 0) return [];
+  // Then the whole family is missing, and `missingFamilies` says so.
+  if (missedEntries.length === failpoints.length) return [];
   return [
     `${missedEntries.length} of ${plural(failpoints.length, "failpoint")} never took effect: ${explainNoEffect(missedEntries)}`,
   ];

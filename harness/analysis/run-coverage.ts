@@ -154,10 +154,11 @@ export const wholeRun = "the whole run";
  * which a run says little about a replicated service.
  */
 function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly string[] {
-  const isEssential = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
-  return isEssential
-    ? ["This machine cannot perform the run as requested: see zabcheck faults, or use another machine."]
-    : [];
+  const limits = new Set(machineLimits.map(({ name }) => name));
+  if (limits.has("partition"))
+    return ["This machine cannot perform the run as requested: see zabcheck faults, or use another machine."];
+  if (limits.has(wholeRun)) return ["The run ended early: use several runs with a shorter --time."];
+  return [];
 }
 
 /** A check holds vacuously if nothing has exercised it. At least one check of the workload must do more. */

@@ -43,7 +43,7 @@ export class ClientOperations {
   }
 
   /** Records an event of the client. */
-  tell(f: string, value: Json = null): void {
+  recordEvent(f: string, value: Json = null): void {
     this.#record("info", f, value, {});
   }
 

@@ -1,22 +1,8 @@
-import { createHash } from "node:crypto";
-import { join } from "node:path";
-import { type FailpointOptions, breakpointAt, cacheDirectory, isInputOutput } from "../../clusters/index.ts";
+import { type FailpointOptions, breakpointAt, isInputOutput } from "../../clusters/index.ts";
 import { Random, placeOf } from "../../model/index.ts";
-import type { RunDirectory } from "../../results/index.ts";
-import type { FaultContext } from "../clients/run-context.ts";
-import { StrikeCounts } from "../faults/failpoints/counts.ts";
-import { FailpointSearch } from "../faults/failpoints/search.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
-import type { Striker } from "../faults/failpoints/striker.ts";
-import {
-  type Schedule,
-  type TimedFault,
-  type WrittenSchedule,
-  faultsMax,
-  formatSchedule,
-} from "../faults/schedule.ts";
-import { wholeRun } from "../analysis/run-coverage.ts";
+import type { Schedule } from "../faults/schedule.ts";
 import type { RunSpec } from "./spec.ts";
 
 /*
@@ -53,15 +39,21 @@ function failpointsOfSearch({ seed, servers }: RunSpec): FailpointOptions {
   const random = new Random(seed).fork("failpoint sites");
   const share = threadSitesShare(drawActions(seed, servers));
   return {
+    // The cluster asks once for each site, in a fixed order, so the same seed draws the same sites.
     isWanted: (site) => isInputOutput(site) || random.chance(share),
     periodMs: (site) => (isInputOutput(site) ? periodMs.inputOutput : periodMs.threads),
   };
 }
 
-/** Each failpoint slows a server's start, so a search that restarts servers gets only some thread sites. */
+/**
+ * The share of the thread sites that a search gets, by what it does. Each failpoint slows a server's start,
+ * so the more a search restarts servers, the fewer it gets. The values are estimates.
+ */
+const threadShares = { onlyDelays: 1, someDelays: 0.6, noDelays: 0.15 };
+
 function threadSitesShare(actions: readonly StrikeAction[]): number {
-  if (actions.every((action) => action === "delay")) return 1;
-  return actions.includes("delay") ? 0.6 : 0.15;
+  if (actions.every((action) => action === "delay")) return threadShares.onlyDelays;
+  return actions.includes("delay") ? threadShares.someDelays : threadShares.noDelays;
 }
 
 /**
@@ -82,43 +74,4 @@ const mixes: readonly (readonly StrikeAction[])[] = [
  */
 export function drawActions(seed: number, servers: number = 3): readonly StrikeAction[] {
   return servers < 3 ? ["delay", "kill"] : new Random(seed).fork("failpoint actions").pick(mixes);
-}
-
-/**
- * Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they
- * have covered.
- */
-export async function searchFailpoints(
-  actions: readonly StrikeAction[],
-  context: FaultContext,
-  striker: Striker,
-  directory: RunDirectory,
-): Promise<void> {
-  // The counts of earlier strikes are stored by the hash of the sites, not by the image. A nightly build has
-  // a new image each day, but mostly the same sites.
-  const build = createHash("sha256").update(JSON.stringify(context.cluster.failpoints?.sites)).digest("hex");
-  const counts = new StrikeCounts(join(cacheDirectory(), "failpoints", `${build.slice(0, 16)}.json`));
-  const struck: TimedFault[] = [];
-  const written = (): WrittenSchedule => formatSchedule({ faults: struck, steps: [] });
-  /** Returns the strike's position in the schedule. */
-  const recordStrike = (fault: TimedFault): number => {
-    struck.push(fault);
-    if (struck.length === strikesMax) stopEarly(context, directory);
-    // Delays are too many to write the manifest for each. The history has them at once.
-    if (fault.plan["action"] !== "delay") directory.update({ schedule: written() });
-    return struck.length - 1;
-  };
-  const random = new Random(directory.manifest.seed).fork("failpoints");
-  await new FailpointSearch({ context, striker, counts, random, actions, schedule: recordStrike }).run();
-  directory.update({ schedule: written(), failpoints: counts.save() });
-}
-
-/** A longer schedule could not be read again. The margin is for threads that have already been chosen. */
-const strikesMax = faultsMax - 100;
-
-function stopEarly(context: FaultContext, directory: RunDirectory): void {
-  context.stop();
-  const reason = `it ended after ${strikesMax} faults, because a schedule cannot hold more; use several shorter runs`;
-  const { machineLimits = [] } = directory.manifest;
-  directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
 }

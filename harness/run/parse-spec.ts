@@ -45,27 +45,36 @@ export function parseRunSpec(
 
   const spec: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(spec);
-  for (const [name, option] of runOptions) {
-    const { clusters } = option;
-    const isInapplicable = clusters !== undefined && !clusters.includes(kind);
-    // An option for another kind of cluster is tolerated if it only repeats its default.
-    const isChanged = spec[name] !== undefined && spec[name] !== option.default;
-    if (isInapplicable && isChanged)
-      throw new InputError(
-        `${spell(name)} does not apply to ${clusterWords[kind]}`,
-        remedy(clusters, kind, spell),
-      );
-
-    // A default has the form in which a user would write it, such as "10s", so it is parsed too. The order of
-    // the table matters: a derived default sees only the defaults of the rows above it.
-    const defaultValue = defaultOf(option, spec as DecidingOptions, kind);
-    spec[name] ??= defaultValue === undefined ? undefined : option.schema.parse(defaultValue);
-  }
+  refuseInapplicable(spec, kind, spell);
+  // The order of the table matters: a derived default sees only the defaults of the rows above it.
+  for (const [name, option] of runOptions) spec[name] ??= defaultOf(option, spec as DecidingOptions, kind);
   refuseConflicts(spec as RunSpec, spell);
   return spec as RunSpec;
 }
 
+/** Throws InputError for an option of another kind of cluster, unless it only repeats its default. */
+function refuseInapplicable(
+  given: { readonly [name: string]: unknown },
+  kind: Cluster["kind"],
+  spell: (name: string) => string,
+): void {
+  for (const [name, option] of runOptions) {
+    const isChanged = given[name] !== undefined && given[name] !== option.default;
+    if (isChanged && !appliesTo(option, kind))
+      throw new InputError(
+        `${spell(name)} does not apply to ${clusterWords[kind]}`,
+        remedy(option, kind, spell),
+      );
+  }
+}
+
+/** The table has a default as a user would write it, such as "10s", so it is parsed like a given value. */
 function defaultOf(option: AnyRunOption, spec: DecidingOptions, kind: Cluster["kind"]): unknown {
+  const written = writtenDefaultOf(option, spec, kind);
+  return written === undefined ? undefined : option.schema.parse(written);
+}
+
+function writtenDefaultOf(option: AnyRunOption, spec: DecidingOptions, kind: Cluster["kind"]): unknown {
   if (!isDerived(option.default)) return option.default;
   return appliesTo(option, kind) ? option.default.derive(spec, kind) : undefined;
 }
@@ -79,14 +88,10 @@ export function isDerived(defaultValue: unknown): defaultValue is DerivedDefault
   return isRecord(defaultValue) && "derive" in defaultValue;
 }
 
-function remedy(
-  clusters: readonly Cluster["kind"][],
-  kind: Cluster["kind"],
-  spell: (name: string) => string,
-): string {
+function remedy({ clusters }: AnyRunOption, kind: Cluster["kind"], spell: (name: string) => string): string {
   if (kind === "system") return `leave it out, or leave ${spell("system")} out`;
   if (kind === "connected") return `leave it out, or leave ${spell("connect")} out`;
-  if (clusters.includes("docker")) return `leave it out, or use ${spell("cluster")} docker`;
+  if (clusters?.includes("docker")) return `leave it out, or use ${spell("cluster")} docker`;
   return `leave it out, or use ${spell("connect")}`;
 }
 

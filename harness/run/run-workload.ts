@@ -9,7 +9,7 @@ import { SeenMessages } from "../faults/seen-messages.ts";
 import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
 import { duration, type Progress } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
-import { searchFailpoints } from "./failpoints.ts";
+import { searchFailpoints } from "./failpoint-search.ts";
 import { isMemoryFull } from "./memory.ts";
 import type { PreparedRun } from "./prepare.ts";
 

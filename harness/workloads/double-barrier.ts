@@ -153,7 +153,7 @@ class Participant {
       // Its session may have expired while it worked.
       if (client.state.phase !== "working") continue;
       if (!context.stopping && random.chance(crash)) {
-        this.#operations.tell("lost", this.#path);
+        this.#operations.recordEvent("lost", this.#path);
         client.crash();
         return this.#nextRound(client);
       }
@@ -232,6 +232,6 @@ class Participant {
     else if (state.phase === "expelled" && operations.open !== undefined)
       operations.info("the session expired");
     // It has stopped working without the command "leave", which was handled above.
-    else if (before.phase === "working") operations.tell("lost", this.#path);
+    else if (before.phase === "working") operations.recordEvent("lost", this.#path);
   }
 }

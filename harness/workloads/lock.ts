@@ -230,7 +230,7 @@ class Locker {
       if (this.#client.state !== state) continue;
 
       if (!context.stopping && random.chance(crash)) {
-        this.#operations.tell("lost", this.#name);
+        this.#operations.recordEvent("lost", this.#name);
         this.#client.crash();
         return;
       }
@@ -278,7 +278,7 @@ class Locker {
     const session = this.#client.session.id;
     if (before.phase === "holding" && state.phase !== "holding") {
       if (event.type === "command") operations.invoke(`release-${before.mode}`, name);
-      else operations.tell("lost", name);
+      else operations.recordEvent("lost", name);
     }
     switch (state.phase) {
       case "holding":

@@ -150,7 +150,7 @@ class Member {
   }
 
   #crash(): void {
-    this.#operations.tell("gone", this.#name);
+    this.#operations.recordEvent("gone", this.#name);
     this.#crashedNames.add(this.#name);
     this.#client.crash();
     // The old znode stays until its session expires, so the member returns under a new name.
@@ -162,7 +162,7 @@ class Member {
   async settle(isSomebodyBehind: () => boolean): Promise<void> {
     await this.#finishJoinOrLeave();
     while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.runFor(catchUpPauseMs);
-    this.#operations.tell("gone", this.#name);
+    this.#operations.recordEvent("gone", this.#name);
     await this.#client.close();
   }
 
@@ -198,7 +198,7 @@ class Member {
     else if (event.type === "response") operations.ok(session);
     else {
       if (operations.open !== undefined) operations.info("the session expired");
-      operations.tell("gone", this.#name);
+      operations.recordEvent("gone", this.#name);
     }
   }
 }

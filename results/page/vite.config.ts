@@ -1,6 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
+/** By a convention of Rollup, the id of a module that no file contains begins with this character. */
+const virtualPrefix = "\0";
+
 /**
  * Browser stand-ins for the Node modules that `model/` and `checkers/` use. `node/buffer.ts` and
  * `node/zlib.ts` do the same as their namesakes. Every other Node module just throws when called: code that
@@ -14,31 +17,35 @@ const standIns: Plugin = {
     const name = id.slice("node:".length);
     return ["buffer", "zlib"].includes(name)
       ? fileURLToPath(new URL(`./node/${name}.ts`, import.meta.url))
-      : { id: `\0${id}`, moduleSideEffects: false };
+      : { id: virtualPrefix + id, moduleSideEffects: false };
   },
   // Modules that ask for their own location get a dummy one. In a worker, Vite would give them an invalid
   // one.
   transform: (code) =>
     code.includes("import.meta.url") ? code.replaceAll("import.meta.url", '"file:///zabcheck/"') : null,
-  async load(id) {
-    if (!id.startsWith("\0node:")) return null;
-    const name = id.slice(1);
-    const values = Object.entries((await import(name)) as { readonly [name: string]: unknown });
-    const lines = values
-      .filter(([each]) => /^[a-z]\w*$/i.test(each) && each !== "default")
-      .map(([each, value]) => `export const ${each} = ${standInFor(each, value)};`);
-    return `const missing = (name) => function () { throw new Error(name + " of ${name} does not exist in a browser"); };
-export default {};
-${lines.join("\n")}`;
-  },
+  load: (id) =>
+    id.startsWith(`${virtualPrefix}node:`) ? standInModule(id.slice(virtualPrefix.length)) : null,
 };
 
-/** The text of a value that a module of Node exports. */
-function standInFor(name: string, value: unknown): string {
-  // A thread that got no settings from another one.
+/** The source of a module that has the exports of one of Node's, such as "node:fs". */
+async function standInModule(moduleName: string): Promise<string> {
+  const original = (await import(moduleName)) as { readonly [name: string]: unknown };
+  const publicNames = Object.keys(original).filter((name) => /^[a-z]\w*$/i.test(name) && name !== "default");
+  return [
+    "const missing = (message) => function () { throw new Error(message); };",
+    "export default {};",
+    ...publicNames.map((name) => `export const ${name} = ${standInFor(moduleName, name, original[name])};`),
+  ].join("\n");
+}
+
+/** The source of one export: a plain value stays as it is, and all else becomes a function that throws. */
+function standInFor(moduleName: string, name: string, value: unknown): string {
+  // The page's thread behaves like one that got no settings from another thread.
   if (name === "getEnvironmentData") return "() => undefined";
   const isPlain = value === null || ["boolean", "number", "string"].includes(typeof value);
-  return isPlain ? JSON.stringify(value) : `/*@__PURE__*/ missing("${name}")`;
+  if (isPlain) return JSON.stringify(value);
+  // The annotation lets the bundler drop the exports that nothing uses.
+  return `/*@__PURE__*/ missing("${name} of ${moduleName} does not exist in a browser")`;
 }
 
 const define = {

@@ -46,5 +46,7 @@ export function ticketOf(title: string, manifest: Manifest): string {
 export function evidenceOf(verdict: Verdict | undefined): readonly string[] {
   const events = verdict?.violation?.events ?? [];
   if (events.length === 0) return [];
-  return ["", "Evidence:", ...events.slice(0, quotedMax).map((event) => `  ${formatEvent(event)}`)];
+  const lines = events.slice(0, quotedMax).map((event) => `  ${formatEvent(event)}`);
+  if (events.length > quotedMax) lines.push(`  and ${events.length - quotedMax} more`);
+  return ["", "Evidence:", ...lines];
 }

@@ -108,7 +108,10 @@ export class PlainRun {
     }
   }
 
-  /** The enabled steps of an action. Throws what the model throws. */
+  /**
+   * The enabled steps of an action. It runs the model's functions, so use it only inside `call`. Throws what
+   * the model throws.
+   */
   steps(action: Action<unknown>): readonly PlainStep[] {
     const knownSteps = this.#steps.get(action);
     if (knownSteps !== undefined) return knownSteps;

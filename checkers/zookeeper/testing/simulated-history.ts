@@ -420,17 +420,17 @@ class Simulation {
       this.#late.push({ event, client });
       return;
     }
-    this.#tell(client, event);
-    if (this.#is("event-twice") && defective) this.#tell(client, event);
+    this.#notify(client, event);
+    if (this.#is("event-twice") && defective) this.#notify(client, event);
   }
 
   #deliverLate(): void {
     const late = this.#late;
     this.#late = [];
-    for (const { event, client } of late) this.#tell(client, event);
+    for (const { event, client } of late) this.#notify(client, event);
   }
 
-  #tell(client: SimulatedClient, event: WatchEvent): void {
+  #notify(client: SimulatedClient, event: WatchEvent): void {
     this.#record(watchEventDraft(event, { ...this.#at(client), process: client.process }));
     noteEvent(client, event);
   }

@@ -208,25 +208,25 @@ function takenUp(from: Connection, step: Step, changes: readonly Change[]): Conn
   const paths = (name: string): readonly string[] => step.request[name] as readonly string[];
   const pending: WatchReport[] = [];
   let watches = now.watches;
-  const tell = (type: WatchEventType, path: string): unknown =>
+  const notify = (type: WatchEventType, path: string): unknown =>
     pending.push({ type, path, zxid: unknownZxid });
   const watch = (manager: Manager, path: string): void => {
     watches = add(watches, isOld, { manager, mode: "standard", path });
   };
   for (const path of paths("data")) {
     const node = nodes.get(path);
-    if (node === undefined) tell("NodeDeleted", path);
-    else if (node.mzxid > relative) tell("NodeDataChanged", path);
+    if (node === undefined) notify("NodeDeleted", path);
+    else if (node.mzxid > relative) notify("NodeDataChanged", path);
     else watch("data", path);
   }
   for (const path of paths("exists")) {
-    if (nodes.has(path)) tell("NodeCreated", path);
+    if (nodes.has(path)) notify("NodeCreated", path);
     else watch("data", path);
   }
   for (const path of paths("children")) {
     const node = nodes.get(path);
-    if (node === undefined) tell("NodeDeleted", path);
-    else if (node.pzxid > relative) tell("NodeChildrenChanged", path);
+    if (node === undefined) notify("NodeDeleted", path);
+    else if (node.pzxid > relative) notify("NodeChildrenChanged", path);
     else watch("child", path);
   }
   for (const path of paths("persistent")) watches = addLasting(watches, isOld, "persistent", path);

@@ -73,14 +73,14 @@ async function perform(
   };
   const runner = new FaultRunner(context, { faults, steps: [] });
   const struck: TimedFault[] = [];
-  const schedule = (fault: TimedFault): number => struck.push(fault) - 1;
+  const recordStrike = (fault: TimedFault): number => struck.push(fault) - 1;
   const search = new FailpointSearch({
     context,
     striker: runner.striker!,
     counts,
     random,
     actions,
-    schedule,
+    recordStrike,
   });
   await Promise.all([threads(), runner.run(), actions.length === 0 ? undefined : search.run()]);
   await cluster.stop();

@@ -74,7 +74,7 @@ export interface SearchInput {
   /** The actions that this run may take. */
   readonly actions: readonly StrikeAction[];
   /** Adds a fault to the run's schedule, and returns its number. */
-  schedule(fault: TimedFault): number;
+  recordStrike(fault: TimedFault): number;
 }
 
 /**
@@ -247,7 +247,7 @@ export class FailpointSearch {
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
 
     counts.add(action, arrival.point, 1);
-    const id = this.#input.schedule({ startMs, holdMs, family: failpointFamily.name, plan });
+    const id = this.#input.recordStrike({ startMs, holdMs, family: failpointFamily.name, plan });
     return striker.strike(id, arrival, plan, holdMs);
   }
 
