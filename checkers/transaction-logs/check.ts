@@ -141,7 +141,7 @@ function orderVerdicts(
       detailIfHolds: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
       coverage: { examined: withEpochs.length, skipped: servers.length - withEpochs.length },
       counts: { servers: withEpochs.length },
-      isVacuous: withEpochs.length === 0,
+      isVacuous: withEpochs.length === 0 || records === 0,
     }),
     buildVerdict("zxid-order", findings, {
       detailIfHolds: `zxids increase within every log of ${serversText}`,
@@ -209,19 +209,20 @@ function nothingKeptVerdict(
 }
 
 function digestsVerdict(
-  { servers }: Totals,
+  { servers, records }: Totals,
   findings: readonly DiskFinding[],
   trees: readonly RebuiltTree[],
 ): Verdict {
   const replayed = sumBy(trees, ({ comparedDigestCount }) => comparedDigestCount);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
+  // A tree is tested against another server's tree, or against the digests in the log. Without a record,
+  // nothing was built: the trees are only the first snapshots.
+  const isTested = records > 0 && (rebuilt >= 2 || replayed > 0);
   return buildVerdict("digests", findings, {
     detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
     coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
     counts: { trees: rebuilt, replayed },
-    // A tree is tested against another server's tree, or against the digests in the log. One of them
-    // suffices.
-    isVacuous: rebuilt < 2 && replayed === 0,
+    isVacuous: !isTested,
   });
 }
 
@@ -229,5 +230,5 @@ function whyUntested(count: number, withLogs: readonly { readonly name: string }
   if (count === 1) return "only one server was given, so there is nothing to compare";
   const [serverWithLog] = withLogs;
   const whoHas = serverWithLog === undefined ? "no server has" : `only ${serverWithLog.name} has`;
-  return `${whoHas} transactions in its log, of ${count} servers: there is no other to compare it with`;
+  return `${whoHas} transactions in its log, of ${count} servers: no two logs can be compared`;
 }

@@ -78,6 +78,13 @@ test.each<readonly [string, string, string, readonly ServerDisk[], TransactionLo
     {},
   ],
   [
+    "snapshots and epochs, but no record",
+    `epochs zxid-order ${ofPairs} digests`,
+    "logs-readable nothing-missing",
+    [s1([], { ...withTree, currentEpoch: 1 }), s2([], withTree)],
+    {},
+  ],
+  [
     "a history",
     "epochs digests failed-writes unanswered-writes",
     "",
