@@ -71,7 +71,9 @@ describe("a model that", () => {
       ],
     });
     expect(await messageOf(model)).toMatch(
-      new RegExp(String.raw`^${place}: Second\(\): no such luck, after 1 step, the last being First\(\)$`),
+      new RegExp(
+        String.raw`^${place}: Second\(\): no such luck; it happened after 1 step, the last being First\(\)$`,
+      ),
     );
   });
 

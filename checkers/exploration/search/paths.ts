@@ -35,7 +35,11 @@ export function locateError(error: unknown, program: Program, findPath: () => Pa
   const { initial, instances } = findPath();
   const where = describeEnd(instances);
   const state = entryLines(program, stateAfter(program.model.initial[initial], instances));
-  return new ModelError(`${error.message}, ${where}`, { cause: error, place: error.place, state });
+  return new ModelError(`${error.message}; it happened ${where}`, {
+    cause: error,
+    place: error.place,
+    state,
+  });
 }
 
 /** "after 7 steps, the last being Crash(s1), Restart(s1), Elect(s2)" */

@@ -147,7 +147,10 @@ function checkRegisterExcerpt(
     const fromNull = linearizable(events, emptyRegister, options);
     const explained = explainByFailedWrite(fromNull, events);
     if (explained !== undefined)
-      return downgradeToUnknown(explained, "only an initial value that is not known can explain it");
+      return downgradeToUnknown(
+        explained,
+        "this is a violation, unless the unknown initial value explains it",
+      );
   }
   return withFailedWrite(verdict, events);
 }

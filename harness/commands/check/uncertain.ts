@@ -29,5 +29,6 @@ export function downgradeToUnknown(verdict: Verdict, why: string): Verdict {
   const findings = (verdict.findings ?? []).map((finding) =>
     finding.severity === "violation" ? { ...finding, severity: "undecided" as const } : finding,
   );
-  return { ...rest, findings, verdict: "unknown", detail: `${found}; ${why}` };
+  // The reason comes first, because the terminal cuts a long detail short.
+  return { ...rest, findings, verdict: "unknown", detail: `${why}: ${found}` };
 }

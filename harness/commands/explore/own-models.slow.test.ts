@@ -126,7 +126,7 @@ describe("an action that returns", () => {
 test("an error in a model names file and line, and shows the state", async () => {
   const throws = counter().replace("return disabled", "throw new Error('full')");
   expect(await refusal(throws)).toBe(
-    "zabcheck: model.js:4: Count(): full, after 3 steps, the last being Count(), Count(), Count() (correct the model)\n" +
+    "zabcheck: model.js:4: Count(): full; it happened after 3 steps, the last being Count(), Count(), Count() (correct the model)\n" +
       "the state there:\n  n = 3\n",
   );
   expect(await refusal(counter("constraint: (now) => { if (now.n > 1) return 1; return true; }"))).toMatch(
