@@ -59,7 +59,10 @@ export interface UnansweredClass {
   /** Its operations in call order, each with the level in which it was called. */
   readonly members: { readonly operation: number; readonly level: number }[];
   readonly firstLevel: number;
-  /** True when any number of them leads to few states, so that a search may begin without counting them. */
+  /**
+   * True if repeating the call leads to no further state, as with write(3) or cas(1, 2) on a register. A
+   * search may then pretend that the class never runs out, which merges many nodes (see search.ts).
+   */
   readonly isInexhaustible: boolean;
 }
 
@@ -93,11 +96,12 @@ export function buildProblem<State>(
   const originalIndexes: number[] = [];
   for (let originalIndex = 0; originalIndex < allOperations.length; originalIndex++) {
     const operation = allOperations[originalIndex]!;
-    const call = classes.classOf(operation);
-    if (call.isReadOnly && !isAnswered(operation)) continue;
+    const callClass = classes.classOf(operation);
+    if (callClass.isReadOnly && !isAnswered(operation)) continue;
 
-    // An operation that was called after the last completion belongs to no level.
-    if (operation.call < lastReturn) builder.add(originalIndexes.length, operation, call);
+    // The search never uses an operation that was called after the last completion.
+    const isInSomeLevel = operation.call < lastReturn;
+    if (isInSomeLevel) builder.add(originalIndexes.length, operation, callClass);
     originalIndexes.push(originalIndex);
   }
 
@@ -173,7 +177,6 @@ class LevelBuilder {
       index: this.#unanswered.size,
       members: [],
       firstLevel: this.#levels.length,
-      // Such a call leads to one state, however often it is repeated.
       isInexhaustible: this.#isRegister || call.isOverwrite,
     };
     this.#moves.push(newClass);

@@ -34,7 +34,7 @@ function valueOf({ f, argument, result }: TimedOperation): string {
 }
 
 // `valueOf` gives "null" for two kinds of dequeue. They cannot be confused, because `DequeueOrder` keeps
-// answered and unanswered dequeues in separate pools.
+// answered and unanswered dequeues in separate pools. No enqueue has that value: the queue refuses null.
 /** The value of an answered dequeue that found the queue empty. */
 const foundEmpty = "null";
 /** The value of an unanswered dequeue whose result is unknown. */
@@ -94,8 +94,8 @@ export class DequeueOrder implements Ordering<Choice> {
       sequenceOf,
     });
     this.#unanswered = new Remaining(operations, {
-      // In a prefix of a history, an open dequeue may have a known result. If it found nothing, it cannot
-      // help.
+      // The result of an open dequeue is usually undefined. But in a prefix of a history, it is known from
+      // the rest. If it is null, the dequeue found nothing, so it cannot remove a value.
       wants: (operation) => isOpen(operation) && operation.result !== null,
       valueOf,
     });
@@ -162,6 +162,7 @@ export class DequeueOrder implements Ordering<Choice> {
   /** Returns false, and changes nothing, if a remaining operation would miss its deadline. */
   tryStep(choice: Choice): boolean {
     const step = this.#scheduleEarliest(choice);
+    // This test precedes `markDone`, so that the deadline includes that of the dequeue itself.
     if (step.dequeueRank > this.#dequeues.deadline) return false;
 
     this.#path.push(step);
