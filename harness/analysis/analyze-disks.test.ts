@@ -7,7 +7,13 @@ import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
 import { type Event, type Transaction, ensembleTraits } from "../../model/index.ts";
-import { type DiskInput, compareDisks, summarizeDisks, withCommonLog } from "./analyze-disks.ts";
+import {
+  type DiskInput,
+  compareDisks,
+  damagedOnPurpose,
+  summarizeDisks,
+  withCommonLog,
+} from "./analyze-disks.ts";
 import { Missing, present } from "./missing.ts";
 import { writeReadableLogs } from "./readable-log.ts";
 
@@ -125,4 +131,25 @@ test("the page gets each server's log up to its first gap", () => {
     ["0x100000001"],
     ["0x100000001", "0x100000002"],
   ]);
+});
+
+test.each([
+  ["applied", ["s1"]],
+  ["failed", ["s1"]],
+  ["skipped", []],
+])("a corruption that was %s excuses the damage of %j", (action, excused) => {
+  const fault = { kind: "corrupt-log", servers: ["s1"] };
+  const values: readonly Event["value"][] = [
+    { id: 0, action: "apply", fault },
+    { id: 0, action },
+  ];
+  const events = values.map((value, index): Event => ({
+    index,
+    time: index,
+    process: faultsProcess,
+    type: "info",
+    f: "corrupt-log",
+    value,
+  }));
+  expect(damagedOnPurpose(events)).toEqual(excused);
 });

@@ -46,7 +46,10 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
   }
 }
 
-/** The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. */
+/**
+ * The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. It leaves out their
+ * warnings, such as a torn log, because kills cause those in most runs. `diagnose` shows them.
+ */
 export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
   const failedVerdicts = verdicts.filter(({ verdict }) => verdict !== "holds");
   return failedVerdicts.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failedVerdicts;
@@ -68,7 +71,13 @@ export function withCommonLog(
 
 /** The servers whose logs an injected fault has corrupted. Their unreadable records are not violations. */
 export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
-  return faultEvents(events).flatMap(({ fault }) => (fault?.kind === "corrupt-log" ? fault.servers : []));
+  const faults = faultEvents(events);
+  const skippedIds = new Set(faults.filter(({ action }) => action === "skipped").map(({ id }) => id));
+  return faults.flatMap(({ id, fault }) => {
+    if (fault?.kind !== "corrupt-log") return [];
+    // A fault damages its servers in turn. One that was skipped has not come as far as the last.
+    return skippedIds.has(id) ? fault.servers.slice(0, -1) : fault.servers;
+  });
 }
 
 function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdict {
