@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pathLines } from "../../checkers/exploration/index.ts";
 import type { Observation } from "../../checkers/observations/index.ts";
@@ -38,8 +38,10 @@ export async function renderRun(directory: string): Promise<string> {
     writeAtomically(join(directory, columnFile), columnsOf(chunksOf(history)));
   // A report never changes, so it must not show its run as still running.
   const isAlive = (): boolean => false;
-  const reader = new StoreReader(dirname(directory), manifest.zabcheck, isAlive);
-  writeAtomically(path, inlineEntry(reader, basename(directory), { text }));
+  // The store needs the run's own name, which a path such as "." lacks.
+  const absolute = resolve(directory);
+  const reader = new StoreReader(dirname(absolute), manifest.zabcheck, isAlive);
+  writeAtomically(path, inlineEntry(reader, basename(absolute), { text }));
   return path;
 }
 
