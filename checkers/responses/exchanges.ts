@@ -3,15 +3,12 @@ import { fieldsOf } from "../../model/json.ts";
 import {
   type AuthId,
   type ClientRequest,
-  type TransactionHeader,
   authenticate,
   isSynced,
-  isWrite,
   sessionsProcess,
   watchesProcess,
   type TransactionBody,
 } from "../../model/sequential/znodes/index.ts";
-import { groupBy } from "../group-by.ts";
 import { placeOfEvent } from "../event-names.ts";
 import type { OperationReference } from "../sentences/index.ts";
 import { initialZxid } from "../zxids.ts";
@@ -22,11 +19,15 @@ import { initialZxid } from "../zxids.ts";
  * connection, as an `Exchange`.
  *
  * A history is *foreign* if it was taken from the traffic of other people's clients. It may begin in the
- * middle of a connection. A client numbers its requests with an `xid`, which a transaction repeats as `cxid`.
+ * middle of a connection. A client numbers its requests with an `xid`.
  */
 
 /** One session's connection to one server. Each connection of a history is an object of its own. */
 export interface RecordedConnection {
+  /**
+   * The session's id, such as "0x1000012ab". If a foreign history does not show the id, this has the
+   * connection's addresses or is empty (see `hasSessionId`).
+   */
   readonly session: string;
   /** False if the history lacks the beginning of the connection. */
   readonly hasHandshake: boolean;
@@ -39,7 +40,7 @@ export interface Exchange {
   /** A response, or the end of the wait for one. */
   readonly completion: Event;
   readonly connection: RecordedConnection;
-  /** Those that the connection had at this request. */
+  /** Those that the connection had when the request ended. */
   readonly identities: readonly AuthId[];
   /** The watch events that arrived between the previous response and this one. */
   readonly events: readonly Event[];
@@ -199,35 +200,6 @@ export function referTo({
 /** The znode of a request or a transaction, if it has exactly one. */
 export function pathOf(operation: ClientRequest | TransactionBody): string | undefined {
   return "path" in operation ? operation.path : undefined;
-}
-
-/** The writes of a history by the header of their transactions. */
-export function writesByHeader(
-  exchanges: readonly Exchange[],
-): (header: TransactionHeader) => Exchange | undefined {
-  const writes = new Map(
-    exchanges
-      .filter(({ request }) => isWrite(request))
-      .map((exchange) => [`${exchange.connection.session} ${exchange.completion.xid}`, exchange]),
-  );
-  return ({ session, cxid }) => writes.get(`${session} ${cxid}`);
-}
-
-/**
- * Like `writesByHeader`, for clients whose session may be unknown, and that may count their xids again on
- * each connection.
- */
-export function writesByZxid(
-  exchanges: readonly Exchange[],
-): (header: TransactionHeader) => Exchange | undefined {
-  const writes = groupBy(
-    exchanges.filter(({ request }) => isWrite(request)),
-    ({ completion }) => `${completion.zxid} ${completion.xid}`,
-  );
-  return ({ zxid, cxid, session }) =>
-    writes
-      .get(`${zxid} ${cxid}`)
-      ?.find(({ connection }) => connection.session === session || !hasSessionId(connection));
 }
 
 /** False if the history has only the addresses of the connection. */

@@ -13,15 +13,8 @@ import { SortedCursor } from "../collections.ts";
 import { completeReport } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { initialZxid } from "../zxids.ts";
-import {
-  type Exchange,
-  type RecordedConnection,
-  referTo,
-  superuser,
-  writesByHeader,
-  writesByZxid,
-  pathOf,
-} from "./exchanges.ts";
+import { type Exchange, type RecordedConnection, referTo, superuser, pathOf } from "./exchanges.ts";
+import { writesByHeader, writesByZxid } from "./logged-writes.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
 import type { ModelConnection } from "./model-connection.ts";
 import { Quotas } from "./quotas.ts";

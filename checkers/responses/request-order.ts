@@ -6,7 +6,8 @@ import { groupBy } from "../group-by.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { type Exchange, referTo, writesByHeader, pathOf } from "./exchanges.ts";
+import { type Exchange, referTo, pathOf } from "./exchanges.ts";
+import { writesByHeader } from "./logged-writes.ts";
 
 /** A write that the log has behind a later one of its session, or behind itself. */
 interface LateWrite {

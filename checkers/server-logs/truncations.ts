@@ -17,6 +17,7 @@ import type { LoggedTrigger } from "./triggers.ts";
  *
  * Each entry is translated into such a `Step`. Four detectors get every step: `TruncatedProposals`,
  * `TruncIntoSnap`, `LostSnapshots` and `findUndoneTruncation`. What several of them need is in `Progress`.
+ * One detector also asks another: `TruncatedProposals` needs the unlogged transactions of `LostSnapshots`.
  */
 export class Truncations {
   readonly triggers: LoggedTrigger[] = [];
@@ -49,7 +50,7 @@ export class Truncations {
 
 /** What a log entry means for the detectors. The zxid of a snapshot is the one in its name. */
 type Step =
-  | { readonly kind: "starts" | "other event" | "shuts down" | "ends snapshot" | "is up to date" }
+  | { readonly kind: "starts" | "ends synchronization" | "shuts down" | "ends snapshot" | "is up to date" }
   | { readonly kind: "truncates"; readonly cut: Zxid; readonly logEnd: Zxid }
   | { readonly kind: "receives SNAP"; readonly zxids: ZxidRange | undefined }
   | { readonly kind: "begins snapshot" | "reads snapshot" | "reads digest" | "votes"; readonly zxid: Zxid }
@@ -62,7 +63,8 @@ function stepOfEvent({ kind, zxids }: ServerEvent): Step {
   // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
   if (kind === "TRUNC" && zxids !== undefined)
     return { kind: "truncates", cut: zxids.to, logEnd: zxids.after };
-  return { kind: "other event" };
+  // Any other event, such as an election, ends the synchronization that was in progress.
+  return { kind: "ends synchronization" };
 }
 
 const stepsWithZxid = [
@@ -93,7 +95,7 @@ interface Progress {
   /** The cut of the TRUNC in progress, if there is one. A finished snapshot, a vote or a start ends it. */
   readonly cut?: Zxid | undefined;
   readonly snapshotBeingWritten?: Zxid | undefined;
-  /** The last snapshot that was still being written when a term ended. */
+  /** The last snapshot that was still being written when a term ended. Its file outlives a restart. */
   readonly lateSnapshot?: Zxid | undefined;
   /** The snapshot from which the server last loaded its database. */
   readonly lastReadSnapshot: Zxid;
@@ -148,6 +150,7 @@ function findUndoneTruncation(
 
 /** Finds a cut that lies within the transactions that the last SNAP has transferred. */
 class TruncIntoSnap {
+  /** A restart does not clear it: the log lacks these transactions for good. */
   #lastSnap: ZxidRange | undefined;
 
   read(step: Step, timeMs: number | undefined): LoggedTrigger | undefined {
@@ -219,7 +222,7 @@ class TruncatedProposals {
         return this.#endSync(timeMs, { kind: "truncated", removed: { after: step.cut, to: step.logEnd } });
       case "starts":
       case "receives SNAP":
-      case "other event":
+      case "ends synchronization":
         return this.#endSync(timeMs, { kind: "no TRUNC" });
       default:
         this.#continueSync(step, lastUnloggedZxid);

@@ -17,12 +17,16 @@ export interface TranslationContext {
   readonly transitions: readonly PathTransition[];
   /** The first leader comes first. */
   readonly servers: readonly Server[];
-  /** Servers that got work, and have not shown by a message or a response that it is done. */
+  /**
+   * Servers that got work, and have not shown that it is done. The translation of a transition that gives a
+   * server work adds it. A response to the client, an ACK or `awaitState` removes it.
+   */
   readonly busy: Set<Server>;
-  /** By zxid: the number of the client operation that writes it. */
+  /** By zxid: the number of the client operation that writes it. client-steps.ts fills it. */
   readonly writes: Map<number, number>;
   /** Leaders behind a partition, who still believe that they lead. */
   readonly deposedLeaders: Set<Server>;
+  /** Set while the leader's handler of a new follower is stopped. protocol-steps.ts sets and clears it. */
   joining: PendingJoin | undefined;
 }
 
@@ -68,18 +72,21 @@ export const externalActions: ReadonlySet<string> = new Set([
 
 /**
  * Emits steps that wait until the real servers have caught up with this state of the model, and empties
- * `busy`. A server has caught up if it has sent the first message that the model has on each of its links.
- * Work that leads to no message cannot be observed, so the schedule pauses for it.
+ * `busy`. The steps wait for the first message that the model has on each link. Work that no ACK confirms
+ * cannot be observed, so the schedule pauses for it.
  */
 export function awaitState(
   { out, servers, busy, joining }: TranslationContext,
   { msgs }: ZooKeeperState,
 ): void {
+  // The leader's handler of a joining follower is stopped, so the messages to that follower will not come.
+  const receivers = servers.filter((server) => server !== joining?.follower);
   for (const from of servers) {
-    for (const to of servers) {
+    for (const to of receivers) {
       const packet = from === to ? undefined : msgs[from][to][0];
-      if (packet === undefined || to === joining?.follower) continue;
+      if (packet === undefined) continue;
       out.emit(step.awaitMessage([packet.type], out.name(from), out.name(to)));
+      // A server sends an ACK after its work. It may send other messages while it still works.
       if (packet.type === "ACK") busy.delete(from);
     }
   }
