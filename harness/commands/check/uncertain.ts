@@ -30,5 +30,5 @@ export function downgradeToUnknown(verdict: Verdict, why: string): Verdict {
     finding.severity === "violation" ? { ...finding, severity: "undecided" as const } : finding,
   );
   // The reason comes first, because the terminal cuts a long detail short.
-  return { ...rest, findings, verdict: "unknown", detail: `${why}: ${found}` };
+  return { ...rest, findings, verdict: "unknown", detail: `${why}; ${found}` };
 }
