@@ -6,8 +6,8 @@ const pollMs = 50;
 
 /*
  * In each *round*, all clients enter and leave one double barrier, whose name is the round's number. A round
- * is *broken* if one client has gone on without getting through. The others may then wait for it for ever,
- * so their programs are restarted after a while, and they go on too.
+ * is *broken* if one client has moved on without passing the barrier. The others may then wait forever,
+ * so their programs are restarted after a while, and they move on too.
  */
 
 /** The state that all clients of a run share. */

@@ -111,7 +111,7 @@ export class Program {
     const recorder = new Recorder(layout, store, onReordered);
     this.recorder = recorder;
     // `structuredClone` throws for the recorder's proxies. The recorder cannot see that if the model catches
-    // the error, so it is told in advance.
+    // the error, so we warn it in advance.
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
 
     // 3. The format of rows, and the cached effects of actions.

@@ -180,7 +180,7 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
 
 /**
  * The verdict with shorter texts. `verdict.brief` omits the bounds, which the summary's first line already
- * has. A violation is told in the model's own sentence, if the model has one.
+ * has. A violation uses the model's own sentence, if the model has one.
  */
 function shortenVerdict(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
   const { name, violation } = verdict;

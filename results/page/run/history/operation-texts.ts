@@ -50,7 +50,7 @@ export class OperationTexts {
 
   /**
    * "getData /a → 5, version 3". If that text has not been read yet, this orders it for the next batch, and
-   * returns the stand-in "getData /a". The caller asks again when it is told of the change.
+   * returns the stand-in "getData /a". The caller asks again once the text has arrived.
    */
   textOf(operation: number): string {
     const known = this.#texts.get(operation);
