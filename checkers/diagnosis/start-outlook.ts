@@ -44,6 +44,7 @@ export function refuseStart(
 
 type StartBehavior =
   | "requiresSnapshot"
+  | "readsUnfinishedEpoch"
   | "readsLastPartOfSnapshot"
   | "deletesEmptyLastLog"
   | "refusesHole"
@@ -52,6 +53,8 @@ type StartBehavior =
 /** The releases, one for each branch, from which a starting server behaves in this way. */
 const firstReleases: Record<StartBehavior, readonly string[]> = {
   requiresSnapshot: ["3.5.3"],
+  // ZOOKEEPER-4269
+  readsUnfinishedEpoch: ["3.5.10", "3.6.3", "3.7.1"],
   readsLastPartOfSnapshot: ["3.9.0"],
   deletesEmptyLastLog: ["3.9.3"],
   refusesHole: ["3.9.4"],

@@ -39,6 +39,7 @@ const bare = { ...sound, snapshots: [] };
 const header = { kind: "torn", offset: 0 } as const;
 const empty = file([], { ...header, isEmpty: true });
 const damaged = file([11], { kind: "damaged" });
+const unrenamedEpoch = { ...s1([21], { currentEpoch: 1 }), unfinishedEpoch: { path: "", epoch: 2 } };
 const on = (release: string) => ({ release });
 
 test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
@@ -73,11 +74,9 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
   ["no snapshot", "no-snapshot", s1([11], { snapshots: [], currentEpoch: 1 })],
   ["the same in 3.4", "at 1:1", s1([11], { snapshots: [], acceptedEpoch: 1 }), on("3.4.14")],
   ["an old current epoch", "epoch", s1([21], { currentEpoch: 1 })],
-  [
-    "the same with the new one in a temporary file",
-    "at 2:1",
-    { ...s1([21], { currentEpoch: 1 }), unfinishedEpoch: { path: "", epoch: 2 } },
-  ],
+  ["the same with the new one in a temporary file", "at 2:1", unrenamedEpoch],
+  ["such a file before 3.6.3", "epoch", unrenamedEpoch, on("3.6.2")],
+  ["such a file in 3.7.0", "epoch", unrenamedEpoch, on("3.7.0")],
   ["an old accepted epoch", "epoch", s1([11], { currentEpoch: 3, acceptedEpoch: 2 })],
   ["later epochs", "at 1:1", s1([11], { currentEpoch: 3, acceptedEpoch: 3 })],
   ["an empty currentEpoch", "epoch", strange("/currentEpoch", {}, { ...bare, logs: [] })],

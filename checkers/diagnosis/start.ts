@@ -42,7 +42,7 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
   const problem =
     checkReplay(logs, snapshotZxid, conditions) ??
     checkAcls(disk, snapshot, conditions.release) ??
-    checkEpochs(disk, zxid) ??
+    checkEpochs(disk, zxid, conditions.release) ??
     // This one only expresses a doubt, so it comes after all checks that can be certain.
     checkUnknownLimit(logs, snapshotZxid, conditions);
   return problem ?? { starts: "yes", zxid, snapshot };
@@ -155,13 +155,14 @@ function checkAcls(
 }
 
 /** QuorumPeer.loadDataBase: the epoch files must not be behind the last zxid, or behind each other. */
-function checkEpochs(disk: ServerDisk, zxid: Zxid): StartProblem | undefined {
+function checkEpochs(disk: ServerDisk, zxid: Zxid, release: string): StartProblem | undefined {
   const badCurrent = checkNumberFile(disk, "currentEpoch");
   if (badCurrent !== undefined) return badCurrent;
   // If an epoch file is missing, the server takes the epoch of its last zxid.
   const storedEpoch = disk.currentEpoch?.epoch ?? epochOf(zxid);
-  // If that file is behind, the server falls back on currentEpoch.tmp, which it had begun to write.
-  const current = storedEpoch < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : storedEpoch;
+  // If that file is behind, newer releases fall back on currentEpoch.tmp, which the server had begun to write.
+  const fallback = hasStartBehavior(release, "readsUnfinishedEpoch") ? disk.unfinishedEpoch : undefined;
+  const current = storedEpoch < epochOf(zxid) ? fallback?.epoch : storedEpoch;
   if (current === undefined) {
     const reason = `its epoch ${storedEpoch} is older than its last zxid, ${formatLoggedZxid(zxid)}`;
     return refuseStart("epoch", { file: disk.currentEpoch?.path, reason });
