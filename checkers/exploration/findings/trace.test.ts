@@ -36,6 +36,20 @@ it("reports a deadlock again only if the last state still has no step", async ()
   expect(replayOn(counterWith(Count, Reset), trace).outcome).toBe("holds");
 });
 
+it("does not take a step with parameters that the model no longer offers", async () => {
+  const settingTo = (value: number): Model<unknown> =>
+    opaque<State>({
+      ...counter,
+      actions: [action("Set", [[value]], (_, next, n) => void (next.n = n))],
+      invariants: [{ name: "BelowTwo", parameters: [[]], holds: (now) => now.n < 2 }],
+    });
+  const { counterexample } = await explore(settingTo(2), {});
+  const trace = traceOf(settingTo(2), null, counterexample!);
+
+  expect(replayOn(settingTo(2), trace).outcome).toBe("broken");
+  expect(replayOn(settingTo(1), trace).outcome).toBe("changed");
+});
+
 it("does not say that an invariant holds if the model has renamed it", async () => {
   const withInvariant = (name: string): Model<unknown> =>
     opaque<State>({

@@ -1,14 +1,18 @@
 import { InputError } from "../../../model/errors.ts";
 import {
+  canonical,
   evaluateInvariant,
   evaluateStepProperty,
+  parameterLists,
   stateKey,
   successors,
   take,
   ModelError,
+  type Action,
   type Model,
   type ModelDefinition,
   type Parameters,
+  type Value,
 } from "../../../model/specification/index.ts";
 import { propertiesOf } from "../input/select-properties.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
@@ -103,7 +107,7 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     if (action === undefined) return changed(`${at}: there is no such action any more`);
     let next: unknown;
     try {
-      next = take(action, state, parameters.map(decodeValue));
+      next = takeIfOffered(action, state, parameters.map(decodeValue));
     } catch (error) {
       if (error instanceof ModelError) return changed(`${at}: ${error.message}`);
       throw error;
@@ -125,6 +129,13 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   if (lacksProperty(model, counterexample)) return changed(`it has no ${counterexample.property} any more`);
   const { outcome, detail } = checkOutcome(model, counterexample, before, state);
   return { steps, outcome, differs, detail };
+}
+
+/** Like `take`, but also undefined if these are not among the action's parameters in this state. */
+function takeIfOffered(action: Action<unknown>, state: unknown, parameters: readonly Value[]): unknown {
+  const wanted = canonical(parameters);
+  const isOffered = parameterLists(action, state as never).some((list) => canonical(list) === wanted);
+  return isOffered ? take(action, state, parameters) : undefined;
 }
 
 /** True if the path's property was renamed or removed. The replay then cannot tell whether it holds. */
