@@ -49,12 +49,18 @@ export class Quotas {
     // The count before a delete matters, too: the leader uses it while that delete is in flight.
     const { least, most } = this.#recordCount(quota.path);
     if (op !== "create" && op !== "setData") return "never";
-    if (/byteHardLimit=\d/.test(quota.limits)) return "maybe";
 
-    const limit = Number(/countHardLimit=(\d+)/.exec(quota.limits)?.[1] ?? Infinity);
+    const countLimit = Number(/countHardLimit=(\d+)/.exec(quota.limits)?.[1] ?? Infinity);
     // A setData adds no znode, so a limit on their number cannot refuse it.
-    if (op === "setData" || most < limit) return "never";
-    return least >= limit ? "always" : "maybe";
+    if (op === "create" && least >= countLimit) return "always";
+    if (op === "create" && most >= countLimit) return "maybe";
+    return /byteHardLimit=\d/.test(quota.limits) ? "maybe" : "never";
+  }
+
+  /** Records the count of znodes before the leader removes this one without a client's request. */
+  recordRemoval(path: string): void {
+    const quota = this.#nearestQuota(path);
+    if (quota !== undefined) this.#recordCount(quota.path);
   }
 
   /** The quota of a znode, or else that of its nearest ancestor that has one. */

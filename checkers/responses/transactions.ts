@@ -143,10 +143,19 @@ export class TransactionChecker {
   /** Checks the next transaction of the log, and remembers what later checks need to know about it. */
   checkNext(transaction: Transaction, exchange: Exchange | undefined): TransactionFit {
     this.#sessions.note(transaction);
+    this.#recordRemovals(transaction);
     const { header, body } = transaction;
     if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
     if (body.type === "closeSession") return this.#checkSessionEnd(header.session, body);
     return exchange === undefined ? "not compared" : this.#recordAndCheckWrite(transaction, exchange);
+  }
+
+  /** While such a transaction is in flight, the leader still counts the znodes that it removes. */
+  #recordRemovals({ header, body }: Transaction): void {
+    if (this.#traits.quotas !== "enforced") return;
+    if (body.type === "deleteContainer") this.#quotas.recordRemoval(body.path);
+    if (body.type === "closeSession")
+      for (const path of this.#tree.ephemeralsOf(header.session)) this.#quotas.recordRemoval(path);
   }
 
   /** The end of a session must delete exactly its ephemeral znodes. */
@@ -174,7 +183,7 @@ export class TransactionChecker {
     if (refusal === undefined && this.#mustRefuseWritesOf(header.session))
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
 
-    // Step 2: hard quotas. `Quotas` records the counts of znodes only at the writes that reach this step.
+    // Step 2: hard quotas.
     if (this.#traits.quotas === "enforced") {
       const predictions = partsOf(request).map((part) =>
         part.op === "setACL" ? "never" : this.#quotas.recordAndPredictRefusal(part),
