@@ -231,9 +231,19 @@ describe("other errors", () => {
     "java.util.ConcurrentModificationException",
     "# A fatal error has been detected by the Java Runtime Environment:",
     "2026-12-18 03:51:29,023 [x] ERROR ServiceUtils - Exiting JVM with code 13",
+    "2026-12-18 03:51:29,023 [x] ERROR Follower - Unexpected packet type 99",
   ])("unknown: %s", async (text) => {
     const before = "2026-12-18 03:51:20,000 [x] INFO X - something\n";
     expect(await outcomesOn(`${before}${text}\n`)).toEqual(["server-logs unknown"]);
+  });
+
+  test("an error is as ordinary as its exception, even if another thread logs between the two", async () => {
+    const announced = "2026-12-18 03:51:29,023 [x] ERROR LearnerHandler - Unexpected exception in handler\n";
+    const between = "2026-12-18 03:51:29,023 [y] INFO X - something\n";
+    const thrown = "java.net.SocketException: Connection reset\n";
+    expect(await outcomesOn(announced + between + thrown)).toEqual(["server-logs holds"]);
+    expect(await outcomesOn(announced + announced + thrown + thrown)).toEqual(["server-logs holds"]);
+    expect(await outcomesOn(announced + announced + thrown)).toEqual(["server-logs unknown"]);
   });
 
   test("connections that break, and threads that are interrupted, are ordinary", async () => {

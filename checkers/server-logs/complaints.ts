@@ -29,12 +29,14 @@ export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
+/** An exception follows its announcement within this many lines. Other stack traces may come in between. */
+const exceptionLinesMax = 200;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
-/** Messages that announce an exception. The exception is checked, wherever the logger has put it. */
+/** Messages that usually announce an exception. Lines of other threads may come between the two. */
 const announcement =
   /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
 
@@ -57,7 +59,7 @@ const commitFailed: Classification = { kind: "commit-failed", severity: "undecid
  *     any other error                          a complaint of the kind "unknown-error"
  *
  * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". It is
- * counted once, so `read` needs the entries in order.
+ * counted once, so `read` needs the entries in order. Call `end` after the last one.
  */
 export class Complaints {
   readonly #explains: Explains;
@@ -66,6 +68,8 @@ export class Complaints {
   readonly #ordinary = new Map<Cause, number>();
   readonly #followUps = new FollowUps();
   readonly #snapshotWarnings = new SnapshotWarnings();
+  /** The errors that have announced an exception which has not come yet, the oldest first. */
+  readonly #announcements: LogEntry[] = [];
   /**
    * True if the server has reported a tree that differs from the leader's, and has received no snapshot
    * since.
@@ -93,6 +97,7 @@ export class Complaints {
 
   read(entry: LogEntry): void {
     const { message, text, exceptions } = entry;
+    this.#recordAnnouncementsBefore(entry.line - exceptionLinesMax);
     if (message.startsWith("New election. ")) this.#elections++;
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
@@ -107,7 +112,22 @@ export class Complaints {
       const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
       if (!isRecorded) this.#recordError(line, entry);
     }
+    // An entry that announces an exception accounts for one of its own. Others belong to earlier entries.
+    const ownExceptions = announcement.test(message) ? 1 : 0;
+    this.#announcements.splice(0, exceptions.length - ownExceptions);
     this.#followUps.endEntry(entry);
+  }
+
+  end(): void {
+    this.#recordAnnouncementsBefore(Infinity);
+  }
+
+  /** No exception has followed these announcements, so each is an error by itself. */
+  #recordAnnouncementsBefore(line: number): void {
+    while ((this.#announcements[0]?.line ?? Infinity) < line) {
+      const entry = this.#announcements.shift()!;
+      this.#recordError(entry.message, entry);
+    }
   }
 
   /** Skips the messages that only accompany another error, so that one incident counts once. */
@@ -116,11 +136,10 @@ export class Complaints {
     const isError = level === "ERROR" || level === "FATAL";
     if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#recordError(message, entry);
-    if (!isError) return;
+    if (!isError || entry.exceptions.length > 0) return;
 
-    const accompaniesException = entry.exceptions.length > 0 || announcement.test(message);
-    if (accompaniesException || this.#followUps.tryAbsorb(entry)) return;
-    this.#recordError(message, entry);
+    if (announcement.test(message)) this.#announcements.push(entry);
+    else if (!this.#followUps.tryAbsorb(entry)) this.#recordError(message, entry);
   }
 
   /** Records the text as the first matching pattern says. Returns false if none matches. */
@@ -238,7 +257,7 @@ class FollowUps {
 
   /** The entry has an error that is not routine. */
   noteError({ line }: LogEntry): void {
-    this.#errorLine = line;
+    this.#errorLine = Math.max(line, this.#errorLine ?? line);
   }
 
   endEntry({ line, message }: LogEntry): void {

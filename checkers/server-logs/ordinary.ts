@@ -144,6 +144,16 @@ const table: readonly Ordinary[] = [
   },
   { cause: "connections", pattern: /^org\.apache\.zookeeper\.(KeeperException|server\.ServerCnxn)\b/ },
   { cause: "connections", pattern: /^Unhandled scenario for peer sid: \d+ fall back to use snapshot/ },
+  // The rest is from the source of 3.4.14 and 3.9.4, which logs these errors without their exception.
+  {
+    cause: "connections",
+    pattern:
+      /^Exception handling connection, addr|^Unexpected remote address |^Failed to authenticate session /,
+  },
+  { cause: "elections", pattern: /^Unable to insert (an )?element in the (queue|recvQueue) / },
+  { cause: "purges", pattern: /^Unable to get size of most recent snapshot/ },
+  // A commit processor stops after an exception. Its worker logs that exception, which is checked by itself.
+  { cause: "shutdown", pattern: /^Exception thrown by downstream processor/ },
 ];
 
 export function ordinaryCause(text: string): Cause | undefined {

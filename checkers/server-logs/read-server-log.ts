@@ -93,6 +93,7 @@ export async function readServerLines(
 
   for await (const line of lines) entries.write(line);
   entries.end();
+  complaints.end();
   if (!entries.hasEntries) return undefined;
   return {
     server,

@@ -35,7 +35,8 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
   "unknown-error": [
     [unknown, "!It Failed"],
     ["", "It Failed"],
-    ["", "!Failed to connect"],
+    [unknown, "!Failed to connect"],
+    ["", "!Exception handling connection, addr: /10.0.0.2:4711, closing server connection"],
     ["", `!${closedAt("X.run")}`],
     [unknown, "!at 0xa1b of 7", "!at 0xffc2 of 123"],
     [`${unknown}, ${unknown}`, "!one", "!two"],
