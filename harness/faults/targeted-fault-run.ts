@@ -5,10 +5,10 @@ import { withServerNames } from "../../results/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { FaultInjector, NumberedPlan } from "./fault-injector.ts";
 import type { TimedFault } from "./schedule.ts";
-import { Script } from "./script.ts";
+import { Script, type ScriptStop } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { formatStep } from "./step-text.ts";
-import type { ScheduleStep } from "./step.ts";
+import { isFaultStep, type ScheduleStep } from "./step.ts";
 import { type Trigger, watchTrigger } from "./triggers.ts";
 
 /** On a busy machine, servers take this many times as long to start and to join. */
@@ -73,11 +73,16 @@ export class TargetedFaultRun {
 
     if (this.#parts.size === 0)
       return injector.recordSkipped(this.#entry, stop?.reason ?? "none of its faults could be applied");
-    // A part with a trigger waits for an event, such as a message to hold. If there are such parts and none
-    // has fired, the script has missed its moment, even though its kills took place.
-    if (!this.#hasTriggerFired && this.#whyUnfired !== undefined)
-      injector.retractUnfired(this.#entry, this.#whyUnfired);
+    const whyMissed = this.#whyMissed(stop);
+    if (whyMissed !== undefined) injector.retractUnfired(this.#entry, whyMissed);
     injector.record({ family, id, action: "undone" });
+  }
+
+  /** Why the script has missed its moment, although some parts took place. Undefined if it has not. */
+  #whyMissed(stop: ScriptStop | undefined): string | undefined {
+    if (stop !== undefined && this.#steps.slice(stop.stoppedAt).some(isFaultStep)) return stop.reason;
+    // A part with a trigger waits for an event, such as a message to hold. One that fires is enough.
+    return this.#hasTriggerFired ? undefined : this.#whyUnfired;
   }
 
   /** Returns false if the fault could not be applied. */

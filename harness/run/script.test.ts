@@ -61,6 +61,14 @@ test("a targeted fault is one entry of the schedule, and its kills have their ow
   ]);
 });
 
+test("a targeted fault that runs out of time before its last kill does not count, and says why", async () => {
+  const plan = { aloneMs: 300, deathMs: 200, restMs: 500, swapped: true };
+  const { manifest } = await runSteps([{ startMs: 1000, holdMs: 100, family: "left-behind", plan }]);
+  expect(manifest.evidence?.faults).toMatchObject([{ family: "left-behind", outcome: "unfired" }]);
+  const tested = manifest.verdicts.find(({ name }) => name === "run-coverage");
+  expect(tested).toMatchObject({ verdict: "unknown", detail: expect.stringContaining("its time was up") });
+});
+
 test("a wait with a time limit continues when the limit is reached", async () => {
   const steps = ["kill A", "wait for ACK from A to L or 1s", "wait until A serves or 1s", "start A", "end"];
   expect((await runSteps(steps)).manifest.outcome).toBe("holds");
