@@ -1,9 +1,10 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { manifestFor } from "../page/testing/store.ts";
-import { findRun, RunDirectory } from "./run-directory.ts";
+import { findRun } from "./find-run.ts";
+import { RunDirectory } from "./run-directory.ts";
 
 function resultsFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-run-directory-"));
@@ -18,6 +19,18 @@ test("the link 'latest' gives its present target, also with the slash that a she
 
   expect(findRun("latest", root)).toBe(run.path);
   expect(findRun(`${root}/latest/`, root)).toBe(run.path);
+});
+
+test("a run is found by its name, also inside a nightly run, unless another run has the same name", () => {
+  const root = resultsFolder();
+  const manifest = manifestFor();
+  const job = RunDirectory.create(join(root, "nightly-docker/20260101T120000Z-1/runs/job"), manifest);
+  job.link();
+  const name = basename(job.path);
+  expect(findRun(name, root)).toBe(job.path);
+
+  RunDirectory.create(root, manifest);
+  expect(() => findRun(name, root)).toThrow(`${name}: several runs have this name`);
 });
 
 test("a scenario's folder is deleted with its last discarded run, and not before", () => {

@@ -4,7 +4,6 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  readlinkSync,
   renameSync,
   rmdirSync,
   rmSync,
@@ -208,37 +207,6 @@ export function readRunManifest(directory: string): RunManifest {
     `${directory}: holds ${manifest.kind === "exploration" ? "an" : "a"} ${manifest.kind}, not a run`,
     hint,
   );
-}
-
-/**
- * Finds a run's directory by "latest", by its path, or by its name in the results folder. Throws InputError
- * if there is none.
- */
-export function findRun(name: string, root: string): string {
-  const found = candidates(name, root).find(holdsRun);
-  if (found !== undefined) {
-    // The next run moves the link "latest", so the caller gets its present target.
-    // `resolve` drops a trailing slash, with which `lstat` would follow the link.
-    const path = resolve(found);
-    return lstatSync(path).isSymbolicLink() ? resolve(dirname(path), readlinkSync(path)) : path;
-  }
-  throw new InputError(
-    name === "latest" ? `no run is kept in ${root}` : `${name}: this is not the directory of a run`,
-    name === "latest" ? "make one: zabcheck run register" : "give a run's directory, or 'latest'",
-  );
-}
-
-/** True if the name stands for a run. "latest" always does, so that `findRun` can say that there is none. */
-export function isRun(name: string, root: string): boolean {
-  return name === "latest" || candidates(name, root).some(holdsRun);
-}
-
-function candidates(name: string, root: string): readonly string[] {
-  return name === "latest" ? [join(root, "latest")] : [name, join(root, name)];
-}
-
-function holdsRun(directory: string): boolean {
-  return existsSync(join(directory, runFiles.manifest));
 }
 
 /** "20260101T120000Z-7": the beginning of the run, and its seed. */

@@ -20,7 +20,10 @@ export function defineReplay(command: Command): void {
     "perform a recipe's trace on an ensemble: embedded or docker";
   const givenSecrets = addRunFlags(command, secretOptions);
   command
-    .argument("<run|trace>", "latest, the directory of a run, or a file of zabcheck explore --trace FILE")
+    .argument(
+      "<run|trace>",
+      "latest, the name or directory of a run, or a file of zabcheck explore --trace FILE",
+    )
     .addOption(resultsOption())
     .option(
       "--changes",

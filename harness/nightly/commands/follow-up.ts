@@ -2,13 +2,13 @@ import type { FailureGroup, JobResult } from "../../../results/nightly/index.ts"
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
-import { formatDuration, shellQuote } from "../../terminal/command-line.ts";
+import { formatDuration } from "../../terminal/command-line.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import type { Job } from "../plan/job.ts";
 import { specOfJob } from "../plan/jobs-of-plan.ts";
 import { jobId, runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import { newestRun } from "../scheduler/job-files.ts";
+import { newestRun, replayCommand } from "../scheduler/job-files.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 
 export interface FollowUpOptions {
@@ -97,8 +97,7 @@ async function investigate(
   const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
   await perform("shrink", search);
   const smallest = newestRun(nightlyRun.directory, search);
-  if (smallest?.manifest.outcome === "violated")
-    found.shrunk = `zabcheck replay ${shellQuote(smallest.directory)}`;
+  if (smallest?.manifest.outcome === "violated") found.shrunk = replayCommand(nightlyRun.directory, smallest);
   return found;
 }
 

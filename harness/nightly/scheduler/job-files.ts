@@ -1,8 +1,9 @@
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { join, basename } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { encodeHeader } from "../../../model/index.ts";
-import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
+import { readManifest, runFiles, runsNamed, type Manifest } from "../../../results/index.ts";
 import { nightlyFiles } from "../../../results/nightly/index.ts";
+import { commandOf } from "../../terminal/summary.ts";
 import type { Job } from "../plan/job.ts";
 
 /* What a job leaves in the directory of its nightly run: stored runs, and its output. */
@@ -27,6 +28,16 @@ export function newestRun(nightlyRun: string, { id, topic }: Job): KeptRun | und
     .filter((directory) => existsSync(join(directory, runFiles.manifest)))
     .map((directory) => ({ directory, manifest: readManifest(directory) }));
   return runs.toSorted((a, b) => Date.parse(a.manifest.startedAt) - Date.parse(b.manifest.startedAt)).at(-1);
+}
+
+/** The command that replays a job's run. Its path is too long for a line, so its name is used if it can be. */
+export function replayCommand(nightlyRun: string, { directory }: KeptRun): string {
+  // `makeNightlyDirectory` puts a nightly run at RESULTS/nightly-PLAN/TIME-SEED. A worker's jobs are elsewhere.
+  const results = dirname(dirname(nightlyRun));
+  const name = basename(directory);
+  const [found, other] = runsNamed(name, results);
+  const isUnambiguous = found === directory && other === undefined;
+  return isUnambiguous ? commandOf("replay", name, "--results", results) : commandOf("replay", directory);
 }
 
 function subfoldersOf(folder: string): readonly string[] {

@@ -3,13 +3,12 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Manifest } from "../../../results/index.ts";
 import type { FailedProperty, JobResult } from "../../../results/nightly/index.ts";
-import { shellQuote } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
-import { type KeptRun, hasBegun, lastLine, logOf, newestRun } from "./job-files.ts";
+import { type KeptRun, hasBegun, lastLine, logOf, newestRun, replayCommand } from "./job-files.ts";
 
 /*
  * In a nightly run, a *supervisor* starts each *job* as a child process, and the job stores its own run with
@@ -119,7 +118,7 @@ function buildResult(
     verdict: worst(outcomes),
     detail,
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
-    command: commandToRepeat(job, run),
+    command: commandToRepeat(job, nightlyRun, run),
     // If several properties fail for one cause, only the first is listed. The run's report has the others.
     failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
@@ -132,9 +131,9 @@ function buildResult(
 }
 
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
-function commandToRepeat(job: Job, run: KeptRun | undefined): string {
+function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
-  return `zabcheck replay ${shellQuote(run.directory)}`;
+  return replayCommand(nightlyRun, run);
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */
