@@ -1,13 +1,18 @@
 import { readFileSync } from "node:fs";
+import type { Event } from "../../../model/index.ts";
 
 /** The result of comparing two histories on disk, byte for byte. */
 export type HistoryComparison =
   | { readonly same: true; readonly events: number }
-  /**
-   * `events` is the number of equal events at the beginning. `ended` names the history that is a prefix of
-   * the other.
-   */
-  | { readonly same: false; readonly events: number; readonly ended: "first" | "second" | "neither" };
+  | {
+      readonly same: false;
+      /** The number of equal events at the beginning. */
+      readonly events: number;
+      /** The history that is a prefix of the other. */
+      readonly ended: "first" | "second" | "neither";
+      /** The time of the first event that differs. If both histories have one, it is the earlier time. */
+      readonly differsAtNs: number;
+    };
 
 /** Compares two history files. A torn last line is ignored. */
 export function compareHistories(first: string, second: string): HistoryComparison {
@@ -16,8 +21,23 @@ export function compareHistories(first: string, second: string): HistoryComparis
   if (a.equals(b)) return { same: true, events: eventsIn(a) };
   const common = commonLines(a, b);
   const events = eventsIn(a.subarray(0, common));
-  if (common === a.length) return { same: false, events, ended: "first" };
-  return { same: false, events, ended: common === b.length ? "second" : "neither" };
+  const difference = {
+    same: false,
+    events,
+    differsAtNs: Math.min(timeAt(a, common), timeAt(b, common)),
+  } as const;
+  if (common === a.length) return { ...difference, ended: "first" };
+  return { ...difference, ended: common === b.length ? "second" : "neither" };
+}
+
+/** The time of the event whose line begins at this offset, in ns. Infinity if there is none. */
+function timeAt(lines: Buffer, offset: number): number {
+  try {
+    const { time } = JSON.parse(lines.toString("utf8", offset, lines.indexOf(lineFeed, offset))) as Event;
+    return time ?? Infinity;
+  } catch {
+    return Infinity;
+  }
 }
 
 const lineFeed = 10;

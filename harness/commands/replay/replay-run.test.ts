@@ -85,6 +85,18 @@ test("never passes if the history differs, and says where and why", async () => 
   expect(stdout).toMatch(/^A DIFFERENT HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
 });
 
+test("an interruption explains a difference after it, but not one before it", async () => {
+  const interruptedAt = (stoppedNs: number): string =>
+    changed(`interrupted at ${stoppedNs}`, (directory) => {
+      const lines = readFileSync(historyOf(directory), "utf8").split("\n");
+      lines[100] = lines[100]!.replace('"process":', '"process": ');
+      writeFileSync(historyOf(directory), lines.join("\n"));
+      edit(directory, { status: "interrupted", stoppedNs });
+    });
+  expect(await zabcheck("replay", interruptedAt(1))).toBe(0);
+  expect(await zabcheck("replay", interruptedAt(5e9))).toBe(2);
+});
+
 test("compares the beginning of a run that was killed", async () => {
   const cut = changed("cut", (directory) => {
     truncateSync(historyOf(directory), 50_000);
@@ -155,13 +167,13 @@ test("compares whole lines, and distinguishes a shorter history from a different
   appendFileSync(b, "torn");
   expect(compareHistories(a, b)).toEqual({ same: true, events: 3 });
   appendFileSync(b, "\n");
-  expect(compareHistories(a, b)).toEqual({ same: false, events: 3, ended: "first" });
-  expect(compareHistories(b, a)).toEqual({ same: false, events: 3, ended: "second" });
+  expect(compareHistories(a, b)).toMatchObject({ same: false, events: 3, ended: "first" });
+  expect(compareHistories(b, a)).toMatchObject({ same: false, events: 3, ended: "second" });
   writeFileSync(b, lines.replace("two", "twx"));
-  expect(compareHistories(a, b)).toEqual({ same: false, events: 1, ended: "neither" });
+  expect(compareHistories(a, b)).toMatchObject({ same: false, events: 1, ended: "neither" });
   writeFileSync(a, `header\n${"x".repeat(200_000)}\nend\n`);
   writeFileSync(b, `header\n${"x".repeat(200_000)}\nEnd\n`);
-  expect(compareHistories(a, b)).toEqual({ same: false, events: 1, ended: "neither" });
+  expect(compareHistories(a, b)).toMatchObject({ same: false, events: 1, ended: "neither" });
 });
 
 test("reports verdicts that are different, new or missing", () => {

@@ -123,11 +123,13 @@ function hasDiverged({ history, before, now }: Repetition): boolean {
   const wasKilled = before.status === "running" || before.status === "checking";
   const isOriginalAPrefix = history.ended === "first";
   if (wasKilled && isOriginalAPrefix) return false;
-  return !isEndedEarly(before) && !isEndedEarly(now);
+  return ![before, now].some((run) => hadEndedEarly(run, history.differsAtNs));
 }
 
-function isEndedEarly({ status }: RunManifest): boolean {
-  return status === "interrupted" || status === "failed";
+/** True if the run ended early, and had done so at this time. An earlier difference has another cause. */
+function hadEndedEarly({ status, stoppedNs = 0 }: RunManifest, timeNs: number): boolean {
+  // A run that has failed does not store when it stopped, so any difference may come from that.
+  return (status === "interrupted" || status === "failed") && timeNs >= stoppedNs;
 }
 
 /** An embedded run with a different history is not a repetition. */
