@@ -1,7 +1,7 @@
 import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
 import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
-import { refusal, refuseNoList, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNoList, refuseNullElement, withoutRefused } from "./refusal.ts";
 
 /*
  * Sequential specifications of collections. `step` returns the states that can follow a call: `[]` if its
@@ -68,7 +68,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
     name: "stack",
     // A push that answers false has added nothing, so it is left out of the history.
     interpret: (recorded) => withoutRefused(recorded, "push"),
-    refuse: (call) => refusal(call, calls.stack),
+    refuse: (call) => refusal(call, calls.stack) ?? refuseNullElement(call, "push"),
     initial,
     key: (state) => JSON.stringify(state),
     step: (state, call) => {
@@ -91,7 +91,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
   return {
     name: "priority-queue",
     interpret: (recorded) => withoutRefused(recorded, "insert"),
-    refuse: (call) => refusal(call, calls.priorityQueue),
+    refuse: (call) => refusal(call, calls.priorityQueue) ?? refuseNullElement(call, "insert"),
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
     step: (state, call) => {

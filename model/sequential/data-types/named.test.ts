@@ -318,8 +318,12 @@ describe("specifications", () => {
   });
 });
 
-test("a queue refuses to enqueue null, which is how a dequeue says that the queue is empty", () => {
-  const { refuse } = specificationNamed("queue", undefined);
-  expect(refuse?.({ f: "enqueue", argument: null, result: null })).toContain("other than null");
-  expect(refuse?.({ f: "enqueue", argument: 0, result: null })).toBeUndefined();
+test.each([
+  ["queue", "enqueue"],
+  ["stack", "push"],
+  ["priority-queue", "insert"],
+])("a %s refuses to %s null, which is how a removal says that it is empty", (name, f) => {
+  const { refuse } = specificationNamed(name, undefined);
+  expect(refuse?.({ f, argument: null, result: null })).toContain("other than null");
+  expect(refuse?.({ f, argument: 0, result: null })).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
-import { refusal, withoutRefused } from "./refusal.ts";
+import { refusal, refuseNullElement, withoutRefused } from "./refusal.ts";
 
 /*
  * A *drain* dequeues until the queue is empty. It is not atomic, so it is checked as several dequeues:
@@ -43,7 +43,9 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
     begins: initial,
     interpret: (recorded) => expandDrains(withoutRefused(recorded, "enqueue"), initial.length),
     refuse: (call) =>
-      refusal(call, ["enqueue", "dequeue", "drain"]) ?? refuseNull(call) ?? refuseMalformedDrain(call),
+      refusal(call, ["enqueue", "dequeue", "drain"]) ??
+      refuseNullElement(call, "enqueue") ??
+      refuseMalformedDrain(call),
     initial: { values: initial, drains: {} },
     key: ({ values, drains }) => JSON.stringify([values, drains]),
     step: (state, call) => {
@@ -121,11 +123,6 @@ function dequeuesOfDrain<Recorded extends RecordedCall>(call: Recorded, drain: n
   const dequeues = taken.map((element, place) => dequeueAt(isOrdered ? place : anyPlace, element));
   // Dequeues with `anyPlace` are counted too, so this place puts the empty one last in either case.
   return [...dequeues, dequeueAt(taken.length, null)];
-}
-
-function refuseNull({ f, argument }: Call): string | undefined {
-  if (f !== "enqueue" || argument !== null) return undefined;
-  return "enqueue needs a value other than null, because a dequeue answers null if the queue is empty";
 }
 
 function refuseMalformedDrain({ f, result }: Call): string | undefined {

@@ -3,7 +3,7 @@ import type { Call, RecordedCall } from "../specification.ts";
 
 /*
  * Two parties can refuse a call. A specification's `refuse` rejects a malformed call: `refusal` and
- * `refuseNoList` return the reason, or undefined for a valid call. And the tested container can refuse an
+ * its relatives return the reason, or undefined for a valid call. And the tested container can refuse an
  * element: `withoutRefused` drops such calls.
  */
 
@@ -30,6 +30,12 @@ function isPair(value: Json): boolean {
 export function refuseNoList(call: Call): string | undefined {
   if (call.f !== "read" || call.result === undefined || Array.isArray(call.result)) return undefined;
   return `read answers the list of all elements, not ${JSON.stringify(call.result)}`;
+}
+
+/** Refuses to insert null into a container. Its removal could not be told from that of an empty container. */
+export function refuseNullElement({ f, argument }: Call, insertion: string): string | undefined {
+  if (f !== insertion || argument !== null) return undefined;
+  return `${insertion} needs a value other than null, because the response null means "empty"`;
 }
 
 /**
