@@ -1,7 +1,7 @@
 import type { Json } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { ProgramClient } from "./client.ts";
+import type { Done, ProgramClient } from "./client.ts";
 import type { ResponseShape } from "./lines.ts";
 import { type ProgramTask, turnRestMs } from "./task.ts";
 
@@ -45,24 +45,23 @@ export const membershipTask: ProgramTask = {
     await client.perform("members", null, names);
     if (context.stopping) return;
 
+    // The entry comes first, because the join may end only in `settle`. If it fails, the restart voids it.
     const name = client.uniqueName();
-    const joined = await client.perform("join", name);
-    // If the run has stopped while `join` is open, `settle` waits for its response.
-    if (context.stopping && client.operation !== undefined) return;
-    // The join has failed or its outcome is unknown. A restart makes sure that the client drops out.
-    if (joined === undefined) return client.restart();
-
     group.set(client, { name, client, copy: client.copy });
+    const joining = await awaitChange(client, client.perform("join", name));
+    if (joining !== "done") return;
+
     await stay(client, worker);
+    // A client that is a member when the run stops remains one, so that the last lists are not all empty.
     if (context.stopping) return;
     group.delete(client);
-
-    const left = await client.perform("leave", name);
-    const hasLeaveFailed = left === undefined && client.operation === undefined;
-    if (hasLeaveFailed) await client.restart();
+    await awaitChange(client, client.perform("leave", name));
   },
+  // While clients settle, `stopping` is false again. It becomes true when the time for that is up.
   async settle(client, { context }) {
-    await client.finish();
+    const isChanging = client.operation === "join" || client.operation === "leave";
+    await (isChanging ? awaitChange(client, client.finish()) : client.finish());
+
     // Wait until every client has finished its last join or leave. Only then does the group stop changing.
     const settled = context.shared("settled members", () => new Set<ProgramClient>());
     settled.add(client);
@@ -70,6 +69,20 @@ export const membershipTask: ProgramTask = {
     await client.catchUp("members", names, (listed) => matchesGroup(listed, groupOf(context)));
   },
 };
+
+/**
+ * Waits for a join or a leave. If it fails or its outcome is unknown, a restart makes sure that the client
+ * drops out. If the run stops first, the operation stays open, and `settle` waits for it again.
+ */
+async function awaitChange(
+  client: ProgramClient,
+  change: Promise<Done | undefined>,
+): Promise<"done" | "open" | "restarted"> {
+  if ((await change) !== undefined) return "done";
+  if (client.operation !== undefined) return "open";
+  await client.restart();
+  return "restarted";
+}
 
 /** Asks for the members now and then: at least once, and for at least `keepMs`. */
 async function stay(client: ProgramClient, { random, context }: Worker): Promise<void> {
