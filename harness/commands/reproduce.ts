@@ -2,13 +2,13 @@ import { type Command, Option } from "commander";
 import { InputError, isServerDefect } from "../../model/index.ts";
 import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
+import { variantOf } from "../defects/reproduction-runs.ts";
 import {
   type NamedReproduction,
   type OwnBuild,
   findReproduction,
   nameOfBuild,
   reproductions,
-  variantOf,
 } from "../defects/reproductions.ts";
 import { openTrackRecord, talliesOf } from "../defects/track-record.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";

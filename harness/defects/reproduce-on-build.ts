@@ -7,14 +7,8 @@ import { shellQuote } from "../terminal/command-line.ts";
 import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
 import { reportOf } from "./report.ts";
 import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";
-import {
-  type OwnBuild,
-  type ServerReproduction,
-  nameOfBuild,
-  specOfReproduction,
-  stepsOf,
-  variantOf,
-} from "./reproductions.ts";
+import { specOfReproduction, stepsOf, variantOf } from "./reproduction-runs.ts";
+import { type OwnBuild, type ServerReproduction, nameOfBuild } from "./reproductions.ts";
 import type { AnalyzedRun } from "./symptom.ts";
 
 /** Whether a build has one defect. */

@@ -4,7 +4,8 @@ import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareClients } from "../run/prepare-clients.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import { findReproduction, reproductions, specOfReproduction, variantOf } from "./reproductions.ts";
+import { specOfReproduction, variantOf } from "./reproduction-runs.ts";
+import { findReproduction, reproductions } from "./reproductions.ts";
 import { checkResult } from "./side-verdict.ts";
 
 test.each(reproductions.filter(({ reproduction }) => reproduction.compares === undefined))(

@@ -14,7 +14,8 @@ import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
 import { reportOf } from "./report.ts";
-import { type NamedReproduction, describeDecisive, stepsOf } from "./reproductions.ts";
+import { describeDecisive, stepsOf } from "./reproduction-runs.ts";
+import { type NamedReproduction } from "./reproductions.ts";
 import { type ReproductionResult, type ReproductionSide, type SideOptions, runSide } from "./run-side.ts";
 import { checkResult, describeResult, headlineOfResults } from "./side-verdict.ts";
 
@@ -71,6 +72,7 @@ export async function reproduce(
   let command = `zabcheck reproduce ${chosenReproduction.name}`;
   if (options.only !== undefined) command += ` --release ${shellQuote(options.only.join())}`;
   if (options.isControl === true) command += " --control";
+  if (options.runs !== undefined) command += ` --runs ${options.runs}`;
 
   const report = reportOf(chosenReproduction, {
     command,

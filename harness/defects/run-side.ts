@@ -6,12 +6,8 @@ import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "../run/run.ts";
 import { excerptOf } from "./excerpt.ts";
-import {
-  type NamedReproduction,
-  type ReproductionSteps,
-  specOfReproduction,
-  variantOf,
-} from "./reproductions.ts";
+import { type ReproductionSteps, specOfReproduction, variantOf } from "./reproduction-runs.ts";
+import { type NamedReproduction } from "./reproductions.ts";
 import { symptomIn } from "./symptom.ts";
 import { type Series, type TrackRecorder, recipeOf } from "./track-record.ts";
 

@@ -6,7 +6,8 @@ import { packagePath, runTool } from "../../clusters/index.ts";
 import { InputError, type Reproduction } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
 import { firstIssue, readJsonFile } from "../input/json-file.ts";
-import { type NamedReproduction, describeDecisive, variantOf } from "./reproductions.ts";
+import { describeDecisive, variantOf } from "./reproduction-runs.ts";
+import { type NamedReproduction } from "./reproductions.ts";
 
 /*
  * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of

@@ -12,7 +12,8 @@ import { type Parameters, serverDefect, type Value } from "../../../model/index.
 import { repairs, zookeeperModel, parametersOfExploration } from "../../../model/zookeeper/index.ts";
 import { formatStep, parseStep } from "../../faults/step-text.ts";
 import { noProgress } from "../../terminal/progress.ts";
-import { reproductions, stepsOf } from "../reproductions.ts";
+import { stepsOf } from "../reproduction-runs.ts";
+import { reproductions } from "../reproductions.ts";
 import { scheduleNear } from "./performable.ts";
 import { performingCommand } from "./run-options.ts";
 import { translate, translations, type Translation, type TranslatedSchedule } from "./translation.ts";

@@ -1,0 +1,162 @@
+import { explore } from "../../checkers/exploration/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import type { ProgressListener } from "../../clusters/index.ts";
+import {
+  type Defect,
+  type JsonObject,
+  OperationError,
+  type Reproduction,
+  assert,
+  fieldsOf,
+  isRecord,
+  isServerDefect,
+} from "../../model/index.ts";
+import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
+import type { ModelPicture } from "../../results/index.ts";
+import { formatStep } from "../faults/step-text.ts";
+import type { Progress } from "../terminal/progress.ts";
+import { javaApplication, libraryPrograms } from "./libraries.ts";
+import type { NamedReproduction } from "./reproductions.ts";
+import { modelPicture } from "./translation/model-picture.ts";
+import { translate } from "./translation/translation.ts";
+
+/*
+ * Turns the reproductions in the defects' records into runs.
+ *
+ * A reproduction has two sides that differ in one choice, such as a release with the defect and one with the
+ * fix. It may also mark steps or options as decisive. Its control run leaves those out, to show that the
+ * symptom depends on them.
+ */
+
+/**
+ * The options of a run in which three stock servers take steps while clients write. The steps end it before
+ * its time.
+ */
+const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
+
+/** A reproduction's steps and options, with or without those that are decisive. */
+export interface Variant extends Pick<Reproduction, "compares" | "run"> {
+  readonly steps?: readonly string[] | "from the model";
+}
+
+/** The run that shows the defect, or its control run. */
+export function variantOf(
+  { compares, run, application, decisiveOptions, steps }: Reproduction,
+  { isControl = false }: { readonly isControl?: boolean } = {},
+): Variant {
+  const applicationOptions = application === undefined ? {} : { workload: "app", application };
+  const commonOptions = { ...run, ...applicationOptions };
+  return omitUndefined({
+    compares,
+    run: isControl ? commonOptions : { ...commonOptions, ...decisiveOptions },
+    steps: stepsOfVariant(steps, isControl),
+  });
+}
+
+function stepsOfVariant(steps: Reproduction["steps"], isControl: boolean): Variant["steps"] {
+  if (steps === undefined || steps === "from the model") return steps;
+  return steps.flatMap((step) => {
+    if (typeof step === "string") return [step];
+    // A control run replaces the decisive steps with those in `otherwise`, or simply skips them.
+    return isControl ? (step.otherwise ?? []) : step.decisive;
+  });
+}
+
+/** What the control run lacks: "the step 'reset A'". Undefined if the reproduction has no control run. */
+export function describeDecisive({ steps, decisiveOptions = {} }: Reproduction): string | undefined {
+  // A plain step is a string, and a group of decisive steps is an object.
+  const listed = steps === undefined || steps === "from the model" ? [] : steps;
+  const firstGroup = listed.find((step) => typeof step !== "string");
+  if (firstGroup !== undefined) return `the step '${firstGroup.decisive[0]}'`;
+
+  // Otherwise an option is decisive. Its value is an object of settings, a list of flags, or a single value.
+  const [value] = Object.values(decisiveOptions);
+  if (value === undefined) return undefined;
+  return isRecord(value)
+    ? `the setting ${Object.keys(value).join(", ")}`
+    : [value].flat().map(String).join(" ");
+}
+
+/**
+ * The run of one side of a reproduction. What `choice` is depends on `compares`: a release of ZooKeeper by
+ * default, "name=value" for an option, and otherwise what `libraryPrograms` takes. Throws OperationError if a
+ * library cannot be installed.
+ */
+export async function specOfReproduction(
+  { compares, run = {} }: Variant,
+  choice: string,
+  steps: readonly string[] | undefined,
+  onProgress: ProgressListener,
+): Promise<{ readonly workload: string; readonly options: JsonObject }> {
+  // `application` names Java sources. They are built here, and a run gets the command that starts them.
+  const { workload = "register", options: workloadOptions, application, ...recordOptions } = run;
+  const appOptions = application === undefined ? {} : await javaApplication(String(application), onProgress);
+  const side = { choice, workload: String(workload), workloadOptions: fieldsOf(workloadOptions) };
+  const sideOptions = await optionsOfSide(compares, side, onProgress);
+  return {
+    workload: side.workload,
+    // The options in the defect's record override those of the side.
+    options: { ...sideOptions, ...recordOptions, ...appOptions, ...omitUndefined({ schedule: steps }) },
+  };
+}
+
+interface ChosenSide {
+  readonly choice: string;
+  readonly workload: string;
+  readonly workloadOptions: JsonObject;
+}
+
+/** The options of a run that put a side's choice into effect. Their field `options` is for the workload. */
+async function optionsOfSide(
+  compares: Variant["compares"],
+  { choice, workload, workloadOptions }: ChosenSide,
+  onProgress: ProgressListener,
+): Promise<JsonObject> {
+  if (compares === undefined) {
+    // The choice is a release. At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a
+    // write before it is lost, and rarely overwrite it before the end.
+    const keys = workload === "register" ? { keys: 20 } : {};
+    return { ...runWithSteps, release: choice, rate: 30, options: { ...keys, ...workloadOptions } };
+  }
+  if (compares === "option") {
+    const [name = "", value = ""] = choice.split("=");
+    return { options: { ...workloadOptions, [name]: value } };
+  }
+  const program = await libraryPrograms[compares](choice, onProgress);
+  return { faults: "none", options: workloadOptions, program };
+}
+
+/** The steps of a run, and the end of the counterexample if they follow one. */
+export interface ReproductionSteps {
+  /** Undefined if the reproduction has no steps, and needs only its options. */
+  readonly steps: readonly string[] | undefined;
+  readonly model?: ModelPicture;
+}
+
+/** The steps of a reproduction. Those from the model follow its shortest path to the defect. */
+export async function stepsOf(
+  { defect, reproduction }: NamedReproduction,
+  progress: Progress,
+  isControl: boolean = false,
+): Promise<ReproductionSteps> {
+  const { steps } = variantOf(reproduction, { isControl });
+  if (steps !== "from the model") return { steps };
+
+  const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
+  assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
+  progress.stage(`exploring the servers of ${exploration.release}`);
+  const { parameters, counterexample } = await explore(zookeeperModel, {
+    parameters: parametersOfExploration(defect.id, exploration),
+    symmetry: true,
+  });
+  progress.done();
+
+  if (counterexample === null) throw untranslatable(defect, "nothing is broken");
+  const translation = translate(parameters, counterexample);
+  if ("obstacle" in translation) throw untranslatable(defect, translation.obstacle);
+  return { steps: translation.steps.map(formatStep), model: modelPicture(parameters, counterexample) };
+}
+
+function untranslatable({ id }: Defect, obstacle: string): OperationError {
+  return new OperationError("step", `the model does not lead stock servers to ${id}: ${obstacle}`, "");
+}
