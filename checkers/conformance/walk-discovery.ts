@@ -15,6 +15,8 @@ import { isEpochStart, zeroZxid } from "./zxids.ts";
  *     ACKEPOCH (ACK-E)        the follower accepts that, and reports its current epoch and its last zxid
  *
  * A *link* is one connection from a follower to a leader, and a *term* is one attempt of a server to lead.
+ * The whole record is read before the walk. So `link.epoch`, `link.end` and `recordedTerm` include what lies
+ * ahead of `walk.position`. `link.seen` and `link.requiredZxid` show only what the walk has passed.
  */
 
 /** The epoch in the ACKEPOCH of a follower that had already accepted the leader's epoch. */
@@ -26,6 +28,7 @@ export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepte
   // A server that greets a leader has given up its previous role, although no message says so.
   walk.leave(link.learner);
   const leader = joinOrBeginTerm(walk, link);
+  // `accept` needs these, to count the ACKs of the follower's previous connection.
   const recordedTerm = walk.hindsight.termOf(link);
   if (recordedTerm !== undefined) {
     leader.recordedTerm = recordedTerm;
@@ -51,9 +54,12 @@ export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepte
  */
 function hasNoEffect(walk: WalkState, link: LearnerConnection): boolean {
   const servers = [link.leader, link.learner];
+  // FOLLOWERINFO, and no LEADERINFO. Either server may have moved on before the greeting arrived.
   const isAnswered = link.epoch !== undefined;
   if (!isAnswered) return servers.some((server) => keepsRole(walk, server));
 
+  // FOLLOWERINFO and LEADERINFO, and no ACKEPOCH. The leader has acted on the greeting, so the model may skip
+  // it only if both servers continue as before.
   const learnerOnlyGreets = link.end === link.begin;
   return learnerOnlyGreets && servers.every((server) => keepsRole(walk, server));
 }
@@ -104,12 +110,14 @@ export function onLeaderInfo(
   epoch: number,
 ): void {
   const isFirstOfTerm = isChoosingEpoch(leader);
+  // `countEpochs` replaces `leader.epoch` by the epoch that the model's leader chooses.
+  const earlierEpoch = leader.epoch;
 
   // A new epoch must exceed the accepted epochs of both servers. If it exceeds only the follower's, the real
-  // leader has forgotten its own. Until `countEpochs`, `leader.epoch` is still that earlier accepted epoch.
-  const exceedsOnlyFollower = link.acceptedEpoch < epoch && epoch <= leader.epoch;
+  // leader has forgotten its own.
+  const exceedsOnlyFollower = link.acceptedEpoch < epoch && epoch <= earlierEpoch;
   if (isFirstOfTerm && exceedsOnlyFollower) {
-    const details = { case: "accepted-epoch-proposed", epoch, known: leader.epoch } as const;
+    const details = { case: "accepted-epoch-proposed", epoch, known: earlierEpoch } as const;
     reject(link.leader, { kind: "accepted-epoch-forgotten", details });
   }
 
@@ -118,7 +126,8 @@ export function onLeaderInfo(
   // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model has no
   // observers, so it gets to that epoch by starting again.
   if (isFirstOfTerm && hasObserverWith(walk, link.leader, epoch - 1)) {
-    for (let skipped = leader.epoch; skipped < epoch; skipped++) leader.skipEpoch();
+    const epochsToSkip = epoch - leader.epoch;
+    for (let count = 0; count < epochsToSkip; count++) leader.skipEpoch();
   }
 
   if (leader.awaits === undefined || isChoosingEpoch(leader)) rejectWithoutQuorum(link, "LEADERINFO");
