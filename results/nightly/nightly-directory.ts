@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { z } from "zod";
-import { InputError } from "../../model/index.ts";
+import { InputError, messageOf } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "../store/index.ts";
 import { nightlyRunVersion, type PlannedNightlyRun } from "./journal.ts";
 import { nightlySummarySchema, topicSchema, type NightlySummary } from "./summary.ts";
@@ -79,7 +79,8 @@ function readJson<T>(path: string, schema: z.ZodType<T>): T {
   try {
     data = JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
-    throw new InputError(`${path}: expected JSON`, hint, error);
+    const problem = error instanceof SyntaxError ? "expected JSON" : `cannot be read: ${messageOf(error)}`;
+    throw new InputError(`${path}: ${problem}`, hint, error);
   }
   const parsed = schema.safeParse(data);
   if (parsed.success) return parsed.data;
