@@ -14,8 +14,11 @@ const walkStepsMax = 400_000;
 const branchingShare = 0.7;
 /** A mutation makes a few edits. Each removes a short run of steps, and inserts random ones elsewhere. */
 const mutation = { editsMax: 3, removedMax: 4, insertedMax: 3, appended: 8 };
-/** The limit for the steps of all attempts together, about half a minute. Very long paths stay longer. */
-const stepsMax = 1_500_000;
+/**
+ * The limit for the steps of all attempts together, a minute or two. One round without a shorter path takes
+ * a quarter of that, and ends the shortening. So only a path that keeps getting shorter reaches the limit.
+ */
+const stepsMax = 4_000_000;
 
 /** A violation, and the instances on a path to it. */
 interface FailingPath extends ViolatedProperty {
