@@ -5,7 +5,7 @@ import {
   type Model,
   type Value,
 } from "../../../model/specification/index.ts";
-import { encodeValue } from "../states/value-codec.ts";
+import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
 import { layoutOf, type Layout } from "../states/layout.ts";
 
@@ -42,7 +42,7 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
     states.push(state);
     const attributes = [`label=${quote(nodeLabel(layout, state, origin))}`];
     if (origin.kind === "initial") attributes.push("peripheries=2");
-    if (keysOnPath.has(encodedKey(encodeValue(state as Value)))) attributes.push("color=red");
+    if (keysOnPath.has(key)) attributes.push("color=red");
     lines.push(`  ${id} [${attributes.join(", ")}];`);
     return id;
   };
@@ -50,6 +50,8 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
   for (const state of model.initial) findOrAdd(state, { kind: "initial" });
   let complete = true;
   for (const [from, before] of states.entries()) {
+    // As in the search, no step is taken from a state outside the bounds.
+    if (model.constraint?.(before as never) === false) continue;
     for (const { action, parameters, state } of successors(model, before)) {
       const to = findOrAdd(state, { kind: "step", before });
       if (to === undefined) complete = false;
@@ -80,11 +82,8 @@ function edgeLabel(action: string, parameters: readonly Value[]): string {
 
 function pathKeys(counterexample: Counterexample | null): ReadonlySet<string> {
   if (counterexample === null) return new Set();
-  return new Set([counterexample.initial, ...counterexample.steps.map(({ state }) => state)].map(encodedKey));
-}
-
-function encodedKey(encoded: unknown): string {
-  return JSON.stringify(encoded);
+  const states = [counterexample.initial, ...counterexample.steps.map(({ state }) => state)];
+  return new Set(states.map((state) => stateKey(decodeValue(state))));
 }
 
 /** A string in the DOT language. There, `\l` ends a line and aligns it to the left. */
