@@ -160,7 +160,7 @@ function checkEpochs(disk: ServerDisk, zxid: Zxid, release: string): StartProble
   if (badCurrent !== undefined) return badCurrent;
   // If an epoch file is missing, the server takes the epoch of its last zxid.
   const storedEpoch = disk.currentEpoch?.epoch ?? epochOf(zxid);
-  // If that file is behind, newer releases fall back on currentEpoch.tmp, which the server had begun to write.
+  // If that file is behind, newer releases fall back on the unfinished currentEpoch.tmp.
   const fallback = hasStartBehavior(release, "readsUnfinishedEpoch") ? disk.unfinishedEpoch : undefined;
   const current = storedEpoch < epochOf(zxid) ? fallback?.epoch : storedEpoch;
   if (current === undefined) {

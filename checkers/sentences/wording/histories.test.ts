@@ -91,7 +91,7 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history is partial: 2 responses from 2 servers, with 0 gaps. The zxids span 2 transactions; the history has the requests of 50 % of them. 1 operations are not checked. The servers' clocks may differ, so real-time order between servers is not checked.",
+    "The history may lack other clients' requests. It has 2 responses from 2 servers. The zxids span 2 transactions; the history has the requests of 50 % of them. Not checked: 1 operation. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
   [
     "consistent-facts",
@@ -168,7 +168,7 @@ const table = [
   [
     "coverage",
     "c1 create /a",
-    "The history is partial: 1 response from 1 server, with 0 gaps. The zxids span 1 transaction; the history has the requests of 100 % of them. The servers' clocks may differ, so real-time order between servers is not checked.",
+    "The history may lack other clients' requests. It has 1 response from 1 server. The zxids span 1 transaction; the history has the requests of 100 % of them. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
 ] as const;
 

@@ -86,13 +86,20 @@ function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
   });
 }
 
-/** Merges the servers' verdicts on one guarantee: the text of the worst one, with the findings of all. */
+/** Merges the servers' verdicts on one guarantee: the worst one's text, with all findings and counts. */
 function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
   // `tested` is empty only if the verdicts with that outcome are all vacuous.
   const first = tested[0] ?? verdicts[0]!;
-  const merged = { ...first, ...combinedFindings(verdicts) };
+  const merged = { ...first, ...combinedFindings(verdicts), counts: totalCounts(verdicts) };
   if (outcome !== "holds" || tested.length <= 1) return merged;
   return { ...merged, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
+}
+
+function totalCounts(verdicts: readonly Verdict[]): { [name: string]: number } {
+  const totals: { [name: string]: number } = {};
+  for (const { counts = {} } of verdicts)
+    for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count;
+  return totals;
 }

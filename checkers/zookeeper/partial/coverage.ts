@@ -36,11 +36,13 @@ export function coverageVerdict(
 
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
   const aboutLog = loggedTransactions === 0 ? "" : `, and the log has ${loggedTransactions} transactions`;
+  const aboutGaps = counts.gaps === 0 ? "" : `, and ${plural(counts.gaps, "gap")} in their packets`;
   const sentences = [
-    `The history is partial: ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}, with ${plural(counts.gaps, "gap")}.`,
+    `The history may lack other clients' requests. It has ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}${aboutGaps}.`,
     `The zxids span ${plural(counts.transactions, "transaction")}; the history has the requests of ${share} % of them${aboutLog}.`,
   ];
-  if (counts["not checked"] > 0) sentences.push(`${counts["not checked"]} operations are not checked.`);
+  if (counts["not checked"] > 0)
+    sentences.push(`Not checked: ${plural(counts["not checked"], "operation")}.`);
   if (!canCompareClocks)
     sentences.push("The servers' clocks may differ, so real-time order between servers is not checked.");
 
