@@ -67,10 +67,11 @@ function missingSteps(steps: readonly StepEntry[], timed: readonly TimedEntry[])
     if (isApplied(entry)) continue;
     const subject = `Step ${index + 1} of the schedule, '${formatStep(entry.step)}',`;
     const wasTaken = entry.result?.outcome === "unfired";
-    if (!wasTaken) return [...reasons, `${subject} was not taken: ${explainNoEffect([entry])}`];
+    if (!wasTaken) return [...reasons, `${subject} was not taken: ${explainNoEffect([entry], stepAdvice)}`];
 
     const mayStayUnfired = hasAppliedFault && isBarrier(entry.step);
-    if (!mayStayUnfired) reasons.push(`${subject} never took effect: ${explainNoEffect([entry])}`);
+    if (!mayStayUnfired)
+      reasons.push(`${subject} never took effect: ${explainNoEffect([entry], stepAdvice)}`);
   }
   return reasons;
 }
@@ -139,9 +140,13 @@ function missingFailpoints(timed: readonly TimedEntry[]): readonly string[] {
   ];
 }
 
-/** The reason why the first of these faults had no effect. */
-function explainNoEffect(entries: readonly ScheduleEntry[]): string {
+const drawnAdvice = "Try another --seed, or other faults.";
+/** A seed does not change the steps that a user has written. */
+const stepAdvice = "Check that step and those before it.";
+
+/** The reason why the first of these faults had no effect, and what to change. */
+function explainNoEffect(entries: readonly ScheduleEntry[], advice: string = drawnAdvice): string {
   const reason = entries.map(({ result }) => result?.reason).find((each) => each !== undefined);
   if (reason === undefined) return "the run ended first. Increase --time.";
-  return `${reason}. Try another --seed, or other faults.`;
+  return `${reason}. ${advice}`;
 }
