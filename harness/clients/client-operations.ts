@@ -51,7 +51,7 @@ export class ClientOperations {
     const open = this.#open;
     if (open === undefined) throw new Error(`${this.process} ends an operation, and none is open`);
     this.#open = undefined;
-    this.#record(type, open.f, value ?? open.value, evidence);
+    this.#record(type, open.f, value === undefined ? open.value : value, evidence);
   }
 
   #record(type: "invoke" | "ok" | "fail" | "info", f: string, value: Json, evidence: object): void {
