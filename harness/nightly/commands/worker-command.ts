@@ -80,6 +80,7 @@ class Host {
   #refusal: OperationError | undefined;
   /** Makes `serve` close the worker. */
   #shutDown: () => void = () => undefined;
+  #isInterrupted = false;
   #deliveredJobs = 0;
 
   constructor(redis: Redis, flags: WorkerFlags, log: (line: string) => void) {
@@ -116,6 +117,7 @@ class Host {
   async serve(interruption: AbortSignal): Promise<void> {
     const shutdown = new Promise<void>((resolve) => (this.#shutDown = resolve));
     const end = (): void => {
+      this.#isInterrupted = true;
       this.#shutDown();
       for (const { stop } of this.#running.values()) stop.abort();
     };
@@ -142,7 +144,8 @@ class Host {
       this.#refuseOtherVersion(order);
       return requeue(entry, token);
     }
-    if (this.#refusal !== undefined) return requeue(entry, token);
+    // An entry that was on its way at Ctrl-C still arrives here.
+    if (this.#refusal !== undefined || this.#isInterrupted) return requeue(entry, token);
 
     const runningJobs = [...this.#running.values()].map((running) => running.order.job);
     const hasRoom = nextJob([job], runningJobs, this.#capacity) !== undefined;

@@ -30,9 +30,9 @@ export function newestRun(nightlyRun: string, { id, topic }: Job): KeptRun | und
   return runs.toSorted((a, b) => Date.parse(a.manifest.startedAt) - Date.parse(b.manifest.startedAt)).at(-1);
 }
 
-/** The command that replays a job's run. Its path is too long for a line, so its name is used if it can be. */
+/** The command that replays a job's run. It prefers the name, because the path is too long for a line. */
 export function replayCommand(nightlyRun: string, { directory }: KeptRun): string {
-  // `makeNightlyDirectory` puts a nightly run at RESULTS/nightly-PLAN/TIME-SEED. A worker's jobs are elsewhere.
+  // A nightly run is at RESULTS/nightly-PLAN/TIME-SEED. A worker's jobs are elsewhere, and are not found.
   const results = dirname(dirname(nightlyRun));
   const name = basename(directory);
   const [found, other] = runsNamed(name, results);

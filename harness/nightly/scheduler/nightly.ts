@@ -138,7 +138,10 @@ function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, 
   );
 }
 
-/** Reads a nightly run; undefined if it was killed before it was stored. */
+/**
+ * Reads a nightly run. Undefined if it was killed before it was stored, or is damaged or of an older format.
+ * Then a new one begins, because an error here would stop every later night as well.
+ */
 function readNightlyRun(directory: string): Omit<NightlyRun, "plan"> | undefined {
   const path = join(directory, nightlyFiles.nightlyRun);
   if (!existsSync(path)) return undefined;
