@@ -1,4 +1,5 @@
 import type { Event, Json, Blame, Finding, Zxid } from "../model/index.ts";
+import { formatCount } from "../model/plural.ts";
 import { blameAll } from "./blame.ts";
 import { sumBy } from "./collections.ts";
 import { omitUndefined } from "./omit-undefined.ts";
@@ -107,9 +108,9 @@ export class GuaranteeCheck {
   }
 
   #withoutFindings(what: string, unit: string, skipped: number): Conclusion {
-    const leftOut = `${skipped} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
+    const leftOut = `${formatCount(skipped)} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
     if (this.#checkedCount > 0) {
-      const detail = `${what}: ${this.#checkedCount} ${unit}`;
+      const detail = `${what}: ${formatCount(this.#checkedCount)} ${unit}`;
       return { verdict: "holds", detail: skipped > 0 ? `${detail}; ${leftOut}` : detail };
     }
     if (skipped > 0) return { verdict: "unknown", detail: leftOut };
@@ -131,7 +132,9 @@ function conclusionFrom([first, ...otherObservations]: readonly BrokenGuarantee[
   if (first === undefined) return undefined;
   const summary = describeBriefly(first);
   const detail =
-    otherObservations.length === 0 ? summary : `${summary} (and ${otherObservations.length} more like it)`;
+    otherObservations.length === 0
+      ? summary
+      : `${summary} (and ${formatCount(otherObservations.length)} more like it)`;
   return first.doubt === undefined
     ? { verdict: "violated", detail, violation: toViolation(first) }
     : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };

@@ -1,6 +1,11 @@
+/** A count as people read it: "2,661". */
+export function formatCount(count: number): string {
+  return count.toLocaleString("en");
+}
+
 /** A number with its noun: "1 fault", "2,661 operations". `many` is for nouns that do not just add an "s". */
 export function plural(count: number, one: string, many: string = `${one}s`): string {
-  return `${count.toLocaleString("en")} ${count === 1 ? one : many}`;
+  return `${formatCount(count)} ${count === 1 ? one : many}`;
 }
 
 /** "s1", "s1 and s2", "s1, s2 and s3". */

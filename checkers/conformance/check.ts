@@ -1,4 +1,4 @@
-import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
+import { type Finding, type MessageEvent, makeZxid, serverName, formatCount } from "../../model/index.ts";
 import { sumBy } from "../collections.ts";
 import { describeFinding, completeReport } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
@@ -71,7 +71,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
 
   // "90 steps of the model explain 40 messages between the servers. Not checked: 12 others, such as votes."
   const detail =
-    `${steps} steps of the model explain ${byModel.checked} messages between the servers` +
+    `${formatCount(steps)} steps of the model explain ${formatCount(byModel.checked)} messages between the servers` +
     `${describeEnd(end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
   const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, counts };
   if (end?.isUnreadable === true) return { ...verdict, verdict: "unknown" };
@@ -140,7 +140,7 @@ function describeRest(byRules: number, skipped: number): string {
     byRules === 0
       ? ""
       : ` Another ${byRules} keep the rules of the broadcast: order, and a quorum for each commit.`;
-  return skipped === 0 ? rest : `${rest} Not checked: ${skipped} others, such as votes.`;
+  return skipped === 0 ? rest : `${rest} Not checked: ${formatCount(skipped)} others, such as votes.`;
 }
 
 /** The severity is only `anomaly`: a server can deviate from the protocol without harming any client. */

@@ -2,6 +2,7 @@ import type { Finding } from "../../model/findings/index.ts";
 import { makeZxid } from "../../model/zxid.ts";
 import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
+import { formatCount } from "../../model/plural.ts";
 import { appendTo } from "../collections.ts";
 import { groupBy } from "../group-by.ts";
 import { describeFinding, type DetailsOf } from "../sentences/index.ts";
@@ -50,12 +51,13 @@ export function checkSyncedAcks(
   const [first] = earlyAcks;
   if (first !== undefined) {
     const finding = describeFinding(asFinding(first.event, zeroMs));
-    const summary = `${finding} (${earlyAcks.length} of ${examined} acknowledgements)`;
+    const summary = `${finding} (${earlyAcks.length} of ${formatCount(examined)} acknowledgements)`;
     return { ...common, ...violatedWith(summary), messages: messagesAround(sorted, first, zeroMs) };
   }
 
-  const rest = skipped === 0 ? "" : ` Not checked: ${skipped} more, whose write or sync was not recorded.`;
-  const detail = `Each of ${examined} acknowledgements came after the sync of its transaction.${rest}`;
+  const rest =
+    skipped === 0 ? "" : ` Not checked: ${formatCount(skipped)} more, whose write or sync was not recorded.`;
+  const detail = `Each of ${formatCount(examined)} acknowledgements came after the sync of its transaction.${rest}`;
   const verdict: Verdict = { ...common, verdict: "holds", detail };
   return examined === 0 ? { ...verdict, vacuous: true } : verdict;
 }

@@ -1,4 +1,5 @@
 import type { Finding } from "../../model/index.ts";
+import { formatCount } from "../../model/plural.ts";
 import { minBy } from "../collections.ts";
 import { describeBriefly } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity, worst } from "../verdict.ts";
@@ -139,7 +140,7 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
   if (servers.every(({ disk }) => disk === undefined))
     return `The given files show nothing wrong, but no disk was given. ${service}`;
   const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
-  return `Nothing was found wrong in the ${transactions} transactions on the disks. ${service}`;
+  return `Nothing was found wrong in the ${formatCount(transactions)} transactions on the disks. ${service}`;
 }
 
 /** Cuts a text so that it fills at most two lines, if they are broken at spaces. */

@@ -1,4 +1,5 @@
 import type { Model } from "../../model/index.ts";
+import { formatCount } from "../../model/plural.ts";
 import { isEnding } from "../running-calls.ts";
 import type { GraphResults, TemporalResult, WhyUnchecked } from "./findings/ended.ts";
 import { conditionsOf } from "./graph/fairness.ts";
@@ -150,7 +151,7 @@ function whyUnchecked(
 }
 
 function tooMany(option: Switch, how: "" | " without a view" | " without symmetry" = ""): WhyUnchecked {
-  const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
+  const reason = `there are more than ${formatCount(statesMax)} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
   return { why: "impossible", reason };
 }
 

@@ -1,4 +1,5 @@
 import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
+import { plural } from "../../model/plural.ts";
 import { blameOneOf } from "../blame.ts";
 import { omitUndefined } from "../omit-undefined.ts";
 import { toFinding } from "../guarantee-check.ts";
@@ -113,7 +114,7 @@ function objectVerdict<State>(
   }
   const algorithm = finding.algorithm.name;
   if (finding.verdict === "holds") {
-    const detail = `a linearization of ${operationsText(check.operations.length)} was found (${algorithm}) and verified`;
+    const detail = `a linearization of ${plural(check.operations.length, "operation")} was found (${algorithm}) and verified`;
     const verdict: ObjectVerdict = { ...common, verdict: "holds", algorithm, detail };
     return defineLazy(verdict, "linearization", () =>
       finding.order.map((at) => check.operations[at]!.invocation),
@@ -130,7 +131,7 @@ function objectVerdict<State>(
     ...common,
     verdict: "violated",
     algorithm,
-    detail: `not linearizable: no order explains ${operationsText(check.operations.length)}`,
+    detail: `not linearizable: no order explains ${plural(check.operations.length, "operation")}`,
   };
   return defineLazy(verdict, "explanation", () => explain(check, finding));
 }
@@ -145,10 +146,6 @@ function defineLazy<T extends object, Name extends keyof T>(
 ): T {
   let value: NonNullable<T[Name]> | undefined;
   return Object.defineProperty(target, name, { enumerable: true, get: () => (value ??= compute()) });
-}
-
-function operationsText(count: number): string {
-  return count === 1 ? "1 operation" : `${count} operations`;
 }
 
 const keysNamedMax = 20;
@@ -175,7 +172,7 @@ function describeObjects(name: string, objects: readonly ObjectVerdict[], operat
 
   const scope = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
   const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ") || "nothing to do";
-  return `${name}: ${operationsText(operations)}${scope} can be linearized; the order was found (${algorithms}) and verified`;
+  return `${name}: ${plural(operations, "operation")}${scope} can be linearized; the order was found (${algorithms}) and verified`;
 }
 
 function describeOtherViolations(otherVerdicts: readonly ObjectVerdict[]): string {

@@ -1,4 +1,11 @@
-import { InputError, eventsOf, type Event, type HistoryGuarantee, type Model } from "../../model/index.ts";
+import {
+  InputError,
+  eventsOf,
+  type Event,
+  type HistoryGuarantee,
+  type Model,
+  formatCount,
+} from "../../model/index.ts";
 import {
   decodeValue,
   describeBounds,
@@ -184,10 +191,6 @@ function tallyVerdict(
   if (exercised === 0)
     return { name, verdict: "holds", vacuous: true, ...withBounds(`never exercised in ${histories}`) };
   return { name, verdict: "holds", ...withBounds(`holds in all ${histories} that runs leave${anomalyNote}`) };
-}
-
-function formatCount(value: number): string {
-  return value.toLocaleString("en");
 }
 
 /** Describes what was checked, if that is not everything. */

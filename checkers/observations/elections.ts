@@ -1,9 +1,10 @@
 import { nodeName, noOwner, parentPath, sequenceNumber } from "../../model/sequential/znodes/index.ts";
+import { plural } from "../../model/plural.ts";
 import { isSessionId } from "../applications/known-sessions.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { type Observation, counted, largestGroups, noSummary, rowsMax } from "./observation.ts";
+import { type Observation, largestGroups, noSummary, rowsMax } from "./observation.ts";
 
 /** Words in the names of elections and locks. "block" does not count as "lock". */
 const electionNames = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
@@ -57,10 +58,10 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
 }
 
 function summarize({ path, sibling, foreignWrites }: LikelyElection, otherCount: number): string {
-  const others = otherCount > 0 ? `, like ${counted(otherCount, "more path")}` : "";
+  const others = otherCount > 0 ? `, like ${plural(otherCount, "more path")}` : "";
   const summary = `Not checked: ${path} looks like an election or a lock${others}.`;
   if (foreignWrites === 0) return summary;
-  return `${summary} ${counted(foreignWrites, "write")} of ${sibling} came from sessions not seen as candidates; if only the leader may write it, add --guards ${sibling}.`;
+  return `${summary} ${plural(foreignWrites, "write")} of ${sibling} came from sessions not seen as candidates; if only the leader may write it, add --guards ${sibling}.`;
 }
 
 function updatesIn(step: Step): readonly { path: string; session: string }[] {

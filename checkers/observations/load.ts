@@ -1,3 +1,4 @@
+import { formatCount } from "../../model/plural.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { type Observation, largestGroups, noSummary } from "./observation.ts";
@@ -25,7 +26,7 @@ function observeBusiest(
     .filter(([key]) => key !== "")
     .slice(0, busiestMax);
   const summarize = ([key, requests]: [string, Step[]]): string =>
-    `The busiest ${noun} is ${key}, with ${requests.length} of ${steps.length} requests.`;
+    `The busiest ${noun} is ${key}, with ${formatCount(requests.length)} of ${formatCount(steps.length)} requests.`;
   return {
     name: `${noun}s`,
     summary: groups[0] === undefined ? noSummary : summarize(groups[0]),

@@ -26,6 +26,3 @@ export function largestGroups<Item>(
 
 /** From ns, with three decimals. */
 export const seconds = (ns: number): number => Math.round(ns / nsPerMs) / 1000;
-
-/** "1 session", "2 sessions". */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,6 +1,7 @@
+import { plural } from "../../model/plural.ts";
 import { groupBy } from "../group-by.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { type Observation, counted, rowsMax, seconds } from "./observation.ts";
+import { type Observation, rowsMax, seconds } from "./observation.ts";
 
 /** Each session with its servers, and why it ended. */
 export function observeSessions(history: ZookeeperHistory): Observation {
@@ -32,7 +33,7 @@ export function observeSessions(history: ZookeeperHistory): Observation {
   const ends = [...groupBy(rows, ({ end }) => end)].map(([end, group]) => `${end}: ${group.length}`);
   return {
     name: "sessions",
-    summary: `${counted(rows.length, "session")} (${ends.join(", ")}).`,
+    summary: `${plural(rows.length, "session")} (${ends.join(", ")}).`,
     columns: ["session", "servers", "requests", "first (s)", "last (s)", "end"],
     rows: rows
       .toSorted((a, b) => b.requests - a.requests)

@@ -61,7 +61,7 @@ export const diskSentences: Sentences<DiskDetails> = {
     `${server}: ${fileName(file)} is damaged at byte ${offset}: ${reason}; ` +
     (isNeeded ? "the server refuses to start from it" : "a snapshot covers it"),
   "records-behind-end": ({ server, file, offset, count, hasMore, lost }) => {
-    const records = `${hasMore ? "at least " : ""}${count} whole record${count === 1 ? "" : "s"}`;
+    const records = `${hasMore ? "at least " : ""}${plural(count, "whole record")}`;
     const place = `${server}: ${fileName(file)} has ${records} after its end-of-log marker at byte ${offset}`;
     if (lost === undefined)
       return `${place}, none of which is lost: it logged them again, or a snapshot has them`;

@@ -1,4 +1,4 @@
-import { epochOf, type Event, type ServerDisk } from "../../model/index.ts";
+import { epochOf, type Event, type ServerDisk, formatCount } from "../../model/index.ts";
 import { sumBy } from "../collections.ts";
 import type { Verdict } from "../verdict.ts";
 import { initialZxid } from "../zxids.ts";
@@ -118,7 +118,7 @@ function readabilityVerdict(
   const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
   const unread = findings.filter(({ kind }) => kind === "unread-log").length;
   const readable = buildVerdict("logs-readable", findings, {
-    detailIfHolds: `${records} records of ${serversText} were read to the ends of their logs`,
+    detailIfHolds: `${formatCount(records)} records of ${serversText} were read to the ends of their logs`,
     coverage: { examined: files - unread, skipped: unread },
     counts: { records, files },
   });
@@ -159,7 +159,7 @@ function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Ve
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
   return [
     buildVerdict("same-transaction", findings, {
-      detailIfHolds: `${sharedCount} zxids that several servers logged name equal transactions${caveat}`,
+      detailIfHolds: `${formatCount(sharedCount)} zxids that several servers logged name equal transactions${caveat}`,
       coverage,
       counts: { transactions, shared: sharedCount },
       isVacuous: hasNothingToCompare,
@@ -180,7 +180,7 @@ function nothingMissingVerdict(
 ): Verdict {
   const { servers, voters, quorum, loggedZxids, transactions, withLogs, hasNothingToCompare } = totals;
   const missingVerdict = buildVerdict("nothing-missing", findings, {
-    detailIfHolds: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
+    detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     counts: { transactions, missing: countViolations(findings, "nothing-missing") },
   });
@@ -199,7 +199,7 @@ function nothingKeptVerdict(
   findings: readonly DiskFinding[],
 ): Verdict {
   return buildVerdict("nothing-kept", findings, {
-    detailIfHolds: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
+    detailIfHolds: `no server keeps one of ${formatCount(transactions)} transactions that a later epoch skipped`,
     coverage: hasNothingToCompare
       ? { examined: 0, skipped: transactions }
       : { examined: transactions, skipped: 0 },

@@ -7,7 +7,14 @@ import {
   committedLog,
 } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
-import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
+import {
+  type Event,
+  type ServerDisk,
+  messageOf,
+  type ServerName,
+  faultEvents,
+  formatCount,
+} from "../../model/index.ts";
 import { Missing } from "./missing.ts";
 
 /** The disks of a run's servers, and the clients' history. */
@@ -88,7 +95,7 @@ function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdic
   return {
     ...disksCheck,
     verdict: "holds",
-    detail: `The disks of ${servers} servers agree on ${transactions} transactions, and ${acknowledged} acknowledged writes are on a quorum.`,
+    detail: `The disks of ${servers} servers agree on ${formatCount(transactions)} transactions, and ${formatCount(acknowledged)} acknowledged writes are on a quorum.`,
     ...(transactions === 0 ? { vacuous: true } : {}),
     coverage: { examined: transactions, skipped: 0 },
     counts: { servers, transactions, acknowledged },

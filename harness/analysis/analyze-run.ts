@@ -14,7 +14,7 @@ import {
 } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { nsPerMs } from "../../checkers/time-units.ts";
-import { type Event, InputError, type ServerDisk, messageOf } from "../../model/index.ts";
+import { type Event, InputError, type ServerDisk, messageOf, plural } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import {
   type RunDirectory,
@@ -92,7 +92,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
   const disks = present(evidence.disks);
 
-  progress.stage(`checking ${operations} operations`);
+  progress.stage(`checking ${plural(operations, "operation")}`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
   const newVerdicts = [coverageVerdict(run, evidence, byCheck), ...allVerdicts(byCheck)];
   const oldVerdicts = lookup.kind === "found" ? [] : keptVerdicts(manifest, newVerdicts, lookup.problem);

@@ -1,6 +1,6 @@
 import { sumBy } from "../../checkers/collections.ts";
 import type { Verdict } from "../../checkers/index.ts";
-import { plural, type Event } from "../../model/index.ts";
+import { plural, type Event, formatCount } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteOutage } from "../../results/index.ts";
 import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
@@ -82,7 +82,7 @@ function describeCounts({
   applied,
 }: Record<"operations" | "answered" | "faults" | "applied", number>): string {
   const verb = operations === 1 ? "was" : "were";
-  const responses = `${answered.toLocaleString("en")} of ${plural(operations, "operation")} ${verb} answered`;
+  const responses = `${formatCount(answered)} of ${plural(operations, "operation")} ${verb} answered`;
   return faults === 0 ? responses : `${responses}, and ${applied} of ${plural(faults, "fault")} took effect`;
 }
 

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import { machineMemory } from "../../checkers/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, formatCount } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { formatDuration } from "../terminal/command-line.ts";
@@ -61,7 +61,7 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   const needed = totalMebibytes(neededBytes);
   const available = totalMebibytes(availableHeapBytes());
   throw new InputError(
-    `the check of ${operations.toLocaleString("en")} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,
+    `the check of ${formatCount(operations)} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,
     `use ${remediesFor(spec, neededBytes).join(", or ")}`,
   );
 }

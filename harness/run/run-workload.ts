@@ -47,7 +47,7 @@ export async function runWorkload(
   let startNs = cluster.clock.now();
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
-    const counts = `${context.operations} operations, ${plural(faults.applied, "fault")}`;
+    const counts = `${plural(context.operations, "operation")}, ${plural(faults.applied, "fault")}`;
     progress.update(elapsedMs / spec.time, counts);
   }, progressIntervalMs);
   try {

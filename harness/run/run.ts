@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
-import { messageOf, redact, redactData } from "../../model/index.ts";
+import { messageOf, redact, redactData, plural } from "../../model/index.ts";
 import {
   HistoryRecorder,
   RunDirectory,
@@ -148,7 +148,7 @@ async function startCluster(
   progress: Progress,
 ): Promise<RunContext> {
   const { cluster, spec } = request;
-  const serverCount = `${cluster.servers.length} servers`;
+  const serverCount = plural(cluster.servers.length, "server");
   progress.stage(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
   try {
     if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));

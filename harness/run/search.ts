@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { plural } from "../../model/plural.ts";
 import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { describeSearch } from "../../results/text/index.ts";
 import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program-steps.ts";
@@ -129,7 +130,7 @@ class Search {
     const scenarios = scenariosFor(workload.programs!.task.turns!, spec.clients);
     this.#queue.add(scenarios);
 
-    progress.stage(`starting ${cluster.servers.length} servers`);
+    progress.stage(`starting ${plural(cluster.servers.length, "server")}`);
     await cluster.start();
     progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
     await this.#runLanes();

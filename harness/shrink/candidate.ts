@@ -1,3 +1,4 @@
+import { plural } from "../../model/plural.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 
@@ -26,10 +27,9 @@ export function effective({ durationMs, clients, faults, steps }: Candidate): Ca
 /** "3 faults held for 4.2 s, 12 s, 4 clients". */
 export function sizeOf(candidate: Candidate): string {
   const { durationMs, clients, faults, steps } = candidate;
-  const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
-  const parts = [`${counted(faults.length, "fault")} held for ${duration(heldMs(candidate))}`];
-  if (steps.length > 0) parts.push(counted(steps.length, "step"));
-  parts.push(duration(durationMs), counted(clients, "client"));
+  const parts = [`${plural(faults.length, "fault")} held for ${duration(heldMs(candidate))}`];
+  if (steps.length > 0) parts.push(plural(steps.length, "step"));
+  parts.push(duration(durationMs), plural(clients, "client"));
   return parts.join(", ");
 }
 

@@ -1,4 +1,4 @@
-import { plural } from "../../model/plural.ts";
+import { plural, formatCount } from "../../model/plural.ts";
 import type { RunManifest } from "../store/manifest.ts";
 
 /** "42 ms", "3.2 s", "30 s", "5 min 7 s", "2 h 5 min". */
@@ -40,6 +40,6 @@ export function describeSearch({
   pairs,
 }: Pick<NonNullable<RunManifest["search"]>, "scenarios" | "singles" | "pairs">): string {
   const share = ({ tried, of }: typeof pairs, what: string): string =>
-    `${tried.toLocaleString("en")} of ${plural(of, what)}`;
+    `${formatCount(tried)} of ${plural(of, what)}`;
   return `${share(scenarios, "scenario")}, ${share(singles, "single fault")}, ${share(pairs, "pair")}`;
 }

@@ -1,4 +1,4 @@
-import { plural, type Model, type Property } from "../../../model/index.ts";
+import { plural, type Model, type Property, formatCount } from "../../../model/index.ts";
 import { omitUndefined } from "../../omit-undefined.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Recovery } from "../graph/recoverability.ts";
@@ -286,8 +286,4 @@ function unknown(detail: string): Outcome {
 
 function violated(detail: string, summary: string, brief: string = summary): Outcome {
   return { verdict: "violated", detail, brief, violation: { summary, events: [] } };
-}
-
-function formatCount(value: number): string {
-  return value.toLocaleString("en");
 }

@@ -1,4 +1,5 @@
 import { ModelError, type Identity, type Model } from "../../../model/specification/index.ts";
+import { formatCount } from "../../../model/plural.ts";
 import type { Permutation } from "./permuted-hashes.ts";
 
 /** Beyond this many permutations, a state's fingerprints would take more memory than symmetry saves. */
@@ -13,7 +14,7 @@ export function symmetriesOf({ identities }: Model<unknown>): readonly Permutati
   const count = sets.reduce((product, { length }) => product * factorial(length), 1);
   if (count > permutationsMax) {
     throw new ModelError(
-      `its symmetric identities have ${count.toLocaleString("en")} permutations, and at most ${permutationsMax} are supported: explore it without symmetry, or with fewer identities`,
+      `its symmetric identities have ${formatCount(count)} permutations, and at most ${permutationsMax} are supported: explore it without symmetry, or with fewer identities`,
     );
   }
 

@@ -1,5 +1,6 @@
 import type { Finding } from "../../../model/index.ts";
 import { epochOf } from "../../../model/zxid.ts";
+import { formatCount } from "../../../model/plural.ts";
 import { blameFor } from "../../blame.ts";
 import { groupBy } from "../../group-by.ts";
 import { GuaranteeCheck, toFinding } from "../../guarantee-check.ts";
@@ -103,9 +104,9 @@ function describeLegal(synced: number, stale: readonly StaleRead[]): string {
   if (synced === 0) return "no read followed a sync";
   const [first] = stale;
   if (first === undefined)
-    return `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
+    return `each of ${formatCount(synced)} reads after a sync shows every write acknowledged before the sync began`;
   return (
-    `${stale.length} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
+    `${stale.length} of ${formatCount(synced)} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
     `the first is ${first.step.invocation.name}, which misses the write of ${first.missed.invocation.name}`
   );
 }

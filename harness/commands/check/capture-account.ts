@@ -1,6 +1,6 @@
 import type { Verdict } from "../../../checkers/index.ts";
 import type { TrafficAccount } from "../../../clusters/index.ts";
-import { formatZxid } from "../../../model/index.ts";
+import { formatZxid, formatCount } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 
 /** Says what became of each byte. `unfinished` are the files that were not read to their end. */
@@ -9,7 +9,7 @@ export function checkDecoded({ total }: TrafficAccount, unfinished: readonly str
   const sum = [...bytes.values()].reduce((before, count) => before + count, 0);
   const categories = [...bytes]
     .sort(([, a], [, b]) => b - a)
-    .map(([fate, count]) => `${count.toLocaleString("en")} ${fate}`);
+    .map(([fate, count]) => `${formatCount(count)} ${fate}`);
   const problems = unfinished.map((file) => `${file} was not read to its end`);
   if (undecodedConnections > 0)
     problems.push(

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
 import { OperationError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
+import { plural } from "../../../model/plural.ts";
 
 type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
 
@@ -46,7 +47,7 @@ export async function writeHistoryPage(
   // The page's code is imported only now, so that a check without a report starts fast.
   const { renderHistory } = await import("../../../results/index.ts");
   let { events } = history;
-  const facts = [`${events.length} events, ${history.format}`, ...notes];
+  const facts = [`${plural(events.length, "event")}, ${history.format}`, ...notes];
   if (!hasClock(events)) {
     events = events.map((event, index) => ({ ...event, time: index * spacingNs }));
     facts.push("The history has no clock, so events are drawn one millisecond apart");

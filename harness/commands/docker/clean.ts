@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { plural } from "../../../model/plural.ts";
 import { type Swept, connectEngine, sweep } from "../../../clusters/index.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 
@@ -33,9 +34,7 @@ function linesOf(swept: Swept): readonly string[] {
     [volumes, "volume"],
     [folders, "scratch folder"],
   ] as const;
-  const parts = removed
-    .filter(([count]) => count > 0)
-    .map(([count, what]) => `${count} ${what}${count === 1 ? "" : "s"}`);
+  const parts = removed.filter(([count]) => count > 0).map(([count, what]) => plural(count, what));
   return [
     parts.length === 0 ? "nothing to remove" : `removed ${parts.join(", ")}`,
     ...kept.map(

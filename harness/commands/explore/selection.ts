@@ -7,7 +7,13 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, type HistoryGuarantee, type Model, type ModelDefinition } from "../../../model/index.ts";
+import {
+  InputError,
+  type HistoryGuarantee,
+  type Model,
+  type ModelDefinition,
+  formatCount,
+} from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
@@ -117,7 +123,7 @@ function shownWitness(result: ExplorationResult, name: string): ExplorationResul
   const extent = ending === "complete" ? "in all" : "in the first";
   const detail = seen
     ? `seen after ${counterexample.length - 1} steps`
-    : `not reached ${extent} ${distinct.toLocaleString("en")} states`;
+    : `not reached ${extent} ${formatCount(distinct)} states`;
   const meaning = result.verdicts.find((verdict) => verdict.name === name)?.meaning;
   return {
     ...result,

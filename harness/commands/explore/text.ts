@@ -10,7 +10,7 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import { groupBy } from "../../../checkers/group-by.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
-import { isMeasuring, type Event, formatZxid, plural } from "../../../model/index.ts";
+import { isMeasuring, type Event, formatZxid, plural, formatCount } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { historyFiles, type ShownExploration } from "./histories.ts";
 import type { StepLabels } from "./step-labels.ts";
@@ -228,8 +228,4 @@ function eventLine({ process, type, f, value, zxid, server }: Event): string {
   const seen = zxid === undefined ? "" : `  zxid ${formatZxid(zxid)}`;
   const where = server === undefined ? "" : ` of ${server}`;
   return `       ${process}  ${type.padEnd(6)}  ${f}  ${JSON.stringify(Object.fromEntries(plain))}${seen}${where}`;
-}
-
-function formatCount(value: number): string {
-  return value.toLocaleString("en");
 }

@@ -8,7 +8,14 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, OperationError, type Model, eventsOf, messageOf } from "../../../model/index.ts";
+import {
+  InputError,
+  OperationError,
+  type Model,
+  eventsOf,
+  messageOf,
+  formatCount,
+} from "../../../model/index.ts";
 import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
@@ -56,7 +63,7 @@ export async function writeFiles(
 function writeGraph(model: Model<unknown>, { counterexample }: ExplorationResult, file: string): string {
   const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
   write(file, text);
-  return `graph: ${file}, ${complete ? "all" : "the first"} ${states.toLocaleString("en")} states`;
+  return `graph: ${file}, ${complete ? "all" : "the first"} ${formatCount(states)} states`;
 }
 
 /** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */

@@ -55,7 +55,7 @@ function edit(directory: string, fields: object): void {
 
 test("repeats a run on the embedded ensemble byte for byte, and says so", async () => {
   expect(await zabcheck("replay", original)).toBe(0);
-  expect(stdout).toMatch(/^the same history, byte for byte: \d+ events$/m);
+  expect(stdout).toMatch(/^the same history, byte for byte: [\d,]+ events$/m);
   expect(stdout).toMatch(/^the same verdicts: \d+$/m);
   const again = findRun("latest", results);
   expect(again).not.toBe(original);
@@ -103,7 +103,7 @@ test("compares the beginning of a run that was killed", async () => {
     edit(directory, { status: "running", verdicts: [], outcome: null });
   });
   expect(await zabcheck("replay", cut)).toBe(0);
-  expect(stdout).toMatch(/^the same history up to where the original run was killed, .*: \d+ events$/m);
+  expect(stdout).toMatch(/^the same history up to where the original run was killed, .*: [\d,]+ events$/m);
   expect(stdout).toContain("the original run was not checked");
 });
 

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { plural } from "../../../model/plural.ts";
 import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { scheduleOfRun } from "../../faults/schedule.ts";
@@ -141,10 +142,12 @@ function historyLines(repetition: Repetition): readonly string[] {
   const { history, before, now } = repetition;
   if (history === null) return [];
   const { events } = history;
-  if (history.same) return [`the same history, byte for byte: ${events} events`];
+  if (history.same) return [`the same history, byte for byte: ${plural(events, "event")}`];
   // A run that was killed while "checking" gets the next, more general sentence.
   if (before.status === "running" && history.ended === "first")
-    return [`the same history up to where the original run was killed, byte for byte: ${events} events`];
+    return [
+      `the same history up to where the original run was killed, byte for byte: ${plural(events, "event")}`,
+    ];
   if (!hasDiverged(repetition))
     return [`the same history up to event ${events}, about where one of them was ended early`];
   const versions = [

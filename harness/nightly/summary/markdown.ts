@@ -1,3 +1,4 @@
+import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
   type CoverageCell,
@@ -57,7 +58,7 @@ function notCoveredList(gaps: readonly string[]): string {
 function failureSection(group: FailureGroup): string {
   const { verdict, property, where, isNew, since, summary, jobs, baseline } = group;
   const age = isNew ? "**new**" : `since ${since.slice(0, "YYYY-MM-DD".length)}`;
-  const jobCount = `${jobs.length} ${jobs.length === 1 ? "job" : "jobs"}`;
+  const jobCount = plural(jobs.length, "job");
   const blocks = [
     `### ${mark[verdict]} ${escapeMarkdown(property)}: ${escapeMarkdown(where)} (${age}, ${jobCount})`,
     escapeMarkdown(summary),
