@@ -277,6 +277,21 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDat
     expect(await outcomesOn(from("NIOServerCnxnFactory.closeSession"))).toEqual(["server-logs unknown"]);
   });
 
+  test("a log without a header at the end of a term shows a late log thread, unless the release has the fix", async () => {
+    // From stock 3.6.4, whose log thread was held right after it had created a file.
+    const log = (release: string, message = "Error updating DB"): string =>
+      `2026-12-31 00:43:10,000 [x] INFO X - Server environment:zookeeper.version=${release}-abc, built on 2022
+2026-12-31 00:43:32,238 [x] ERROR org.apache.zookeeper.server.ZooKeeperServer - ${message}
+java.io.EOFException
+\tat org.apache.zookeeper.server.persistence.FileHeader.deserialize(FileHeader.java:67)
+`;
+    const withoutFaults = { explains: () => false };
+    const known = ["server-logs known-defect", "ZOOKEEPER-4712"];
+    expect(await outcomesOn(log("3.6.4"), withoutFaults)).toEqual(known);
+    expect(await outcomesOn(log("3.9.6"), withoutFaults)).toEqual(["server-logs violated"]);
+    expect(await outcomesOn(log("3.6.4", "Other"), withoutFaults)).toEqual(["server-logs unknown"]);
+  });
+
   test("a transaction that repeats after a snapshot with it may have another digest, but much later ones may not", async () => {
     const log = (zxid: number): string =>
       `2026-12-23 14:29:12,770 [x] INFO Learner - Getting a snapshot from leader 0x20000003b

@@ -49,6 +49,18 @@ export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const commitFailed: Classification = { kind: "commit-failed", severity: "undecided" };
 
+const lateLogThread: Classification = { kind: "log-thread-outlives-term", severity: "anomaly" };
+
+/**
+ * At the end of a term, a server reads its newest log, and finds a file without a header. It could read its
+ * logs at its start. So unless a fault has damaged them, its log thread is still creating that file.
+ */
+function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
+  return (
+    message === "Error updating DB" && /^java\.io\.EOFException.* at FileHeader\.deserialize/.test(exception)
+  );
+}
+
 /**
  * Sorts what one server has logged into ordinary errors and complaints. For the message of an entry, and for
  * each of its exceptions, the first match decides:
@@ -183,6 +195,8 @@ export class Complaints {
     if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
+    if (findsUnfinishedLog(text, entry))
+      return this.#complaints.add(lateLogThread.kind, lateLogThread, text, entry);
     const quote = shortened(text);
     this.#complaints.add(
       withoutNumbers(text),
