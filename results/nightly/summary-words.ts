@@ -1,5 +1,5 @@
 import type { Outcome } from "../../checkers/verdict.ts";
-import type { NightlyState } from "./journal.ts";
+import type { JobResult, NightlyState } from "./journal.ts";
 import type { JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
 
 /** Sentences that all forms of a summary share. */
@@ -14,8 +14,13 @@ export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
 }
 
 /** "2 violated", "1 hit a known defect", "3 unknown": only those that occur. */
-function failedCounts(jobs: readonly { readonly verdict: Outcome }[]): readonly string[] {
-  const words = { violated: "violated", "known-defect": "hit a known defect", unknown: "unknown" } as const;
+function failedCounts(jobs: readonly Pick<JobResult, "verdict" | "failed">[]): readonly string[] {
+  // A known defect outranks `unknown` in a job's verdict. But only the latter may fail the nightly run.
+  const inconclusive = jobs.filter(
+    ({ verdict, failed }) => verdict === "known-defect" && failed.some((each) => each.verdict === "unknown"),
+  );
+  const caveat = inconclusive.length === 0 ? "" : ` (${inconclusive.length} of them with an unknown check)`;
+  const words = { violated: "violated", "known-defect": `hit a known defect${caveat}`, unknown: "unknown" };
   return Object.entries(words).flatMap(([verdict, word]) => {
     const count = jobs.filter((job) => job.verdict === verdict).length;
     return count === 0 ? [] : [`${count} ${word}`];

@@ -112,6 +112,21 @@ test("the headline calls a known defect a new failure only if it fails the night
   );
 });
 
+test("the headline shows the unknown check of a job that has also hit a known defect", () => {
+  const failed = [
+    { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" },
+    { name: "server-logs", verdict: "unknown", summary: "an exception" },
+  ] as const;
+  const summary = nightlyRun(
+    [[job("a"), done({ verdict: "known-defect", failed })]],
+    [],
+    "finished",
+    "report",
+  );
+  expect(summary.verdict).toBe("unknown");
+  expect(headline(summary)).toBe("0 of 1 job holds, 1 hit a known defect (1 of them with an unknown check).");
+});
+
 test("a failure is not gone if the nightly run did not look for it", () => {
   const first = nightlyRun([[job("a"), done(broken("order"))]]);
   expect(nightlyRun([[job("a", "leader-election"), done()]], [first]).gone).toEqual([]);
