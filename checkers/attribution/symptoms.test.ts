@@ -202,6 +202,25 @@ table("after a DIFF", [
   ["it loses its leader in a SNAP", "3642", afterDiff("3.6.2", { 3: snap("1:7"), 4: logs.cutOff }), hole()],
   ["it loses its leader in the DIFF", "new", afterDiff("3.6.2", { 4: logs.cutOff }), hole()],
   [
+    "it loses its leader in the DIFF, and forgets it",
+    "3911",
+    afterDiff("3.6.2", { 4: logs.cutOff }),
+    forgets(9),
+  ],
+  [
+    "it forgets an interrupted DIFF despite the fix",
+    "new",
+    afterDiff("3.9.6", { 4: logs.cutOff }),
+    forgets(9),
+  ],
+  [
+    "it forgets something after its next synchronization",
+    "new",
+    afterDiff("3.6.2", { 4: logs.cutOff, 5: snap("1:9") }),
+    forgets(9),
+  ],
+  ["it forgets a DIFF that nothing has interrupted", "new", afterDiff("3.6.2", {}), forgets(9)],
+  [
     "it loses its next leader before that has sent anything",
     "new",
     afterDiff("3.8.6", { 3: starts, 4: logs.cutOff }),

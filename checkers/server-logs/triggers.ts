@@ -22,6 +22,9 @@ export interface LoggedTrigger {
   readonly learner?: number;
 }
 
+/** A handshake precedes its synchronization by milliseconds, but its time comes from another clock. */
+const clockErrorMs = 1000;
+
 const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadcast/;
 
 /**
@@ -43,6 +46,8 @@ export class TermTriggers {
   #sync: ServerEvent | undefined;
   /** Lasts while the server refuses leaders, because it has accepted a newer epoch than theirs. */
   readonly #refusals = new OpenTriggers();
+  /** Lasts until the next synchronization, which sends these transactions again. */
+  readonly #droppedDiffs = new OpenTriggers();
   readonly #unwrittenEpoch = new UnwrittenEpoch();
   readonly #diffs = new ReceivedDiffs();
   readonly #deletedLogs = new DeletedLogs();
@@ -132,6 +137,7 @@ export class TermTriggers {
     const { kind, timeMs } = event;
     // The server has accepted a leader, so its refusals are over.
     this.#refusals.end(timeMs);
+    this.#droppedDiffs.end(timeMs === undefined ? undefined : timeMs + clockErrorMs);
     this.#sync = event;
     this.#unwrittenEpoch.noteSync();
     this.#diffs.noteSync(event);
@@ -144,8 +150,9 @@ export class TermTriggers {
    */
   #takeInterruption(timeMs: number | undefined): void {
     if (this.#sync === undefined) return;
-    if (this.#sync.kind === "SNAP")
-      this.#triggers.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
+    const { kind, zxids } = this.#sync;
+    if (kind === "SNAP") this.#triggers.push({ kind: "snap-interrupted", timeMs, zxids });
+    if (kind === "DIFF") this.#triggers.push(this.#droppedDiffs.begin("diff-interrupted", timeMs));
     this.#triggers.push({ kind: "sync-interrupted", timeMs });
   }
 

@@ -95,6 +95,8 @@ export const triggerKinds = [
   "leads-after-diff",
   /** The server lost its leader in a synchronization by SNAP. */
   "snap-interrupted",
+  /** The server lost its leader in a synchronization by DIFF. */
+  "diff-interrupted",
   /** The server died in the term that a DIFF had begun. */
   "crash-after-diff",
   /** The server lost its leader in a synchronization. */

@@ -11,7 +11,11 @@ export const zookeeper3911: ServerDefect = {
   seenOn: ["3.4.14", "3.5.8", "3.6.2"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
-  mechanisms: [{ trigger: "crash-after-diff", symptoms: lostTransactions }],
+  mechanisms: [
+    { trigger: "crash-after-diff", symptoms: lostTransactions },
+    // The follower logs the DIFF only at UPTODATE. So it also drops it if it loses its leader before that.
+    { trigger: "diff-interrupted", symptoms: ["history-changed"] },
+  ],
   explorations: [{ release: "3.6.2", fixed: "3.6.3", breaks: "ReadIsKept", states: 14 }],
   reproductions: [
     {
