@@ -177,6 +177,11 @@ const onFollower = (zxids: string, witness = "s3"): Finding => ({
   witnesses: [witness],
 });
 const led = { 3: joined, 5: looks, 7: leads };
+/** At 9 s, s3 says that its history ends with this zxid. */
+const reports = (epoch: number, counter: number): Finding => ({
+  ...forgets(9),
+  details: { sender: { server: 3, timeMs: 9000 }, zxid: [epoch, counter], known: [1, 7] },
+});
 const twice = found("logged-twice", "s3");
 const kept = found("uncommitted-kept", "s3");
 
@@ -205,21 +210,23 @@ table("after a DIFF", [
     "it loses its leader in the DIFF, and forgets it",
     "3911",
     afterDiff("3.6.2", { 4: logs.cutOff }),
-    forgets(9),
+    reports(1, 5),
   ],
   [
     "it forgets an interrupted DIFF despite the fix",
     "new",
     afterDiff("3.9.6", { 4: logs.cutOff }),
-    forgets(9),
+    reports(1, 5),
   ],
   [
     "it forgets something after its next synchronization",
     "new",
     afterDiff("3.6.2", { 4: logs.cutOff, 5: snap("1:9") }),
-    forgets(9),
+    reports(1, 5),
   ],
-  ["it forgets a DIFF that nothing has interrupted", "new", afterDiff("3.6.2", {}), forgets(9)],
+  ["it also forgets what it had before", "new", afterDiff("3.6.2", { 4: logs.cutOff }), reports(1, 2)],
+  ["it reports more than it got", "new", afterDiff("3.6.2", { 4: logs.cutOff }), reports(1, 9)],
+  ["it forgets a DIFF that nothing has interrupted", "new", afterDiff("3.6.2", {}), reports(1, 5)],
   [
     "it loses its next leader before that has sent anything",
     "new",

@@ -1,6 +1,7 @@
 import { type TriggerKind, serverDefects } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
-import type { ServerName } from "../../model/index.ts";
+import { type ServerName, makeZxid } from "../../model/index.ts";
+import type { DetailsOf } from "../sentences/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../time-units.ts";
 import { afterAllZxids, initialZxid } from "../zxids.ts";
@@ -63,6 +64,10 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
         finding.timeNs !== undefined || (finding.zxid ?? afterAllZxids) > after;
       return [{ ...met, untilNs, concerns }];
     }
+    case "diff-interrupted":
+      return zxids === undefined
+        ? []
+        : [{ ...met, untilNs, concerns: (finding) => forgetsOnly(zxids, finding) }];
     case "proposal-outlives-term":
       // Any server may have received the proposal, so each gets a trigger as its learner.
       return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
@@ -97,6 +102,13 @@ function withLoggedLimits(
   if (learnerId === undefined) return [{ ...met, zxids }];
   const learner = logs.find((log) => log.facts?.id === learnerId)?.server;
   return learner === undefined ? [] : [{ ...met, zxids, session, learner }];
+}
+
+/** True if a follower reports a history that lacks a part of this DIFF, and nothing older. */
+function forgetsOnly({ after, to }: ZxidRange, { kind, details }: Finding): boolean {
+  if (kind !== "history-changed") return false;
+  const reported = makeZxid(...(details as DetailsOf<"history-changed">).zxid);
+  return after <= reported && reported < to;
 }
 
 function isLeadingAt(server: ServerName, timeNs: number, facts: Facts): boolean {

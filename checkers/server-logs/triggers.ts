@@ -152,7 +152,7 @@ export class TermTriggers {
     if (this.#sync === undefined) return;
     const { kind, zxids } = this.#sync;
     if (kind === "SNAP") this.#triggers.push({ kind: "snap-interrupted", timeMs, zxids });
-    if (kind === "DIFF") this.#triggers.push(this.#droppedDiffs.begin("diff-interrupted", timeMs));
+    if (kind === "DIFF") this.#triggers.push(this.#droppedDiffs.begin("diff-interrupted", timeMs, zxids));
     this.#triggers.push({ kind: "sync-interrupted", timeMs });
   }
 
@@ -168,8 +168,8 @@ export class TermTriggers {
 export class OpenTriggers {
   readonly #open: { untilMs?: number | undefined }[] = [];
 
-  begin(kind: TriggerKind, timeMs: number | undefined): LoggedTrigger {
-    const trigger: LoggedTrigger = { kind, timeMs };
+  begin(kind: TriggerKind, timeMs: number | undefined, zxids?: ZxidRange): LoggedTrigger {
+    const trigger: LoggedTrigger = zxids === undefined ? { kind, timeMs } : { kind, timeMs, zxids };
     this.#open.push(trigger);
     return trigger;
   }

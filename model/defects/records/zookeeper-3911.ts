@@ -7,7 +7,7 @@ export const zookeeper3911: ServerDefect = {
   summary:
     "A follower acknowledges a new leader before the synchronized transactions are on its disk, so that a crash loses them.",
   impact: "lost writes",
-  needs: "crashes",
+  needs: "crashes, or a follower loses its leader in a DIFF",
   seenOn: ["3.4.14", "3.5.8", "3.6.2"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
