@@ -25,8 +25,8 @@ async function outcomesOn(log: string, options: Partial<ServerLogOptions> = {}):
   return [`${name} ${verdict}`, ...issues.map(({ issue }) => issue)];
 }
 
-async function kindsIn(log: string): Promise<readonly string[]> {
-  return (await verdictsOn(log))[0]!.findings!.map(({ kind }) => kind);
+async function kindsIn(log: string, options: Partial<ServerLogOptions> = {}): Promise<readonly string[]> {
+  return (await verdictsOn(log, options))[0]!.findings!.map(({ kind }) => kind);
 }
 
 const started = (release: string): string =>
@@ -244,6 +244,11 @@ describe("other errors", () => {
     expect(await outcomesOn(announced + between + thrown)).toEqual(["server-logs holds"]);
     expect(await outcomesOn(announced + announced + thrown + thrown)).toEqual(["server-logs holds"]);
     expect(await outcomesOn(announced + announced + thrown)).toEqual(["server-logs unknown"]);
+
+    const warning = "2026-12-18 03:51:29,023 [y] WARN X - Exception causing close of session 0x0\n";
+    expect(await outcomesOn(announced + warning + thrown)).toEqual(["server-logs holds"]);
+    const muchLater = between.replace(":29,", ":31,");
+    expect(await outcomesOn(announced + muchLater + thrown)).toEqual(["server-logs unknown"]);
   });
 
   test("connections that break, and threads that are interrupted, are ordinary", async () => {
@@ -290,6 +295,8 @@ java.io.EOFException
     expect(await outcomesOn(log("3.6.4"), withoutFaults)).toEqual(known);
     expect(await outcomesOn(log("3.9.6"), withoutFaults)).toEqual(["server-logs violated"]);
     expect(await outcomesOn(log("3.6.4", "Other"), withoutFaults)).toEqual(["server-logs unknown"]);
+    const afterFullDisk = exception("java.io.IOException: No space left on device") + log("3.9.6");
+    expect(await kindsIn(afterFullDisk, withoutFaults)).toEqual(["unknown-error", "unknown-error"]);
   });
 
   test("a transaction that repeats after a snapshot with it may have another digest, but much later ones may not", async () => {

@@ -29,8 +29,8 @@ export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
-/** An exception follows its announcement within this many lines. Other stack traces may come in between. */
-const exceptionLinesMax = 200;
+/** An exception follows its announcement within this time, even if its thread has to wait for a processor. */
+const exceptionDelayMsMax = 1000;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
 
@@ -53,7 +53,7 @@ const lateLogThread: Classification = { kind: "log-thread-outlives-term", severi
 
 /**
  * At the end of a term, a server reads its newest log, and finds a file without a header. It could read its
- * logs at its start. So unless a fault has damaged them, its log thread is still creating that file.
+ * logs at its start. So unless its disk has failed since, its log thread is still creating that file.
  */
 function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
   return (
@@ -87,6 +87,8 @@ export class Complaints {
    * since.
    */
   #hasDiverged = false;
+  /** True once the server has logged a disk error, whether or not a fault explains it. */
+  #hasDiskFailed = false;
   /**
    * How many elections the server has begun. It can only vote after it has loaded its database. So two
    * failures to load it are separate incidents if an election lies between them.
@@ -109,7 +111,7 @@ export class Complaints {
 
   read(entry: LogEntry): void {
     const { message, text, exceptions } = entry;
-    this.#recordAnnouncementsBefore(entry.line - exceptionLinesMax);
+    this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
     if (message.startsWith("New election. ")) this.#elections++;
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
@@ -124,8 +126,9 @@ export class Complaints {
       const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
       if (!isRecorded) this.#recordError(line, entry);
     }
-    // An entry that announces an exception accounts for one of its own. Others belong to earlier entries.
-    const ownExceptions = announcement.test(message) ? 1 : 0;
+    // The log does not say whose exception this is. In doubt it counts for an earlier announcement, because
+    // the alternative would be a false alarm.
+    const ownExceptions = isError(entry) && announcement.test(message) ? 1 : 0;
     this.#announcements.splice(0, exceptions.length - ownExceptions);
     this.#followUps.endEntry(entry);
   }
@@ -135,8 +138,8 @@ export class Complaints {
   }
 
   /** No exception has followed these announcements, so each is an error by itself. */
-  #recordAnnouncementsBefore(line: number): void {
-    while ((this.#announcements[0]?.line ?? Infinity) < line) {
+  #recordAnnouncementsBefore(timeMs: number): void {
+    while (this.#announcements.length > 0 && (this.#announcements[0]!.timeMs ?? 0) < timeMs) {
       const entry = this.#announcements.shift()!;
       this.#recordError(entry.message, entry);
     }
@@ -144,13 +147,13 @@ export class Complaints {
 
   /** Skips the messages that only accompany another error, so that one incident counts once. */
   #recordMessage(entry: LogEntry): void {
-    const { message, level } = entry;
-    const isError = level === "ERROR" || level === "FATAL";
+    const { message } = entry;
     if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#recordError(message, entry);
-    if (!isError || entry.exceptions.length > 0) return;
+    if (!isError(entry) || entry.exceptions.length > 0) return;
 
-    if (announcement.test(message)) this.#announcements.push(entry);
+    // The messages with an ordinary cause are known to come without an exception.
+    if (announcement.test(message) && ordinaryCause(message) === undefined) this.#announcements.push(entry);
     else if (!this.#followUps.tryAbsorb(entry)) this.#recordError(message, entry);
   }
 
@@ -188,6 +191,7 @@ export class Complaints {
   /** Counts an error as ordinary if its cause allows that, and otherwise as a complaint. */
   #recordError(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
+    this.#hasDiskFailed ||= cause === "disk";
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
 
@@ -195,7 +199,7 @@ export class Complaints {
     if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
-    if (findsUnfinishedLog(text, entry))
+    if (!this.#hasDiskFailed && findsUnfinishedLog(text, entry))
       return this.#complaints.add(lateLogThread.kind, lateLogThread, text, entry);
     const quote = shortened(text);
     this.#complaints.add(
@@ -209,6 +213,10 @@ export class Complaints {
   #countOrdinary(cause: Cause): void {
     this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
   }
+}
+
+function isError({ level }: LogEntry): boolean {
+  return level === "ERROR" || level === "FATAL";
 }
 
 /** Once the table is full, all new complaints are counted as this one, under a key of its own. */

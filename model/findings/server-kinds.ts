@@ -132,7 +132,7 @@ export const logKinds = {
   "cannot-truncate": "conduct",
   /** The server refused a client for a transaction that its synchronization had brought. */
   "serves-too-early": "conduct",
-  /** The log thread sent an acknowledgement after the end of its term. */
+  /** The log thread sent an acknowledgement, or created a file, after the end of its term. */
   "log-thread-outlives-term": "conduct",
   /** A commit during a synchronization found no proposal. */
   "commit-without-proposal": "conduct",
