@@ -139,7 +139,7 @@ function describeRest(byRules: number, skipped: number): string {
   const rest =
     byRules === 0
       ? ""
-      : ` Another ${byRules} keep the rules of the broadcast: order, and a quorum for each commit.`;
+      : ` Another ${formatCount(byRules)} keep the rules of the broadcast: order, and a quorum for each commit.`;
   return skipped === 0 ? rest : `${rest} Not checked: ${formatCount(skipped)} others, such as votes.`;
 }
 

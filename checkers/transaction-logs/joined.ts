@@ -71,12 +71,12 @@ function checkAcknowledged(
   const coverage = { examined: acknowledged - withoutZxid, skipped: withoutZxid };
   // A write that cannot be looked up may be lost, so it rules out "holds". A violation stands regardless.
   if (violations.length === 0 && withoutZxid > 0) {
-    const detail = `${withoutZxid} of ${formatCount(acknowledged)} acknowledged writes have neither a zxid nor a session and xid to find them by`;
+    const detail = `${formatCount(withoutZxid)} of ${formatCount(acknowledged)} acknowledged writes have neither a zxid nor a session and xid to find them by`;
     return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
   }
 
   let detailIfHolds = `${formatCount(coverage.examined)} of ${formatCount(acknowledged)} acknowledged writes are on a quorum (${quorum} of ${voters.size})`;
-  if (inSnapshotsOnly > 0) detailIfHolds += `, ${inSnapshotsOnly} of them in snapshots only`;
+  if (inSnapshotsOnly > 0) detailIfHolds += `, ${formatCount(inSnapshotsOnly)} of them in snapshots only`;
   return writesVerdict("acknowledged-on-disk", violations, { detailIfHolds, coverage, counts });
 }
 

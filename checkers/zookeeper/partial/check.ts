@@ -92,14 +92,22 @@ function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
   // `tested` is empty only if the verdicts with that outcome are all vacuous.
   const first = tested[0] ?? verdicts[0]!;
-  const merged = { ...first, ...combinedFindings(verdicts), counts: totalCounts(verdicts) };
+  const merged = {
+    ...first,
+    ...combinedFindings(verdicts),
+    counts: { ...first.counts, ...totalCounts(verdicts) },
+  };
   if (outcome !== "holds" || tested.length <= 1) return merged;
   return { ...merged, detail: `${first.detail}; likewise for ${tested.length - 1} more of the servers` };
 }
 
+/** Only these counts can be added. Others, such as percentiles, stay those of the server that is quoted. */
+const additiveCounts = ["checked", "violations", "undecided", "not checked"];
+
 function totalCounts(verdicts: readonly Verdict[]): { [name: string]: number } {
   const totals: { [name: string]: number } = {};
   for (const { counts = {} } of verdicts)
-    for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count;
+    for (const [name, count] of Object.entries(counts))
+      if (additiveCounts.includes(name)) totals[name] = (totals[name] ?? 0) + count;
   return totals;
 }

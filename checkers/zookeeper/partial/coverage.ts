@@ -35,7 +35,8 @@ export function coverageVerdict(
   };
 
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
-  const aboutLog = loggedTransactions === 0 ? "" : `, and the log has ${loggedTransactions} transactions`;
+  const aboutLog =
+    loggedTransactions === 0 ? "" : `, and the log has ${plural(loggedTransactions, "transaction")}`;
   const aboutGaps = counts.gaps === 0 ? "" : `, and ${plural(counts.gaps, "gap")} in their packets`;
   const sentences = [
     `The history may lack other clients' requests. It has ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}${aboutGaps}.`,
