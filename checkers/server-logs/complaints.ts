@@ -126,8 +126,8 @@ export class Complaints {
       const isRecorded = this.#tryRecordUserPattern(line, entry) || this.#tryRecordSymptom(line, entry);
       if (!isRecorded) this.#recordError(line, entry);
     }
-    // The log does not say whose exception this is. In doubt it counts for an earlier announcement, because
-    // the alternative would be a false alarm.
+    // The log does not say which entry an exception belongs to. We match it with an earlier announcement if
+    // we can. That may hide an error, but it avoids false alarms.
     const ownExceptions = isError(entry) && announcement.test(message) ? 1 : 0;
     this.#announcements.splice(0, exceptions.length - ownExceptions);
     this.#followUps.endEntry(entry);

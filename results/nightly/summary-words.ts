@@ -15,7 +15,7 @@ export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
 
 /** "2 violated", "1 hit a known defect", "3 unknown": only those that occur. */
 function failedCounts(jobs: readonly Pick<JobResult, "verdict" | "failed">[]): readonly string[] {
-  // A known defect outranks `unknown` in a job's verdict. But only the latter may fail the nightly run.
+  // A known defect outranks `unknown` in a job's verdict, but the unknown check still fails the nightly run.
   const inconclusive = jobs.filter(
     ({ verdict, failed }) => verdict === "known-defect" && failed.some((each) => each.verdict === "unknown"),
   );

@@ -86,7 +86,7 @@ function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
   });
 }
 
-/** Merges the servers' verdicts on one guarantee: the worst one's text, with all findings and counts. */
+/** Merges the servers' verdicts on one guarantee: the worst one's text, with the findings of all. */
 function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
