@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { connectToServer } from "../../clusters/index.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
+import { readRunManifest } from "../../results/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
 import { run } from "./library.ts";
 import { startEnsemble } from "./start-ensemble.ts";
@@ -22,6 +23,23 @@ const reading = (...checks: readonly Check[]): Workload => ({
 const short = { time: "1s", rate: 50, seed: 1, results };
 
 describe("run", () => {
+  test("stores when a run has failed, so that a replay can tell which differences that explains", async () => {
+    const failing: Workload = {
+      name: "failing",
+      async work(worker) {
+        await worker.session().perform({ op: "exists", path: "/" });
+        throw new Error("the workload is broken");
+      },
+      checks: [],
+    };
+    await expect(run({ ...short, workload: failing })).rejects.toThrow("the workload is broken");
+    const folder = join(results, "failing");
+    const { status, stoppedNs, operations } = readRunManifest(join(folder, readdirSync(folder)[0]!));
+    expect(status).toBe("failed");
+    expect(stoppedNs).toBeGreaterThan(0);
+    expect(operations).toBeGreaterThan(0);
+  });
+
   test("checks a workload that a program passes by its own checks and by ZooKeeper's guarantees", async () => {
     const own: Check = {
       name: "own",

@@ -25,7 +25,7 @@ import { writeReadableLogs } from "../analysis/readable-log.ts";
 import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
-import { type Progress } from "../terminal/progress.ts";
+import type { Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
 import { formatRunSpec } from "./parse-spec.ts";
@@ -219,8 +219,7 @@ async function recordHistory(
     });
   } catch (error) {
     context.stop();
-    const message = messageOf(error);
-    directory.update({ status: "failed", error: message, operations: context.operations });
+    directory.update({ status: "failed", error: messageOf(error), stoppedNs: context.stoppedNs });
     throw error;
   } finally {
     interruption.removeEventListener("abort", interrupted);

@@ -85,16 +85,17 @@ test("never passes if the history differs, and says where and why", async () => 
   expect(stdout).toMatch(/^A DIFFERENT HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
 });
 
-test("an interruption explains a difference after it, but not one before it", async () => {
-  const interruptedAt = (stoppedNs: number): string =>
-    changed(`interrupted at ${stoppedNs}`, (directory) => {
+test.each(["interrupted", "failed"])("%s: the early end explains only a later difference", async (status) => {
+  const endedAt = (stoppedNs: number | undefined): string =>
+    changed(`${status} at ${stoppedNs}`, (directory) => {
       const lines = readFileSync(historyOf(directory), "utf8").split("\n");
       lines[100] = lines[100]!.replace('"process":', '"process": ');
       writeFileSync(historyOf(directory), lines.join("\n"));
-      edit(directory, { status: "interrupted", stoppedNs });
+      edit(directory, { status, stoppedNs });
     });
-  expect(await zabcheck("replay", interruptedAt(1))).toBe(0);
-  expect(await zabcheck("replay", interruptedAt(5e9))).toBe(2);
+  expect(await zabcheck("replay", endedAt(1))).toBe(0);
+  expect(await zabcheck("replay", endedAt(5e9))).toBe(2);
+  expect(await zabcheck("replay", endedAt(undefined))).toBe(2);
 });
 
 test("compares the beginning of a run that was killed", async () => {

@@ -128,8 +128,7 @@ function hasDiverged({ history, before, now }: Repetition): boolean {
 }
 
 /** True if the run ended early, and had done so at this time. An earlier difference has another cause. */
-function hadEndedEarly({ status, stoppedNs = 0 }: RunManifest, timeNs: number): boolean {
-  // A run that has failed does not store when it stopped, so any difference may come from that.
+function hadEndedEarly({ status, stoppedNs = Infinity }: RunManifest, timeNs: number): boolean {
   return (status === "interrupted" || status === "failed") && timeNs >= stoppedNs;
 }
 
