@@ -1,5 +1,5 @@
 import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
-import { type ServerDefect, impacts, plural, shortId } from "../../../model/index.ts";
+import { type Impact, type ServerDefect, impacts, plural, shortId } from "../../../model/index.ts";
 import { commandLines, paragraph, wrapList } from "../../terminal/summary.ts";
 import type { DefectChoice } from "./known-defects.ts";
 
@@ -21,21 +21,21 @@ export function defectLines(choice: DefectChoice, result: ExplorationResult): re
   const others = otherDefects(choice, result);
   const lead =
     result.counterexample === null
-      ? "These known defects lie outside what was explored, by impact:"
+      ? `${release} has known defects that this search did not reach, by impact:`
       : `${release} has more known defects, by impact:`;
-  const lines = ["", ...paragraph(describeChoice(choice) + (others.length === 0 ? "" : lead))];
+  const lines = ["", ...paragraph(describeChoice(choice, release) + (others.length === 0 ? "" : lead))];
 
   const inModel = others.filter(isInModel);
   for (const impact of impacts) {
     const defects = inModel.filter((defect) => defect.impact === impact);
-    if (defects.length > 0) lines.push(...wrapList(`  ${impact}: `, namesOf(defects)));
+    if (defects.length > 0) lines.push(...wrapList(`  ${labelOf(impact)}: `, namesOf(defects)));
   }
   const outside = others.filter((defect) => !isInModel(defect));
   if (outside.length > 0)
-    lines.push(...wrapList("  without --defect (see zabcheck defects): ", namesOf(outside)));
+    lines.push(...wrapList("  not in the model (see zabcheck defects): ", namesOf(outside)));
 
   const [worst] = inModel;
-  if (worst !== undefined) lines.push(...commandLines(commandFor(worst, result), "  for each, as in: "));
+  if (worst !== undefined) lines.push(...commandLines(commandFor(worst, result), "  to explore one: "));
   return lines;
 }
 
@@ -59,8 +59,12 @@ function namesOf(defects: readonly ServerDefect[]): string {
   return defects.map(({ id }) => shortId(id)).join(", ");
 }
 
-function describeChoice({ chosen, present }: DefectChoice): string {
+function labelOf(impact: Impact): string {
+  return impact === "none" ? "no known impact" : impact;
+}
+
+function describeChoice({ chosen, present }: DefectChoice, release: string): string {
   if (chosen === undefined) return "";
-  const remark = present.includes(chosen) ? "" : ", which these servers do not have";
-  return `These are the bounds of ${chosen.id}${remark}. All other defects were repaired. `;
+  const absence = present.includes(chosen) ? "" : `The modelled ${release} does not have that defect. `;
+  return `The search used the bounds in which ${chosen.id} shows. ${absence}The model ran with the fixes of other defects. `;
 }

@@ -56,8 +56,8 @@ test("a result names the defects that it has not shown", () => {
       "\n",
     );
   };
-  expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}lost writes: 4925, kept-ack/);
-  expect(told(undefined)).toMatch(/without --defect.*optimized-watches/s);
+  expect(told(undefined)).toMatch(/this search did not reach.*\n {2}lost writes: 4925, kept-ack/);
+  expect(told(undefined)).toMatch(/not in the model.*optimized-watches/s);
   expect(told(["ZOOKEEPER-4925"])).not.toContain("4925");
   expect(told(["ZOOKEEPER-4925"])).toContain("zabcheck explore zookeeper --release 3.9.3 --defect kept-ack");
 });
