@@ -8,7 +8,7 @@ import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./fi
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
 import { checkEpochFiles, checkReadability } from "./single-server.ts";
-import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
+import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { compareTrees } from "./trees.ts";
 import { checkZxidOrder } from "./zxid-order.ts";
@@ -117,8 +117,10 @@ function readabilityVerdict(
 ): Verdict {
   const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
   const unread = findings.filter(({ kind }) => kind === "unread-log").length;
+  const skimmed = sumBy(servers, ({ disk }) => countOfSkimmedRecords(disk));
+  const caveat = skimmed === 0 ? "" : `; of ${formatCount(skimmed)} older ones, only the headers were read`;
   const readable = buildVerdict("logs-readable", findings, {
-    detailIfHolds: `${formatCount(records)} records of ${serversText} were read to the ends of their logs`,
+    detailIfHolds: `${formatCount(records)} records of ${serversText} were read to the ends of their logs${caveat}`,
     coverage: { examined: files - unread, skipped: unread },
     counts: { records, files },
   });

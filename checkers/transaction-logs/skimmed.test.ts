@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type LogEnd, type ServerDisk, parseZxid } from "../../model/index.ts";
+import { checkTransactionLogs } from "./check.ts";
 import { countOfRecords, runsOf } from "./skimmed.ts";
 import { fieldsIn, findingsOn, s1, s2, zx } from "./testing/rows.ts";
 
@@ -54,4 +55,9 @@ test("runs and records are counted across both kinds of logs", () => {
   const disk = after("1:1-1:4", s1([21, 22, 24, 31, 32]));
   expect(runsOf(disk).map(({ runs }) => runs.map(({ from, to }) => to - from + 1))).toEqual([[4], [2, 1, 2]]);
   expect([countOfRecords(disk), countOfRecords(one)]).toEqual([9, 0]);
+});
+
+test("logs-readable says how many records were only skimmed", () => {
+  const [readable] = checkTransactionLogs([after("1:1-1:4000", s1([21, 22]))]);
+  expect(readable?.detail).toMatch(/^2 records .*; of 4,000 older ones, only the headers were read$/);
 });

@@ -40,7 +40,16 @@ function runsIn(records: readonly LoggedTransaction[]): LogRuns["runs"] {
 /** The number of records on a skimmed disk; 0 for a disk that was read completely. */
 export function countOfRecords(disk: ServerDisk): number {
   if (disk.skimmed === undefined) return 0;
-  const runs = runsOf(disk).flatMap((log) => log.runs);
+  return countIn(runsOf(disk));
+}
+
+/** The number of records of which only the header was read. */
+export function countOfSkimmedRecords({ skimmed = [] }: ServerDisk): number {
+  return countIn(skimmed);
+}
+
+function countIn(logs: readonly LogRuns[]): number {
+  const runs = logs.flatMap((log) => log.runs);
   return sumBy(runs, ({ from, to }) => to - from + 1);
 }
 
