@@ -47,8 +47,3 @@ function render(value: Part): string {
   if (typeof value === "object") return value.map(render).join("");
   return escapeHtml(String(value));
 }
-
-/** A whole number with its digits in groups of three. */
-export function count(n: number): string {
-  return n.toLocaleString("en");
-}

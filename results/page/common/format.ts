@@ -1,4 +1,4 @@
-export { count } from "../../text/html.ts";
+export { formatCount } from "../../../model/plural.ts";
 export { duration } from "../../text/run-words.ts";
 
 /** "2026-01-01 12:00:00 UTC"; "" stays "". */

@@ -6,7 +6,7 @@ import { groupByCause } from "../../../checkers/same-cause.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
 import { fromTheWorst } from "../../text/headline.ts";
 import { Badge } from "./entry.tsx";
-import { count } from "./format.ts";
+import { formatCount } from "./format.ts";
 import { setParameters } from "./route.ts";
 import { Data } from "./text.tsx";
 import { Messages } from "./messages.tsx";
@@ -187,7 +187,8 @@ function Counts({ verdict: { counts = {} } }: { readonly verdict: Verdict }): Co
     <div class="counts">
       {entries.map(([name, value]) => (
         <span key={name}>
-          {splitWords(name)} <b>{Number.isInteger(value) ? count(value) : Number(value.toPrecision(4))}</b>
+          {splitWords(name)}{" "}
+          <b>{Number.isInteger(value) ? formatCount(value) : Number(value.toPrecision(4))}</b>
         </span>
       ))}
     </div>

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { describeBounds } from "../../../checkers/exploration/index.ts";
 import { isMeasuring } from "../../../model/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
-import { count, duration } from "../common/format.ts";
+import { formatCount, duration } from "../common/format.ts";
 import { Pairs } from "../common/pairs.tsx";
 import "./coverage.css";
 
@@ -38,7 +38,7 @@ function Explored({
         facts={{
           ...(about === undefined ? {} : { model: about.summary }),
           bounds: describeBounds(result),
-          states: `${count(distinct)} distinct, of ${count(generated)} generated`,
+          states: `${formatCount(distinct)} distinct, of ${formatCount(generated)} generated`,
           "longest path": `${Math.max(0, depth - 1)} steps`,
           search: `${mode}, ${workers} ${workers === 1 ? "worker" : "workers"}, ${duration(1000 * seconds)}`,
           fingerprints: `the probability that a collision hid a state is below ${collisionProbability.toExponential(0)}`,
@@ -101,8 +101,8 @@ function ActionTable({ actions }: Pick<KeptExploration["result"], "actions">): C
               <td>
                 {name} {fault ? <span class="badge plain">fault</span> : null}
               </td>
-              <td class="number">{count(generated)}</td>
-              <td class="number">{count(distinct)}</td>
+              <td class="number">{formatCount(generated)}</td>
+              <td class="number">{formatCount(distinct)}</td>
               <td class="share">
                 {generated === 0 ? "never enabled" : <i style={{ width: `${(100 * generated) / most}%` }} />}
               </td>

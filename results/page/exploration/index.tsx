@@ -5,7 +5,7 @@ import type { KeptExploration } from "../../exploration/kept-exploration.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Entry, Listing } from "../common/data.ts";
 import { EntryBadge, EntryHead, EntryPage, Files, Head } from "../common/entry.tsx";
-import { count } from "../common/format.ts";
+import { formatCount } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
@@ -72,7 +72,7 @@ function Details(props: DetailsProps): ComponentChild {
     <>
       {shownPath === undefined || isSample(shownPath) ? (
         <EntryHead entry={entry}>
-          <span>{count(exploration.result.distinct)} distinct states</span>
+          <span>{formatCount(exploration.result.distinct)} distinct states</span>
         </EntryHead>
       ) : (
         <PathHead entry={entry} exploration={exploration} shown={shownPath} paths={paths} />

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import type { ProgressLine } from "../../exploration/exploration-log.ts";
-import { count, duration, size } from "../common/format.ts";
+import { formatCount, duration, size } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { store } from "../common/store.ts";
 import "./live.css";
@@ -39,9 +39,9 @@ function Progress({ lines }: { readonly lines: readonly ProgressLine[] }): Compo
     <section class="live">
       <h2>Progress</h2>
       <p>
-        {count(last.distinct)} states in {duration(1000 * last.seconds)}, {count(Math.round(rate))} per
-        second, paths of {last.level - 1} steps, {count(last.waiting)} left on the queue, {size(last.bytes)}{" "}
-        of memory
+        {formatCount(last.distinct)} states in {duration(1000 * last.seconds)},{" "}
+        {formatCount(Math.round(rate))} per second, paths of {last.level - 1} steps,{" "}
+        {formatCount(last.waiting)} left on the queue, {size(last.bytes)} of memory
       </p>
       <Curve lines={lines} />
       <p class="legend">

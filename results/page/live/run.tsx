@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { count, duration } from "../common/format.ts";
+import { formatCount, duration } from "../common/format.ts";
 import { useHistory } from "../common/history.ts";
 import { Problem } from "../common/problem.tsx";
 import { Data } from "../common/text.tsx";
@@ -20,8 +20,8 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
     <section class="live" aria-live="off">
       <h2>Running</h2>
       <p>
-        {count(progress.answered)} operations in {duration(1000 * progress.seconds)}, {progress.inFlight} in
-        flight; {progress.faults.length} faults so far
+        {formatCount(progress.answered)} operations in {duration(1000 * progress.seconds)},{" "}
+        {progress.inFlight} in flight; {progress.faults.length} faults so far
         {active.length === 0 ? "." : ", active: "}
         {active.map(({ label }) => (
           <b key={label}>

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import type { CoverageCell, CoverageFigures, NightlyCoverage } from "../../nightly/summary.ts";
-import { count } from "../common/format.ts";
+import { formatCount } from "../common/format.ts";
 
 /** What a nightly run has exercised: faults by workload, and what servers and clients experienced. */
 export function Coverage({
@@ -109,7 +109,7 @@ function Experiences({ figures }: { readonly figures: readonly CoverageFigures[]
                 <td class="short">{figures.where}</td>
                 {columns.map(([title, of]) => (
                   <td key={title} class="number">
-                    {count(of(figures))}
+                    {formatCount(of(figures))}
                   </td>
                 ))}
               </tr>

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { byWeight } from "../../../checkers/verdict.ts";
 import type { Listing } from "../common/data.ts";
 import { Badge, EntryLink, FileLink } from "../common/entry.tsx";
-import { count } from "../common/format.ts";
+import { formatCount } from "../common/format.ts";
 import { Data } from "../common/text.tsx";
 import type { ShownJob } from "./nightly.ts";
 
@@ -67,7 +67,7 @@ function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listi
       <td class="short">{topic.where}</td>
       <td>{topic.faults}</td>
       <td class="number">{topic.seed}</td>
-      <td class="number">{topic.kind === "run" && result !== null ? count(result.operations) : ""}</td>
+      <td class="number">{topic.kind === "run" && result !== null ? formatCount(result.operations) : ""}</td>
       <td class="number">{result?.seconds.toFixed(1)}</td>
       <td class="short">
         <JobLinks

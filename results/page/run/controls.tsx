@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo, useReducer, useEffect, useRef, useState } from "preact/hooks";
-import { count } from "../common/format.ts";
+import { formatCount } from "../common/format.ts";
 import { setParameters } from "../common/route.ts";
 import { visible } from "../common/text.tsx";
 import { Exports } from "./exports/exports.tsx";
@@ -198,7 +198,7 @@ function SearchBox({
     if (wanted === text) selectMatch("next");
     else setParameters({ find: wanted || undefined });
   };
-  const progress = rows === undefined ? "searching …" : `in ${count(rows.length)} operations`;
+  const progress = rows === undefined ? "searching …" : `in ${formatCount(rows.length)} operations`;
 
   return (
     <form class="search" role="search" onSubmit={submit}>

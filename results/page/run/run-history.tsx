@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { fromTheWorst } from "../../text/headline.ts";
-import { count, size } from "../common/format.ts";
+import { formatCount, size } from "../common/format.ts";
 import { Problem } from "../common/problem.tsx";
 import { Tabs } from "../common/tabs.tsx";
 import { Charts } from "./charts/charts.tsx";
@@ -84,7 +84,7 @@ export function RunHistory({
           {marked.size === 0 ? null : <ZnodePicture history={history} clients={clients} numbers={marked} />}
           {view.bands.length === 0 ? null : <BandList {...view} />}
           <p class="note">
-            {count(operations)} operations, {size(read.bytes)}
+            {formatCount(operations)} operations, {size(read.bytes)}
           </p>
         </section>
       </div>

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { kinds } from "../../../columns/operation-table.ts";
@@ -41,7 +41,7 @@ function Table({ history }: { readonly history: History }): ComponentChild {
               </td>
               {outcomes.map((outcome) => (
                 <td class="number" key={outcome}>
-                  {count(counts[outcome])}
+                  {formatCount(counts[outcome])}
                 </td>
               ))}
               {quantiles.map((share) => (

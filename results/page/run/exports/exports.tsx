@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
 import { download } from "../../common/download.ts";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import type { TimelineView } from "../timeline/timeline.tsx";
 import { perfettoTrace } from "./perfetto.ts";
 import { seenOperations } from "./seen-operations.ts";
@@ -19,14 +19,16 @@ export function Exports({ history, window, lanes, bands }: TimelineView): Compon
       const operations = await seenOperations(history, lanes, window);
       if (program === "Perfetto") {
         download("trace.json", "application/json", perfettoTrace(operations, lanes.labels, bands));
-        setStatus(`Open trace.json in ui.perfetto.dev: ${count(operations.length)} visible operations.`);
+        setStatus(
+          `Open trace.json in ui.perfetto.dev: ${formatCount(operations.length)} visible operations.`,
+        );
       } else if (operations.length > shivizMax) {
         setStatus(
-          `ShiViz can show ${count(shivizMax)} operations, but ${count(operations.length)} are visible: zoom in, or filter.`,
+          `ShiViz can show ${formatCount(shivizMax)} operations, but ${formatCount(operations.length)} are visible: zoom in, or filter.`,
         );
       } else {
         download("shiviz.log", "text/plain", [shivizLog(operations)]);
-        setStatus(`Open shiviz.log in ShiViz: ${count(operations.length)} visible operations.`);
+        setStatus(`Open shiviz.log in ShiViz: ${formatCount(operations.length)} visible operations.`);
       }
     } catch (error) {
       setStatus(`The operations cannot be read: ${messageOf(error)}`);

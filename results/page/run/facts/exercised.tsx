@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { effectNames, type FaultEvidence, type RunEvidence } from "../../../schemas/run-evidence.ts";
-import { count, duration } from "../../common/format.ts";
+import { formatCount, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 
 /** What a run has exercised, and the effect of each fault. */
@@ -19,7 +19,7 @@ export function Exercised({ evidence }: { readonly evidence: RunEvidence }): Com
         {figuresOf(evidence).map(([name, value]) =>
           value === null ? null : (
             <span key={name}>
-              {name} <b>{count(value)}</b>
+              {name} <b>{formatCount(value)}</b>
             </span>
           ),
         )}
@@ -71,8 +71,8 @@ function Faults({ faults }: { readonly faults: readonly FaultEvidence[] }): Comp
               <td>
                 <Data text={fault.label} />
               </td>
-              <td class="number">{count(fault.operationsInFlight)}</td>
-              <td class="number">{count(fault.watchesPending)}</td>
+              <td class="number">{formatCount(fault.operationsInFlight)}</td>
+              <td class="number">{formatCount(fault.watchesPending)}</td>
               <td>
                 <Effects fault={fault} />
               </td>
@@ -98,7 +98,7 @@ function Effects({
   }
   const named = effectNames.flatMap((name) => {
     const value = effects[name];
-    return value === undefined ? [] : [`${name} ${count(value)}`];
+    return value === undefined ? [] : [`${name} ${formatCount(value)}`];
   });
   if (named.length === 0) return <span class="badge unknown">no visible effect</span>;
   return named.join(", ");

@@ -4,7 +4,7 @@ import type { Verdict } from "../../../../checkers/verdict.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 import { type RunEvidence, withoutEffect } from "../../../schemas/run-evidence.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
-import { count, duration } from "../../common/format.ts";
+import { formatCount, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { countSessions, countWorkers } from "../timeline/groups.ts";
@@ -34,16 +34,16 @@ export function Figures({
   return (
     <dl class="figures">
       {sessions === 0 ? null : (
-        <Figure name="Sessions" value={count(sessions)}>
+        <Figure name="Sessions" value={formatCount(sessions)}>
           with requests
         </Figure>
       )}
       {losses === undefined ? null : (
         <Figure
           name="Lost writes"
-          value={count(losses.lost)}
+          value={formatCount(losses.lost)}
           isBad={losses.lost > 0}
-        >{`of ${count(losses.checked)} acknowledged`}</Figure>
+        >{`of ${formatCount(losses.checked)} acknowledged`}</Figure>
       )}
       {outage === undefined ? null : (
         <Figure
@@ -76,7 +76,7 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
   const summary =
     families.size > namedFamiliesMax ? `injected, of ${families.size} kinds` : [...families].join(", ");
   return (
-    <Figure name="Faults" value={count(injected.length)}>
+    <Figure name="Faults" value={formatCount(injected.length)}>
       {ineffective > 0 ? `without a visible effect: ${ineffective}` : summary || "none was injected"}
     </Figure>
   );

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import { timeText } from "./time-window.ts";
 import type { TimelineView } from "./timeline.tsx";
@@ -22,7 +22,7 @@ export function BandList(scene: TimelineView): ComponentChild {
         ))}
       </div>
       {lines.length > linesMax ? (
-        <p class="note">Zoom in to see the other {count(lines.length - linesMax)}.</p>
+        <p class="note">Zoom in to see the other {formatCount(lines.length - linesMax)}.</p>
       ) : null}
     </details>
   );

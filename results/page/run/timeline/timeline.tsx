@@ -1,7 +1,7 @@
 import type { ComponentChild, RefObject } from "preact";
 import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
 import { formatZxid } from "../../../../model/zxid.ts";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { OperationTexts } from "../history/operation-texts.ts";
@@ -163,7 +163,7 @@ function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCa
       style={{ height: `${height}px` }}
       tabIndex={0}
       role="group"
-      aria-label={`${count(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run, Enter selects the next operation.`}
+      aria-label={`${formatCount(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run, Enter selects the next operation.`}
       onKeyDown={(event) => handleKey(event, view)}
       onScroll={redraw}
     >

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
 import { counterOf, formatZxid, parseZxid } from "../../../../model/zxid.ts";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { setParameters } from "../../common/route.ts";
 import { store } from "../../common/store.ts";
@@ -155,7 +155,7 @@ function TreeAt({
       )}
       {history.operations.count === 0 ? null : <FirstSeen history={history} zxid={zxid} />}
       <p class="note">
-        {titleOf(source)}: {count(zxids.length)} zxids.{" "}
+        {titleOf(source)}: {formatCount(zxids.length)} zxids.{" "}
         {source === responses
           ? "A change that no client saw is missing, or appears later than it happened."
           : null}

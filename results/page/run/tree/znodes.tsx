@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import type { Stat } from "../../../../model/history/index.ts";
 import { noOwner } from "../../../../model/sequential/znodes/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
-import { count } from "../../common/format.ts";
+import { formatCount } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { ZnodeDifference, TimedWatch, ZnodeState } from "../history/changes.ts";
 
@@ -31,7 +31,7 @@ export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentCh
         <input type="search" value={filter} onInput={({ currentTarget }) => setFilter(currentTarget.value)} />
       </label>{" "}
       <span class="note">
-        {count(states.length)} znodes{states.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
+        {formatCount(states.length)} znodes{states.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
       </span>
       <div class="scroll tall" tabIndex={0}>
         <table>
