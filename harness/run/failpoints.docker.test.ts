@@ -14,14 +14,16 @@ catchPrinted();
 async function run(...words: readonly string[]): Promise<string> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-failpoints-"));
   onTestFinished(() => rmSync(results, { recursive: true }));
-  const common = "run register --cluster docker --servers 1 --time 5s --rate 100 --no-messages".split(" ");
+  const common = "run register --cluster docker --servers 1 --rate 100 --no-messages".split(" ");
   expect(await main([...common, ...words, "--results", results]), stderr).toBeLessThan(64);
   return join(results, "latest");
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
   largeTest("a search stores what it has struck", async () => {
-    const { schedule, failpoints, command } = readRunManifest(await run("--faults", "failpoints"));
+    // On a busy machine, the server reaches too few failpoints in five seconds.
+    const directory = await run("--faults", "failpoints", "--time", "20s");
+    const { schedule, failpoints, command } = readRunManifest(directory);
     expect(schedule[0]).toMatchObject({ family: "failpoints", plan: { role: "standalone" } });
     expect(failpoints?.run.seen).toBeGreaterThan(10);
     expect(stdout).toMatch(/at\s+[1-9]\d*\s+of\s+\d+\s+failpoints/);
@@ -36,7 +38,14 @@ describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
       plan: { action: "io-error", at: `FileTxnLog.${method} before FileChannel.force` },
     }));
     // The plan `mutants` replays a search by adding the schedule to its words.
-    const directory = await run("--faults", "failpoints", "--schedule", JSON.stringify(schedule));
+    const directory = await run(
+      "--faults",
+      "failpoints",
+      "--time",
+      "5s",
+      "--schedule",
+      JSON.stringify(schedule),
+    );
     expect(readFileSync(join(directory, "servers/s1/server.log"), "utf8")).toMatch(
       /No space left on device(\s+at .*)*?\s+at \S*FileChannelImpl\.force/,
     );

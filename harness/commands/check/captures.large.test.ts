@@ -9,6 +9,7 @@ import {
   assertDamageIsHarmless,
   assertViewsHold,
   foundOf,
+  type PlantedFault,
   serversIn,
   violationsIn,
 } from "./testing/capture-views.ts";
@@ -51,7 +52,10 @@ async function captured(example: string, mutant?: string) {
   }
 }
 
-function assertFaultsAreFound(capture: Buffer, logs: string): void {
+const allFaults: readonly PlantedFault[] = ["stale read", "lost write", "missed event"];
+
+/** Plants faults in the capture's history, and expects them to be found. Returns the kinds it planted. */
+function findPlantedFaults(capture: Buffer, logs: string): readonly PlantedFault[] {
   const packets = packetsOf(capture);
   const views = serversIn(packets).map(
     (server) =>
@@ -61,7 +65,8 @@ function assertFaultsAreFound(capture: Buffer, logs: string): void {
     found: all.reduce((n, { found }) => n + found, 0),
     planted: all.reduce((n, { planted }) => n + planted, 0),
   });
-  for (const fault of ["stale read", "lost write", "missed event"] as const) {
+  const plantedFaults: PlantedFault[] = [];
+  for (const fault of allFaults) {
     const [whole, withLog, alone] = [
       foundOf(historyOf(capture).events, fault, 30),
       sum(views.map((each) => foundOf(each, fault, 10, logs))),
@@ -70,7 +75,9 @@ function assertFaultsAreFound(capture: Buffer, logs: string): void {
     process.stdout.write(`${fault}: ${JSON.stringify({ whole, withLog, alone })}\n`);
     expect.soft([whole.found, withLog.found]).toEqual([whole.planted, withLog.planted]);
     if (fault !== "missed event") expect.soft(alone.found).toBeGreaterThanOrEqual(0.9 * alone.planted);
+    if (whole.planted > 0) plantedFaults.push(fault);
   }
+  return plantedFaults;
 }
 
 test.each(["kafka", "recipes"] as const)(
@@ -78,7 +85,7 @@ test.each(["kafka", "recipes"] as const)(
   (name) => {
     const { bytes, folder } = recorded(name);
     assertViewsHold(bytes, folder, 200);
-    assertFaultsAreFound(bytes, folder);
+    expect(findPlantedFaults(bytes, folder)).toEqual(allFaults);
   },
 );
 
@@ -91,7 +98,8 @@ test.each(["kafka", "curator"])(
     const { report, file, logs } = await captured(example);
     expect(report.verdict).toBe("holds");
     assertViewsHold(readFileSync(file), logs, 100);
-    assertFaultsAreFound(readFileSync(file), logs);
+    // A stale read or a lost write needs two versions of a znode, which a short run of Kafka may not show.
+    expect(findPlantedFaults(readFileSync(file), logs)).toContain("missed event");
   },
 );
 
