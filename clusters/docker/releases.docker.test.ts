@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { largeTest, sampled } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
-import { type FaultKind } from "../../model/fault.ts";
+import type { FaultKind } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "../testing/docker.ts";

@@ -1,5 +1,5 @@
 import { describeDecisive } from "./reproduction-runs.ts";
-import { type NamedReproduction } from "./reproductions.ts";
+import type { NamedReproduction } from "./reproductions.ts";
 
 /** How the runs on one side of a comparison went: with the defect, with its fix, or as a control. */
 export interface SideResult {

@@ -15,7 +15,7 @@ import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
 import { reportOf } from "./report.ts";
 import { describeDecisive, stepsOf } from "./reproduction-runs.ts";
-import { type NamedReproduction } from "./reproductions.ts";
+import type { NamedReproduction } from "./reproductions.ts";
 import { type ReproductionResult, type ReproductionSide, type SideOptions, runSide } from "./run-side.ts";
 import { checkResult, describeResult, headlineOfResults } from "./side-verdict.ts";
 

@@ -7,7 +7,7 @@ import { prepareRun } from "../run/prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "../run/run.ts";
 import { excerptOf } from "./excerpt.ts";
 import { type ReproductionSteps, specOfReproduction, variantOf } from "./reproduction-runs.ts";
-import { type NamedReproduction } from "./reproductions.ts";
+import type { NamedReproduction } from "./reproductions.ts";
 import { symptomIn } from "./symptom.ts";
 import { type Series, type TrackRecorder, recipeOf } from "./track-record.ts";
 

@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/verdict.ts";
 import { inWords } from "../../model/index.ts";
 import { type SideConclusion, concludeSide, headlineOfConclusions } from "./headline.ts";
 import { describeDecisive } from "./reproduction-runs.ts";
-import { type NamedReproduction } from "./reproductions.ts";
+import type { NamedReproduction } from "./reproductions.ts";
 import type { ReproductionResult, ReproductionSide } from "./run-side.ts";
 
 /** The share of runs that must show the defect. Real servers do not behave the same every time. */

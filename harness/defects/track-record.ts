@@ -7,7 +7,7 @@ import { InputError, type Reproduction } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
 import { firstIssue, readJsonFile } from "../input/json-file.ts";
 import { describeDecisive, variantOf } from "./reproduction-runs.ts";
-import { type NamedReproduction } from "./reproductions.ts";
+import type { NamedReproduction } from "./reproductions.ts";
 
 /*
  * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of

@@ -10,7 +10,7 @@ import { jobId } from "../plan/make-job.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
 import { type KeptRun, newestRun } from "../scheduler/job-files.ts";
-import { type TryMutants } from "./score.ts";
+import type { TryMutants } from "./score.ts";
 
 /*
  * A mutant is a file of Byteman rules that seeds a bug into real servers. A trial runs an ordinary job with
