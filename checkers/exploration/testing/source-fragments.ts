@@ -267,7 +267,8 @@ const natives: Theme = {
     "next.atom = [undefined, NaN, -0, 0n][now.x + $BIT];",
     "next.atom = $BIT / now.x;",
     "next.roster = { ...$STATE.roster, [s]: $BIT };",
-    "{ const { [t]: gone, ...rest } = now.roster; next.roster = rest; }",
+    // If the statement above adds this key again, it comes last.
+    `{ const { [t]: gone, ...rest } = now.roster; next.roster = rest; } ${marks.reorders}`,
   ],
   readings: [
     "([...$STATE.voters].indexOf(s) + 1)",
