@@ -121,8 +121,7 @@ export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
   });
   fc.assert(
     fc.property(fc.noBias(damages), ({ from, kind, at, length }) => {
-      const chosen = packets.slice(from, from + 80);
-      let bytes = pcapOf(chosen);
+      let bytes = pcapOf(packets.slice(from, from + 80));
       const place = at % bytes.length;
       if (kind === "flip") bytes[place]! ^= length;
       else if (kind === "zero") bytes.fill(0, place, Math.min(bytes.length, place + length));
@@ -131,31 +130,10 @@ export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
           bytes.subarray(0, place),
           bytes.subarray(kind === "cut" ? bytes.length : place + length),
         ]);
-      fc.pre(!escapesChecksum(chosen, bytes));
       assertNoViolation(() => violationsIn(historyOf(bytes).events));
     }),
     { numRuns, endOnFailure: true },
   );
-}
-
-const pcapHeaderBytes = { file: 24, packet: 16 };
-
-/**
- * True if the first damaged packet still has the same sum. TCP's checksum has 16 bits, so about one damage in
- * 65,535 escapes it. This does not use the reader's code, so it cannot hide a defect there.
- */
-function escapesChecksum(packets: readonly { readonly bytes: Buffer }[], damagedFile: Buffer): boolean {
-  // The ones' complement sum of 16-bit words equals the remainder of all bytes, read as one number.
-  const sumOf = (bytes: Buffer): bigint => BigInt(`0x${bytes.toString("hex")}`) % 0xffffn;
-  let end = pcapHeaderBytes.file;
-  for (const { bytes } of packets) {
-    const start = end + pcapHeaderBytes.packet;
-    end = start + bytes.length;
-    if (end > damagedFile.length) return false;
-    const damaged = damagedFile.subarray(start, end);
-    if (!damaged.equals(bytes)) return sumOf(damaged) === sumOf(bytes);
-  }
-  return false;
 }
 
 export type PlantedFault = "stale read" | "lost write" | "missed event";
