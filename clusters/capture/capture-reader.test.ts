@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
 import { CaptureReader } from "./capture-reader.ts";
 import { type Framing, historyOf, packetOf, packetsOf, pcapOf, pcapngOf, recorded } from "./testing/index.ts";
@@ -98,4 +98,36 @@ test("a flood of short connections is counted, and does not displace the open on
   const { events, account } = historyOf(pcapOf([...framed.slice(0, 450), ...flood, ...framed.slice(450)]));
   expect(events).toEqual(expected);
   expect(account.total.bytes.get("in four-letter words")).toBe(4 * flood.length);
+});
+
+describe("damage that reaches from a packet into the next record", () => {
+  const servers = new Set(expected.map(({ server }) => server));
+  // Kafka's capture was made with checksum offload, so nothing in the packet itself shows the damage.
+  const response = packets.findLastIndex(({ segment }) => servers.has(segment.from) && segment.length > 80);
+  const responseEnd = pcapOf(packets.slice(0, response + 1)).length;
+  const start = responseEnd - 40;
+  const damages = {
+    "zeros up to the end of the file": (file: Buffer) => file.fill(0, start),
+    "zeros in the next header": (file: Buffer) => file.fill(0, start, responseEnd + 16),
+    "other bytes": (file: Buffer) => file.fill(0x55, start, responseEnd + 16),
+    "missing bytes": (file: Buffer) => Buffer.concat([file.subarray(0, start), file.subarray(start + 8)]),
+  };
+
+  test.each(Object.entries(damages))("leaves that packet out: %s", (_, damage) => {
+    expect(packets[response]!.segment.checksum).toBe("none");
+    const { events, warnings } = historyOf(damage(pcapOf(packetsOf(kafka))));
+    expect(events).toEqual(historyOf(pcapOf(packets.slice(0, response))).events);
+    expect(warnings.join()).toContain(`damaged near byte ${responseEnd},`);
+  });
+
+  test.each([0, 5, 20])("is not assumed if the file ends %i bytes after the packet", (extraBytes) => {
+    const { events } = historyOf(pcapOf(packetsOf(kafka)).subarray(0, responseEnd + extraBytes));
+    expect(answers(events)).toEqual(answers(historyOf(pcapngOf(packets.slice(0, response + 1))).events));
+  });
+
+  test("is not awaited if a live capture pauses", () => {
+    const reader = new CaptureReader({ file: "-", account: new TrafficAccount() });
+    reader.write(pcapOf(packets.slice(0, response + 1)));
+    expect(reader.flush().at(-1)?.timeUs).toBe(packets[response]!.timeUs);
+  });
 });

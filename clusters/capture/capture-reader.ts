@@ -92,13 +92,14 @@ export class CaptureReader {
       if (file.damage === undefined) file.packets.write(chunk);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      file.damage = `it is damaged at byte ${file.packets.offset}, and the rest was left out: ${error.message}`;
+      file.damage = `it is damaged near byte ${file.packets.offset}, and the rest was left out: ${error.message}`;
     }
     return this.#heldEvents.releaseDue(this.#timeUs);
   }
 
   /** Returns the events that `write` has held back. */
   flush(): readonly CapturedEvent[] {
+    this.#file.packets.flush();
     return this.#heldEvents.releaseAll();
   }
 
@@ -109,6 +110,7 @@ export class CaptureReader {
 
   /** Returns what this file could not show, each as a sentence. The connections continue in the next file. */
   endFile(): readonly string[] {
+    this.#file.packets.flush();
     const warnings = warningsOf(this.#file);
     this.#file = this.#newFile();
     return warnings;
@@ -116,6 +118,7 @@ export class CaptureReader {
 
   /** Completes the account, and returns the last events. */
   end(): readonly CapturedEvent[] {
+    this.#file.packets.flush();
     for (const flow of this.#flows.values()) flow.finish(captureEnded, this.#options.account);
     return this.flush();
   }

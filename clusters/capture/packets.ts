@@ -9,6 +9,10 @@ import { ProtocolError } from "../protocol/index.ts";
  *   network interfaces, and each packet block belongs to one of those.
  *
  * Both count time in *ticks*, whose length the file gives. A *link type* says which header precedes IP.
+ *
+ * Damage, such as the zeros that a power loss leaves, usually begins inside a packet. TCP's checksum may be
+ * absent, or right by chance. So a packet counts only if the length that follows it is intact. In pcapng,
+ * that is the trailer of its block. In pcap, it is the header of the next record.
  */
 
 /** One captured frame. Its bytes are valid only during the call that receives it. */
@@ -30,7 +34,7 @@ const pcapMagicHighByte = 0xa1;
 
 // The offsets of the fields that are read, and the size of each header, in bytes.
 const pcapFileHeader = { magic: 0, linkType: 20, bytes: 24 };
-const pcapRecordHeader = { seconds: 0, fraction: 4, capturedLength: 8, bytes: 16 };
+const pcapRecordHeader = { seconds: 0, fraction: 4, capturedLength: 8, wireLength: 12, bytes: 16 };
 const blockHeader = { type: 0, length: 4, bytes: 8 };
 const interfaceHeader = { linkType: 0, bytes: 8 };
 const packetHeader = { interface: 0, timeHigh: 4, timeLow: 8, capturedLength: 12, bytes: 20 };
@@ -62,6 +66,8 @@ export class PacketReader {
   #interfaces: Interface[] = [];
   #timeUs = 0;
   #offset = 0;
+  /** The newest packet of a pcap file. It waits for the header of the next record. */
+  #heldPacket: Packet | undefined;
 
   constructor(onPacket: (packet: Packet) => void) {
     this.#onPacket = onPacket;
@@ -77,7 +83,10 @@ export class PacketReader {
     return this.#unreadBytes.length > 0;
   }
 
-  /** Throws ProtocolError at a record whose length is impossible. Nothing after it can be found. */
+  /**
+   * Passes on the packets that this chunk completes. The newest one may wait for more bytes, or for `flush`.
+   * Throws ProtocolError at a record whose length is impossible. Nothing after it can be found.
+   */
   write(chunk: Uint8Array): void {
     let bytes = Buffer.concat([this.#unreadBytes, chunk]);
     for (let length = this.#readRecord(bytes); length !== "incomplete"; length = this.#readRecord(bytes)) {
@@ -87,8 +96,15 @@ export class PacketReader {
     this.#unreadBytes = bytes;
   }
 
+  /** Passes on the newest packet. Call it when the input ends or pauses. */
+  flush(): void {
+    const packet = this.#heldPacket;
+    this.#heldPacket = undefined;
+    if (packet !== undefined) this.#onPacket(packet);
+  }
+
   #readRecord(bytes: Buffer): ReadResult {
-    // No record of either format is shorter, and these bytes include the field with its length.
+    // No record of either format is shorter, and these bytes include the length of a block.
     if (bytes.length < blockBytesMin) return "incomplete";
     if (this.#format === "pcap") return this.#readPcapRecord(bytes);
     if (this.#format === "pcapng") return this.#readBlock(bytes);
@@ -117,16 +133,24 @@ export class PacketReader {
   }
 
   #readPcapRecord(bytes: Buffer): ReadResult {
+    if (bytes.length < pcapRecordHeader.bytes) return "incomplete";
     const capturedBytes = this.#u32(bytes, pcapRecordHeader.capturedLength);
+    const wireBytes = this.#u32(bytes, pcapRecordHeader.wireLength);
+    if (capturedBytes === 0 || capturedBytes > wireBytes || wireBytes > recordBytesMax) {
+      this.#heldPacket = undefined;
+      throw new ProtocolError(
+        `expected the length of a packet, found ${capturedBytes} of ${wireBytes} bytes`,
+      );
+    }
+    this.flush();
+
     const length = pcapRecordHeader.bytes + capturedBytes;
-    if (length > recordBytesMax)
-      throw new ProtocolError(`expected the length of a packet, found ${capturedBytes}`);
     if (bytes.length < length) return "incomplete";
 
     const { linkType, ticksPerUs } = this.#interfaces[0]!;
     const seconds = this.#u32(bytes, pcapRecordHeader.seconds);
     const timeUs = 1e6 * seconds + this.#u32(bytes, pcapRecordHeader.fraction) / ticksPerUs;
-    this.#onPacket({ linkType, timeUs, bytes: bytes.subarray(pcapRecordHeader.bytes, length) });
+    this.#heldPacket = { linkType, timeUs, bytes: bytes.subarray(pcapRecordHeader.bytes, length) };
     return length;
   }
 

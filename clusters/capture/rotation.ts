@@ -33,6 +33,7 @@ export async function spanOf(file: string, chunks: AsyncIterable<Uint8Array>): P
   });
   try {
     for await (const chunk of chunks) packets.write(chunk);
+    packets.flush();
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
   }

@@ -47,10 +47,12 @@ export interface TcpPacket extends Packet {
 
 export function packetsOf(capture: Buffer): readonly TcpPacket[] {
   const packets: TcpPacket[] = [];
-  new PacketReader((packet) => {
+  const reader = new PacketReader((packet) => {
     const segment = parseSegment(packet);
     if (segment !== undefined) packets.push({ ...packet, segment });
-  }).write(capture);
+  });
+  reader.write(capture);
+  reader.flush();
   return packets;
 }
 
