@@ -2,6 +2,7 @@ import { type KnownIssue, type ServerDefect, asIssue, isFixedIn } from "../../mo
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import { ListedEvents } from "../recorded-events.ts";
+import type { OperationReference } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { concludeVerdict } from "./conclude.ts";
 import { withConsequences } from "./consequences.ts";
@@ -132,14 +133,18 @@ class Causes {
    * each later response, with that response's server and time.
    */
   #laterResponses(finding: Finding): readonly Finding[] {
-    const { blame, events, timeNs } = finding;
+    const { blame, details, events, timeNs } = finding;
     if (timeNs === undefined || this.#facts.events.length === 0) return [];
     if (!("oneOf" in blame)) return [];
+
+    // The blame names no server if an unknown leader is among the suspects. The rival is still one of them.
+    const rival = details?.["rival"] as OperationReference | undefined;
+    const suspects = rival === undefined ? blame.oneOf : [...blame.oneOf, rival.server];
 
     const recordedEvents = new ListedEvents(this.#facts.events);
     return events.flatMap((index) => {
       const { time, server = "" } = recordedEvents.at(index);
-      const isSuspect = time > timeNs && blame.oneOf.includes(server);
+      const isSuspect = time > timeNs && suspects.includes(server);
       return isSuspect ? { ...finding, blame: { all: [server] }, timeNs: time } : [];
     });
   }

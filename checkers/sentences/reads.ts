@@ -67,6 +67,8 @@ export interface ReadDetails {
     expected: ResponsePart;
     found: ResponsePart;
     given?: OperationReference | undefined;
+    /** A later read that rules out the deletion which would explain the response. */
+    rival?: OperationReference | undefined;
   };
   "replicas-diverge": { first: OperationReference; second: OperationReference; difference: Divergence };
 }
@@ -95,10 +97,11 @@ export const readSentences: Sentences<ReadDetails> = {
   "unrequested-change": ({ shownBy, zxid, path, type }) =>
     `${eventName(shownBy)} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, ` +
     "which no client requested",
-  contradiction: ({ operation, path, expected, found, given }) =>
+  contradiction: ({ operation, path, expected, found, given, rival }) =>
     `${nameOf(operation)} at zxid ${formatZxid(operation.zxid)} answered ${showPart(found)}` +
-    `${path === operation.path ? "" : ` on ${path}`}; expected ${showPart(expected)}` +
-    (given === undefined ? "" : `, given ${nameOf(given)}`),
+    `${path === operation.path || "child" in found ? "" : ` on ${path}`}; expected ${showPart(expected)}` +
+    (given === undefined ? "" : `, given ${nameOf(given)}`) +
+    (rival === undefined ? "" : `; the later ${nameOf(rival)} rules out an unseen deletion`),
   "replicas-diverge": ({ first, second, difference }) =>
     `in the end ${first.server} answers ${nameOf(first)} and ${second.server} answers ${nameOf(second)}: ` +
     showDivergence(difference),

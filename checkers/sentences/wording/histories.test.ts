@@ -46,7 +46,7 @@ const table = [
   [
     "reads-from-snapshot",
     "c1 create /d; c2 getChildren /d -> stat=none children=ghost",
-    "getChildren /d (event 4) at zxid 1:1 answered /d/ghost among the children on /d/ghost; expected no /d/ghost",
+    "getChildren /d (event 4) at zxid 1:1 answered /d/ghost among the children; expected no /d/ghost",
   ],
   [
     "writes-linearizable",

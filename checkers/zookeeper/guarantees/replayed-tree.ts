@@ -220,7 +220,15 @@ function reportContradiction({
   const given = because === undefined || because === step ? undefined : referTo(because);
   return {
     kind,
-    details: { case: "contradiction", operation: referTo(step), path, expected, found, given },
+    details: {
+      case: "contradiction",
+      operation: referTo(step),
+      path,
+      expected,
+      found,
+      given,
+      rival: rival && referTo(rival),
+    },
     at: step.reply,
     with: [step.invocation, because?.invocation, because?.completion, rival?.invocation, rival?.completion],
     path,
