@@ -54,6 +54,11 @@ const table = [
     "delete /a (event 6) at zxid 1:3 answered ok; expected NoNode",
   ],
   [
+    "writes-linearizable",
+    "c1 create /a; c1 delete /a -> lost; c2 delete /a; c3 exists /a -> without=2",
+    "delete /a (event 6) at zxid 1:3 answered NoNode; expected ok, given create /a (event 1); the later exists /a (event 9) rules out an unseen deletion",
+  ],
+  [
     "final-agreement",
     "unseen c1 create /d; c2 getChildren /d final -> children=c,b,a; c3 getChildren /d final -> children=a,e,d",
     "in the end s2 answers getChildren /d (event 1) and s3 answers getChildren /d (event 4): the second lacks b, c; has d, e besides",
