@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { type IncomingMessage, type Server, createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
@@ -62,7 +62,8 @@ test("an ssh:// address goes to the user's ssh, and DOCKER_CERT_PATH need not ha
   );
 });
 
-test("a call succeeds after the Engine has closed its idle connections", async () => {
+/** Starts an Engine that answers "OK" to every call, and points DOCKER_HOST at it. */
+async function startFakeEngine(): Promise<Server> {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-engine-"));
   const socket = join(folder, "docker.sock");
   const server = createServer((_, response) => response.end("OK")).listen(socket);
@@ -72,6 +73,21 @@ test("a call succeeds after the Engine has closed its idle connections", async (
   });
   await once(server, "listening");
   vi.stubEnv("DOCKER_HOST", `unix://${socket}`);
+  return server;
+}
+
+test("the Engine is asked to leave a connection open, and we close it after the call", async () => {
+  const server = await startFakeEngine();
+  server.keepAliveTimeout = 0;
+  const requested = once(server, "request");
+  await connectEngine();
+  const [{ headers, socket }] = (await requested) as [IncomingMessage];
+  expect(headers.connection).toBe("keep-alive");
+  await expect.poll(() => socket.destroyed).toBe(true);
+});
+
+test("a call succeeds after the Engine has closed its idle connections", async () => {
+  const server = await startFakeEngine();
   const engine = await connectEngine();
   server.closeIdleConnections();
   expect(String(await engine.ping())).toBe("OK");

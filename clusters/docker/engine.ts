@@ -15,6 +15,12 @@ interface EngineError extends Error {
 const callTimeoutMs = 60_000;
 
 /**
+ * Node ends a large request with an empty write. On a busy machine, the Engine can answer before that write,
+ * which fails with EPIPE if the Engine has closed the connection. With this header, we close it instead.
+ */
+const headers = { Connection: "keep-alive" };
+
+/**
  * Connects to the Engine that `findEngine` names, and checks that it answers. Throws OperationError
  * "no-docker".
  */
@@ -35,7 +41,7 @@ export function streamingEngine(): Promise<Engine> {
 
 async function newEngine(timeout: number): Promise<Engine> {
   const { default: Engine } = await import("dockerode");
-  const options = { ...dockerodeOptions(findEngine()), timeout };
+  const options = { ...dockerodeOptions(findEngine()), timeout, headers };
   // dockerode would read this folder again, and demand a client's certificate even without TLS.
   const { DOCKER_CERT_PATH } = process.env;
   delete process.env["DOCKER_CERT_PATH"];
