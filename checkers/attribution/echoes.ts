@@ -1,4 +1,5 @@
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import type { DetailsOf } from "../sentences/index.ts";
 import { preventsStart } from "../server-logs/signatures.ts";
 import { endOfTime, startOfTime } from "../time-units.ts";
 import type { Facts } from "./facts.ts";
@@ -12,6 +13,7 @@ import type { Sighting } from "./symptoms.ts";
  *     the server does not serve       its repeated refusal to load its database, or a declaring symptom
  *     it is down, or cannot start     its refusal to start, or a declaring symptom, if it never came back
  *     a wrong digest after a repeat   its earlier record that was logged twice
+ *     its warnings about digests      the same records, logged twice
  *     any other                       a declaring symptom about the same event, watch or write
  *
  * A symptom is *declaring* if its defect's record lists the finding's kind in `echoes`.
@@ -39,7 +41,19 @@ export function isEcho(finding: Finding, { mechanism, symptom }: Sighting, facts
     return symptom.zxid! < finding.zxid!;
   }
 
+  if (finding.kind === "digest-mismatch" && symptom.kind === "logged-twice")
+    return isSameServer && warnsOnlyAbout(finding, symptom);
+
   return isDeclaredEcho && hasSameSubject(finding, symptom);
+}
+
+/**
+ * A server that restarts applies both copies of repeated records. At the second copy, its tree is ahead of
+ * the record's digest, so it warns. If its tree stays wrong, it also warns about later records.
+ */
+function warnsOnlyAbout(warnings: Finding, { zxid: first, lastZxid: last = first }: Finding): boolean {
+  const { count, zxids = [] } = warnings.details as DetailsOf<"digest-mismatch">;
+  return zxids.length === count && zxids.every((zxid) => first! <= zxid && zxid <= last!);
 }
 
 /**

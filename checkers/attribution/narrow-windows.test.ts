@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Finding, faultEventDraft } from "../../model/index.ts";
+import { type Finding, faultEventDraft, parseZxid } from "../../model/index.ts";
 import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
 
 /* The first row of each table has the defect's trigger. Each other row lacks one part of the evidence. */
@@ -171,6 +171,19 @@ table("4712", [
   ["the log thread had ended", old(runs, "SyncRequestProcessor exited!", votes("1:5"), repeats), twice],
   ["the vote had that transaction", old(runs, votes("1:6"), repeats), twice],
   ["a release with the fix", log(runs, votes("1:5"), repeats), twice],
+]);
+
+const grown = old(runs, votes("1:5"), "Current zxid 4294967302 is <= 4294967304 for create2");
+const repeated = found("logged-twice", "s3", { zxids: "1:6-1:8" });
+const warns = (server: string, zxids: readonly string[], count = zxids.length): Finding =>
+  found("digest-mismatch", server, { at: 9, details: { server, count, zxids: zxids.map(parseZxid) } });
+table("4712", [
+  ["wrong digests at the repeated records", grown, repeated, warns("s3", ["1:6", "1:8"])],
+  ["also at a later record", grown, repeated, warns("s3", ["1:6", "1:9"])],
+  ["also at an earlier record", grown, repeated, warns("s3", ["1:5", "1:6"])],
+  ["also at an unknown record", grown, repeated, warns("s3", ["1:6"], 2)],
+  ["on another server", grown, repeated, warns("s1", ["1:6"])],
+  ["without a repeat on the disk", grown, warns("s3", ["1:6"])],
 ]);
 
 const observes = "New election. My id = 3, proposed zxid=0x8000000000000000";

@@ -11,6 +11,8 @@ type LogLines = {
   timeMs?: number | undefined;
   zeroMs?: number | undefined;
   quote?: string | undefined;
+  /** At most one for each line: the transaction that it warns about. */
+  zxids?: readonly Zxid[] | undefined;
 };
 
 /** What keeps a server from starting, and where it is on the disk. */

@@ -168,6 +168,18 @@ java.io.EOFException
     expect(await verdictsOn(log.join(""))).toMatchObject([{ name: "server-logs", verdict, counts }]);
   });
 
+  // From a server of 3.6.4 that restarted with repeated records in its log.
+  test("the finding about wrong digests has the zxid of each warning", async () => {
+    const entries = [
+      "WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:12884902014",
+      "ERROR DataTree - First digest mismatch on txn: 72058096415342593,22,12884902014,1798705006768,5",
+      "WARN DataTree - [5 times] Message: Digests are not matching. Value is Zxid. Last value:12884902019",
+    ];
+    const log = entries.map((entry) => `2026-12-31 08:16:56,444 [main] ${entry}\n`).join("");
+    const details = { count: 3, zxids: [12884902014, 12884902014, 12884902019] };
+    expect(await verdictsOn(log)).toMatchObject([{ findings: [{ kind: "digest-mismatch", details }] }]);
+  });
+
   // From an observer of 3.8.7 that had received a wrong DIFF.
   test("a response without a Stat is a symptom of wrong data only while that server's tree differs", async () => {
     const differs = "WARN RateLogger - Message:Digests are not matching. Value is Zxid. Value:12884901889";

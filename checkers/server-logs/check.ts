@@ -109,7 +109,9 @@ function findingsIn(
     const matchingEvents = log.events.filter(({ kind }) => kind === eventKind);
     const [first] = matchingEvents;
     if (first === undefined) return [];
-    return [{ ...symptom, timeMs: first.timeMs, count: matchingEvents.length, issue: undefined }];
+    return [
+      { ...symptom, timeMs: first.timeMs, count: matchingEvents.length, issue: undefined, zxids: undefined },
+    ];
   });
 
   // A server complains when it logs a zxid twice. If the disks show that this did no harm, it is only a
@@ -118,7 +120,7 @@ function findingsIn(
     isHarmlessRepeat(complaint, log, disks) ? { ...complaint, severity: "warning" } : complaint,
   );
 
-  return [...complaints, ...eventSymptoms].map(({ kind, severity, quote, issue, count, timeMs }) =>
+  return [...complaints, ...eventSymptoms].map(({ kind, severity, quote, issue, count, timeMs, zxids }) =>
     omitUndefined({
       kind,
       severity,
@@ -126,7 +128,7 @@ function findingsIn(
       timeNs: clock(server, timeMs),
       events: [],
       causes: issue === undefined ? undefined : [issue],
-      details: { server, count, timeMs, zeroMs, quote } satisfies DetailsOf<typeof kind>,
+      details: { server, count, timeMs, zeroMs, quote, zxids } satisfies DetailsOf<typeof kind>,
     }),
   );
 }

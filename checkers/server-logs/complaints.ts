@@ -4,7 +4,7 @@ import { textOfException, type LogEntry } from "./log-entries.ts";
 import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { preventsStart, signatures } from "./signatures.ts";
-import { SnapshotWarnings, digestMismatch, receivedSnapshot } from "./snapshot-warnings.ts";
+import { SnapshotWarnings, digestMismatch, mismatchedZxid, receivedSnapshot } from "./snapshot-warnings.ts";
 
 /** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
 export interface Complaint {
@@ -19,8 +19,11 @@ export interface Complaint {
   readonly count: number;
   readonly line: number;
   readonly timeMs: number | undefined;
-  /** For the warning "Current zxid 7 is <= 7": the zxids that the server has logged twice in a row. */
-  readonly repeatedZxids?: readonly Zxid[];
+  /**
+   * The zxid in each of the first lines, if they warn about a wrong digest, or about a transaction that was
+   * logged twice in a row ("Current zxid 7 is <= 7").
+   */
+  readonly zxids?: readonly Zxid[];
 }
 
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
@@ -184,7 +187,7 @@ export class Complaints {
     // Each failed start is a complaint of its own. Other symptoms are counted together, by kind.
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#complaints.add(key, { kind, severity }, text, entry);
-    this.#complaints.noteRepeatedZxid(key, text);
+    this.#complaints.noteZxid(key, text);
     return true;
   }
 
@@ -224,7 +227,7 @@ const overflow: Classification = { kind: "unknown-error", severity: "undecided" 
 const overflowKey = "";
 
 const repeatedZxid = /^Current zxid (?<zxid>\d+) is <= \k<zxid> for\b/;
-const repeatedZxidsMax = 100;
+const zxidsMax = 100;
 
 /** Stores a bounded number of complaints. Those with the same key are counted together. */
 class ComplaintTable {
@@ -251,13 +254,13 @@ class ComplaintTable {
     this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
   }
 
-  /** If the text is the warning about a repeated zxid, adds that zxid to the complaint with this key. */
-  noteRepeatedZxid(key: string, text: string): void {
-    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"];
+  /** If the text warns about a repeated zxid or a wrong digest, adds its zxid to the complaint with this key. */
+  noteZxid(key: string, text: string): void {
+    const zxid = repeatedZxid.exec(text)?.groups?.["zxid"] ?? mismatchedZxid(text);
     const complaint = this.#byKey.get(key);
-    if (zxid === undefined || complaint === undefined || complaint.count > repeatedZxidsMax) return;
-    const { repeatedZxids = [] } = complaint;
-    this.#byKey.set(key, { ...complaint, repeatedZxids: [...repeatedZxids, Number(zxid)] });
+    if (zxid === undefined || complaint === undefined || complaint.count > zxidsMax) return;
+    const { zxids = [] } = complaint;
+    this.#byKey.set(key, { ...complaint, zxids: [...zxids, Number(zxid)] });
   }
 }
 

@@ -9,13 +9,14 @@ import type { ReadServerLog } from "./read-server-log.ts";
  * zxid give the same warning. So this is true only if the disk shows an exact copy for each warning.
  */
 export function isHarmlessRepeat(
-  { count, repeatedZxids = [] }: Complaint,
+  { kind, count, zxids = [] }: Complaint,
   { server, releases }: ReadServerLog,
   disks: readonly ServerDisk[],
 ): boolean {
+  if (kind !== "zxid-order-warning") return false;
   const disk = disks.find(({ name }) => name === server);
   if (disk === undefined || !releases.some((release) => releaseLine(release) === "3.4")) return false;
-  return new Set(repeatedZxids).size === count && repeatedZxids.every((zxid) => isCopiedAtOnce(zxid, disk));
+  return new Set(zxids).size === count && zxids.every((zxid) => isCopiedAtOnce(zxid, disk));
 }
 
 /** True if the first record with this zxid is followed by an equal one. */

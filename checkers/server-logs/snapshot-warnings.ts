@@ -9,6 +9,12 @@ export const receivedSnapshot: RegExp = /^Getting a snapshot from leader 0x([0-9
 export const digestMismatch: RegExp =
   /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
 
+/** The transaction whose digest does not match, if the message is such a warning. */
+export function mismatchedZxid(message: string): Zxid | undefined {
+  const match = digestMismatch.exec(message);
+  return match === null ? undefined : Number(match[1] ?? match[2]);
+}
+
 /** For this long after a snapshot, a server applies what the leader did while it was sending. */
 const fuzzyMs = 5000;
 /** How many transactions that can be. */
@@ -50,9 +56,8 @@ export class SnapshotWarnings {
   }
 
   #isFromFuzzySnapshot({ message, timeMs }: LogEntry): boolean {
-    const match = digestMismatch.exec(message);
-    if (match === null) return false;
-    const zxid = Number(match[1] ?? match[2]);
+    const zxid = mismatchedZxid(message);
+    if (zxid === undefined) return false;
 
     // A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns
     // about that one zxid when it starts. If its tree really differs, it also warns about the next ones.
