@@ -254,7 +254,7 @@ class ComplaintTable {
     this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
   }
 
-  /** If the text warns about a repeated zxid or a wrong digest, adds its zxid to the complaint with this key. */
+  /** If the text warns about a repeated zxid or a wrong digest, adds its zxid to the complaint. */
   noteZxid(key: string, text: string): void {
     const zxid = repeatedZxid.exec(text)?.groups?.["zxid"] ?? mismatchedZxid(text);
     const complaint = this.#byKey.get(key);
