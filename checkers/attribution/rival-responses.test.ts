@@ -21,6 +21,7 @@ interface Scene {
 async function causesOf(
   { deletes, ownerLives, shownBy }: Scene,
   respond: (history: SmallHistory) => void,
+  kind: string = "missing-ephemeral",
 ): Promise<readonly (readonly string[])[]> {
   const owner = client(0);
   const history = new SmallHistory()
@@ -38,11 +39,12 @@ async function causesOf(
   const events = history.events.map((event) => (event.index > last.index ? { ...event, time: 20e9 } : event));
   const evidence = { ...(await evidenceOf({ s3: { 10: logs.logFails } })), events };
   const hole = verdictOn(found("hole-in-log", "s3", { zxids: "1:3" }));
-  return attribute([hole, ...checkZookeeper(events)], evidence)
+  const early = attribute([hole, ...checkZookeeper(events)], evidence)
     .filter(({ name }) => name === "writes-linearizable" || name === "reads-from-snapshot")
     .flatMap(({ findings = [] }) => findings)
-    .filter(({ timeNs }) => timeNs! <= last.time)
-    .map(({ causes = [] }) => causes);
+    .filter(({ timeNs }) => timeNs! <= last.time);
+  expect(early.at(-1)).toMatchObject({ kind, timeNs: last.time });
+  return early.map(({ causes = [] }) => causes);
 }
 
 function listNothing(history: SmallHistory): void {
@@ -74,6 +76,7 @@ describe.for<readonly [string, Scene, string[]]>([
   });
 
   test("an error that no deletion explains is never excused", async () => {
-    expect(await causesOf(scene, (history) => refuseDelete(history, "BadVersion"))).toEqual([[]]);
+    const respond = (history: SmallHistory): void => refuseDelete(history, "BadVersion");
+    expect(await causesOf(scene, respond, "wrong-write-result")).toEqual([[]]);
   });
 });
