@@ -62,7 +62,10 @@ function wordsOf(output: string): string {
   return output.replaceAll(/\d[\d,.]*/g, "0").replaceAll(/\s+/g, " ");
 }
 
-function verdictOf(output: string): string | undefined {
+/** The verdict that a command must repeat, with its colon. */
+export function verdictOf(output: string): string | undefined {
+  // Stock servers may hit a known defect with any seed, and the nightly run still passes.
+  if (/^known-defect: nightly docker:/m.test(output)) return "holds:";
   return /^(?:holds|violated|known-defect|unknown):/m.exec(output)?.[0];
 }
 

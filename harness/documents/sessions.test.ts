@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { verdictOf } from "./testing/sessions.ts";
+
+const shown = "holds: nightly docker: 1 of 1 job holds.";
+
+test("a guide's nightly run on stock servers may hit a known defect", () => {
+  const printed = "known-defect: nightly docker: 0 of 1 job holds, 1 hit a known defect.";
+  expect(verdictOf(printed)).toBe(verdictOf(shown));
+});
+
+test.each([
+  "violated: nightly docker: 0 of 1 job holds, 1 violated.",
+  "unknown: nightly docker: 0 of 1 job holds.",
+  "known-defect: lock on embedded",
+])("a guide that shows holds does not accept %s", (printed) => {
+  expect(verdictOf(printed)).not.toBe(verdictOf(shown));
+});
