@@ -10,7 +10,7 @@ import {
 } from "../../model/index.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { runsOf } from "../transaction-logs/index.ts";
-import { afterAllZxids, initialZxid, isFirstInEpoch } from "../zxids.ts";
+import { afterAllZxids, firstInEpochOf, initialZxid, isFirstInEpoch } from "../zxids.ts";
 import { isDecodedAfter } from "./disk-records.ts";
 import { lastCommitted } from "./last-committed.ts";
 import { newestOnDisk } from "./server.ts";
@@ -49,8 +49,8 @@ export interface Branch {
   readonly isMixed: boolean;
   /** Where its log changes the epoch, such as from 1:9 to 2:1. It has no transaction between these two. */
   readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
-  /** False if only a snapshot is left of it. */
-  readonly hasRecords: boolean;
+  /** Its first record. Only a snapshot is left of earlier writes. `afterAllZxids` if it has no record. */
+  readonly firstLoggedZxid: Zxid;
   /** The snapshot and the logs that build `tree`. */
   readonly files: readonly string[];
 }
@@ -108,11 +108,12 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
 
   // The branch begins at the last received snapshot. If there is none, a purge may have deleted it, so the
   // records before the oldest snapshot are not trusted either.
-  const firstSnapshot = receivedSnapshots(disk).findLast((snapshot) => snapshot.zxid < end) ?? snapshots[0];
+  const received = receivedSnapshots(disk).findLast((snapshot) => snapshot.zxid < end);
+  const firstSnapshot = received ?? snapshots[0];
   const begin = firstSnapshot?.zxid ?? initialZxid;
-  const transactions = allTransactions(disk).filter(
-    ({ header }) => begin <= header.zxid && header.zxid < end,
-  );
+  const transactions = transactionsBetween(disk, begin, end);
+  // An epoch has one leader. So the earlier records of the oldest snapshot's epoch still show its commits.
+  const commitEvidence = transactionsBetween(disk, received?.zxid ?? firstInEpochOf(begin), end);
 
   // Later writes overwrite the times in a znode's Stat. So the branch's first tree can show times that the
   // last tree no longer has. If both have the same zxid, it is not read twice.
@@ -125,11 +126,11 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     tree,
     zxid,
     newestZxid: zxid,
-    committedZxid: lastCommitted(zxid, snapshots, transactions),
+    committedZxid: lastCommitted(zxid, snapshots, commitEvidence),
     times,
     isMixed: hasConflict || hasWrongDigest(disk, tree, lastSnapshot),
     jumps: canProveJumps ? jumpsIn(transactions, begin) : [],
-    hasRecords: transactions.length > 0,
+    firstLoggedZxid: commitEvidence[0]?.header.zxid ?? afterAllZxids,
     files,
   };
 }
@@ -184,10 +185,12 @@ function replay(
   return { tree, zxid, files: [...files] };
 }
 
-/** Includes intact records after the point at which the server stops reading a log. */
-function allTransactions({ logs }: ServerDisk): readonly Transaction[] {
+/** Excludes `end`. Includes intact records after the point at which the server stops reading a log. */
+function transactionsBetween({ logs }: ServerDisk, begin: Zxid, end: Zxid): readonly Transaction[] {
   const records = logs.flatMap((log) => log.records.concat(log.end.salvaged?.records ?? []));
-  return records.map(({ transaction }) => transaction);
+  return records
+    .map(({ transaction }) => transaction)
+    .filter(({ header }) => begin <= header.zxid && header.zxid < end);
 }
 
 /**

@@ -65,6 +65,7 @@ function checkCurrentBranch(ownBranch: Branch, replicas: Replicas): readonly Dis
     "stale-quorum": replicas.isQuorum(stale) ? stale : [],
     "znodes-lost": otherReplicas.filter((other) => hasLost(other, ownBranch, replicas)),
     "unrelated-disks": otherReplicas.filter(({ branch }) => isUnrelated(branch, ownBranch, replicas)),
+    "writes-dropped": otherReplicas.filter(({ branch }) => hasDroppedSnapshot(branch, ownBranch, replicas)),
   });
   return divergence === undefined ? [] : [{ ...divergence, isReplaced: false }];
 }
@@ -198,11 +199,12 @@ function jumpsOverCommit(other: Branch, ownBranch: Branch, common: number): bool
 }
 
 /**
- * True if `successor` has skipped writes of which only a snapshot is left. That happens when a quorum loses
+ * True if `other` has skipped writes of which only a snapshot is left. That happens when a quorum loses
  * its logs. It is no proof of a loss: a new leader sends its snapshot before that is committed, and may fail.
  */
-function hasDroppedSnapshot(successor: Branch, ownBranch: Branch, replicas: Replicas): boolean {
-  return !ownBranch.hasRecords && replicas.lineage(ownBranch, successor).skipped.length > 0;
+function hasDroppedSnapshot(other: Branch, ownBranch: Branch, replicas: Replicas): boolean {
+  const { skipped } = replicas.lineage(ownBranch, other);
+  return skipped.some((path) => ownBranch.tree!.node(path)!.mzxid < ownBranch.firstLoggedZxid);
 }
 
 /** True if nothing links the two histories, and `other` is not merely behind. */

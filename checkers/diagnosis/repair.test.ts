@@ -126,6 +126,29 @@ describe("one-history", () => {
       "",
       has([...tail, create(21, "/z")], { snapshots: [snap(0, []), snap(13, tail), snap(20, past)] }),
     ],
+    [
+      "the same after a purge of the first snapshot",
+      "",
+      has([...tail, create(21, "/z")], { snapshots: [snap(13, tail), snap(20, past)] }),
+    ],
+    [
+      "a lost write whose commit shows only before the oldest snapshot",
+      "znodes-lost s1",
+      has([...committed, create(21, "/z")], { snapshots: [snap(15, committed), snap(20, past)] }),
+    ],
+    [
+      "the same before the server rejoins",
+      "znodes-lost s2 s3",
+      has(committed, { snapshots: [snap(15, committed)] }),
+      next,
+      next,
+    ],
+    [
+      "a dropped write whose record was purged, while a later record is left",
+      "writes-dropped s1",
+      has([set(15, "/b"), create(21, "/z")], { snapshots: [snap(15, committed), snap(20, past)] }),
+    ],
+    ["that write before the server rejoins", "writes-dropped s2 s3", purged(15, committed), next, next],
     ["a snapshot that continues the log", "", has(past, { snapshots: [snap(0, []), snap(13, tail)] })],
   ])("%s", async ([, expected, ...servers]) => {
     const { checks } = await diagnosisOf(servers);
@@ -149,6 +172,7 @@ function brief({ steps }: Diagnosis): string {
 const resync = "copy, stop s1, move-aside s1, start s2 s3, start s1";
 const recovered = has([...anew, later(5, create(12, "/a")), later(5, create(13, "/b"))]);
 
+const idle = has([...past, opens(21)]);
 const deleting = purged(22, [...past, opens(13), set(14, "/a"), create(21, "/y"), remove(22, "/y")]);
 const damage = { kind: "damaged", offset: 99, reason: "checksum" } as const;
 const mixed = has([set(14, "/a")], { snapshots: [snap(13, [...anew, ...past])], end: damage });
@@ -200,6 +224,7 @@ describe("steps", () => {
       deleting,
       deleting,
     ],
+    ["writes that may be uncommitted", "copy, extract /a /b", purged(15, committed), idle, idle],
     ["a voter was left out", "copy, collect", broken(past), next],
     ["logs were left out", "copy, collect", broken(past), next, withoutLogs],
     ["logs may have been left out", "copy, collect", broken(past), next, onlyMyid],

@@ -54,13 +54,17 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
   const damagedReplicas = replicas.all.filter((replica) => isDamaged(replica, violations));
   if (damagedReplicas.length === 0 && losses.length === 0) return [];
 
+  // A replaced branch is only in old files that no server loads, so no synchronization brings it back.
+  // Dropped writes may never have been committed, so they are no reason to stop or empty a server.
+  const curableLosses = losses.filter(({ kind, isReplaced }) => !isReplaced && kind !== "writes-dropped");
+  const needsRepair = damagedReplicas.length > 0 || curableLosses.length > 0;
+
   const steps: RepairStep[] = [{ kind: "copy" }];
-  // These znodes are only in old files that no server loads, so no synchronization brings them back.
+  // A repair saves the znodes of all current branches. The operator must extract any others.
   for (const { isReplaced, holder, files, znodes } of losses) {
-    if (isReplaced) steps.push({ kind: "extract", server: holder, files, znodes });
+    if (isReplaced || !needsRepair) steps.push({ kind: "extract", server: holder, files, znodes });
   }
-  const curableLosses = losses.filter(({ isReplaced }) => !isReplaced);
-  if (damagedReplicas.length === 0 && curableLosses.length === 0) return steps;
+  if (!needsRepair) return steps;
 
   const repair = chooseRepair(replicas, damagedReplicas, curableLosses, evidence);
   const needed = filesNeededFor(repair, missing, replicas);
