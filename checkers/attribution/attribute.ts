@@ -55,6 +55,9 @@ function withCauses(finding: Finding, causes: readonly string[]): Finding {
 /** How far a line of a server's log and its effect on a client may be apart. */
 const sameMomentNs = 1e9;
 
+/** The errors of `DataTree.processTxn`. Only the leader checks versions and ACLs, before it logs a write. */
+const treeErrors: ReadonlySet<string> = new Set(["NoNode", "NodeExists"]);
+
 /** The known defects that a run has met. */
 class Causes {
   readonly #facts: Facts;
@@ -124,7 +127,12 @@ class Causes {
   #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
     const echoed = this.#sightings.filter((sighting) => isEcho(finding, sighting, this.#facts));
     if (this.#damage.length === 0) return echoed;
-    const origins = [finding, ...this.#laterResponses(finding), ...this.#failedCommits(finding)];
+    const origins = [
+      finding,
+      ...this.#laterResponses(finding),
+      ...this.#failedCommits(finding),
+      ...this.#localRefusals(finding),
+    ];
     return [...echoed, ...this.#damage.filter((damage) => origins.some((origin) => damage.explains(origin)))];
   }
 
@@ -160,5 +168,20 @@ class Causes {
       .filter((trigger) => trigger.kind === "commit-failed" && blamedServers(blame).includes(trigger.server))
       .filter((trigger) => Math.abs(timeNs - trigger.timeNs) <= sameMomentNs)
       .map((trigger) => ({ ...finding, kind: "commit-failed", timeNs: trigger.timeNs }));
+  }
+
+  /**
+   * A server answers a committed write with the result on its own tree. If that tree differs from the
+   * leader's, the client can get an error for a logged write. Returns that response as a wrong result.
+   */
+  #localRefusals(finding: Finding): readonly Finding[] {
+    if (finding.kind !== "failed-write-logged" || finding.path === undefined) return [];
+    if (this.#facts.events.length === 0) return [];
+
+    const recordedEvents = new ListedEvents(this.#facts.events);
+    return finding.events
+      .map((index) => recordedEvents.at(index))
+      .filter(({ error = "", zxid }) => treeErrors.has(error) && zxid === finding.zxid)
+      .map(({ time }) => ({ ...finding, kind: "wrong-write-result", timeNs: time }));
   }
 }

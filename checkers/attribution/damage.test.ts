@@ -101,6 +101,29 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
   expect(await causeOf(scene, ...findings)).toBe(cause);
 });
 
+describe("s3 lacks the creation of /a, and a logged write gets an error", () => {
+  const usual = { server: "s3", error: "NoNode", path: "/a", zxid: "2:5", at: 20 };
+  test.for<readonly [string, string, Partial<typeof usual>, Scene?]>([
+    ["NoNode from s3", "4882", {}],
+    ["NodeExists from s3", "4882", { error: "NodeExists" }],
+    ["an error that only the leader finds", "new", { error: "BadVersion" }],
+    ["for another znode", "new", { path: "/b" }],
+    ["before s3 has applied the write", "new", { zxid: "2:4" }],
+    ["before the disk fails", "new", { at: 9 }],
+    ["from s1", "new", { server: "s1" }],
+    ["from s1, after s3 has led", "4882", { server: "s1" }, led],
+    ["from s1, before s3 leads", "new", { server: "s1", at: 14 }, led],
+  ])("%s: %s", async ([, cause, changes, scene]) => {
+    const { server, error, path, zxid, at } = { ...usual, ...changes };
+    const history: Scene["history"] = {
+      8: { process: 0, type: "ok", f: "create", value: { path: "/a" }, zxid: parseZxid("1:7") },
+      [at]: { process: 1, type: "fail", f: "delete", value: { path }, server, error, zxid: parseZxid(zxid) },
+    };
+    const refusal = found("failed-write-logged", "", { zxids: "2:5", path, events: [1] });
+    expect(await causeOf({ ...scene, history }, refusal)).toBe(cause);
+  });
+});
+
 test("a trigger without a symptom of wrong data explains nothing", async () => {
   const full = { s3: { 10: logs.logFails } };
   expect(await causeOfLast(full, read("s3"))).toBe("new");
