@@ -98,6 +98,13 @@ table("3598", [
   ["nothing is replayed", log(runs, "0 txns loaded in 9 ms", exited), mismatch(4)],
 ]);
 
+const overtaken = found("replay-overtakes-commit", "s3", { at: 4 });
+table("3598", [
+  ["a replay that overtakes that thread", {}, overtaken],
+  ["a hole after it", {}, overtaken, found("refuses-hole", "s3", { at: 5 })],
+  ["a wrong read after it", {}, overtaken, found("wrong-read", "s3", { at: 5 })],
+]);
+
 const [quorum, expires, serves] = [
   `${logs.leads} zxid: 0x200000000`,
   "Expiring session 0x1",

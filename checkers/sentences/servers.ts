@@ -48,6 +48,9 @@ export const serverSentences: Sentences<ServerDetails> = {
     `${describePlace(lines)}: ${lines.quote ?? `It logged more than ${complaintsMax} kinds of errors`}.`,
   "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
   "digest-mismatch": logs("Its data differ from what the leader had when it logged the same transaction."),
+  "replay-overtakes-commit": logs(
+    "It could not replay its log at the end of a term, because it was still applying a commit.",
+  ),
   "cannot-truncate": logs("It could not truncate its log as its leader asked, and exits."),
   "zxid-order-warning": logs("It logged transactions twice or out of order."),
   "snapshot-survives-truncation": logs(

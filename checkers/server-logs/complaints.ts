@@ -2,6 +2,7 @@ import type { LogFindingKind, Severity, Zxid } from "../../model/index.ts";
 import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
+import { OvertakenCommit } from "./overtaken-commit.ts";
 import type { LogPattern } from "./patterns.ts";
 import { preventsStart, signatures } from "./signatures.ts";
 import { SnapshotWarnings, digestMismatch, mismatchedZxid, receivedSnapshot } from "./snapshot-warnings.ts";
@@ -83,6 +84,7 @@ export class Complaints {
   readonly #ordinary = new Map<Cause, number>();
   readonly #followUps = new FollowUps();
   readonly #snapshotWarnings = new SnapshotWarnings();
+  readonly #commit = new OvertakenCommit();
   /** The errors that have announced an exception which has not come yet, the oldest first. */
   readonly #announcements: LogEntry[] = [];
   /**
@@ -116,6 +118,7 @@ export class Complaints {
     const { message, text, exceptions } = entry;
     this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
     if (message.startsWith("New election. ")) this.#elections++;
+    this.#commit.read(entry);
     this.#snapshotWarnings.read(entry);
     if (this.#snapshotWarnings.isHarmless(entry)) return this.#countOrdinary("fuzzy snapshots");
 
@@ -181,7 +184,10 @@ export class Complaints {
     const match = signatures.find(({ pattern }) => pattern.test(text));
     if (match === undefined) return false;
     this.#followUps.noteError(entry);
-    const { kind, severity, followsDiskErrors = false } = match;
+    const { severity, followsDiskErrors = false } = match;
+    // After a disk error, the log may well have the hole.
+    const isRace = match.kind === "refuses-hole" && this.#commit.isOvertaken && !this.#hasDiskFailed;
+    const kind = isRace ? "replay-overtakes-commit" : match.kind;
     // A fault has already explained a disk error in this log, and this symptom is a known consequence of one.
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
     // Each failed start is a complaint of its own. Other symptoms are counted together, by kind.

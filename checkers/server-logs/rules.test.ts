@@ -20,6 +20,11 @@ const trunc = "Truncating log to get in sync with the leader 0x10";
 const refuses = (own: string, seen = "20"): string =>
   `Refusing session request as it has seen zxid 0x${seen} our last zxid is 0x${own}`;
 const exits = "!Exiting JVM with code 13";
+const commits = "Configuring CommitProcessor with 2 worker threads";
+const termEnds = "shutdown of request processor complete";
+const skipsTo = (counter: number): string =>
+  `!Committed proposal cached out of order: 0x40000000${counter} is not the next proposal of 0x400000001`;
+const race = [commits, termEnds, skipsTo(3)];
 const idle = (count: number): readonly string[] => Array.from({ length: count }, () => "x");
 
 /** The findings, each with its severity unless it is an anomaly, and the entries. */
@@ -126,6 +131,18 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", "Committed proposal"],
     ["refuses-hole, refuses-hole", hole, "New election. My id = 1", hole],
     ["refuses-hole", hole, "LOOKING", hole],
+  ],
+  "replay-overtakes-commit": [
+    ["replay-overtakes-commit", ...race],
+    ["", commits, termEnds],
+    ["replay-overtakes-commit", ...race, termEnds, skipsTo(4)],
+    ["replay-overtakes-commit, refuses-hole", ...race, "Reading configuration from: zoo.cfg", skipsTo(3)],
+    ["refuses-hole", commits, termEnds, skipsTo(4)],
+    ["refuses-hole", commits, skipsTo(3)],
+    ["refuses-hole", termEnds, skipsTo(3)],
+    ["refuses-hole", commits, termEnds, "CommitProcessor exited loop!", skipsTo(3)],
+    ["refuses-hole", commits, termEnds, "New election. My id = 1", skipsTo(3)],
+    ["refuses-hole", diskFull, ...race],
   ],
   "cannot-truncate": [
     ["cannot-truncate undecided", trunc, "!Not able to truncate the log 0x10", exits],

@@ -134,6 +134,8 @@ export const logKinds = {
   "serves-too-early": "conduct",
   /** The log thread sent an acknowledgement, or created a file, after the end of its term. */
   "log-thread-outlives-term": "conduct",
+  /** The replay at the end of a term failed, because the CommitProcessor was still applying a write. */
+  "replay-overtakes-commit": "conduct",
   /** A commit during a synchronization found no proposal. */
   "commit-without-proposal": "conduct",
   /** A follower has a proposal that its leader passed over. */

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper3598: ServerDefect = {
   id: "ZOOKEEPER-3598",
@@ -10,7 +11,10 @@ export const zookeeper3598: ServerDefect = {
   // The fix was merged and reverted in November 2019.
   fixedIn: [],
   proposal: "pull request 1130: the server waits for its CommitProcessor, or exits",
-  mechanisms: [{ trigger: "commit-outlives-term", symptoms: ["digest-mismatch"] }],
+  mechanisms: [
+    { trigger: "commit-outlives-term", symptoms: ["digest-mismatch"] },
+    selfEvident("replay-overtakes-commit"),
+  ],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowCommits: true } }],
   reproductions: [
     {
