@@ -34,6 +34,19 @@ export class ContainerFiles {
     }
   }
 
+  /**
+   * Like `read`, for the logs or snapshots in a data directory; none if it was wiped. The Engine sends all
+   * files below a path, wanted or not. So this asks only for version-2: beside it, a full disk has gigabytes
+   * of ballast.
+   */
+  async readData(
+    dataDirectory: string,
+    isWanted: (name: string) => boolean,
+  ): Promise<Readonly<Record<string, Buffer>>> {
+    const path = `${dataDirectory}/version-2`;
+    return (await this.has(path)) ? await this.read(path, isWanted) : {};
+  }
+
   /** True if there is a file at an absolute path. */
   async has(path: string): Promise<boolean> {
     try {

@@ -1,4 +1,5 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { ContainerFiles } from "./container-files.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -44,6 +45,17 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     },
   );
 
+  test("disk full twice: the repair after the first fault does not download the ballast", async () => {
+    const reads = vi.spyOn(ContainerFiles.prototype, "read");
+    onTestFinished(() => reads.mockRestore());
+    const fault = { kind: "disk-full", servers: [await followerOf(cluster)] } as const;
+    const first = await cluster.apply(fault);
+    await cluster.apply(fault);
+    await first.undo();
+    const dataPaths = reads.mock.calls.map(([path]) => path).filter((path) => path.startsWith("/data"));
+    expect(new Set(dataPaths)).toEqual(new Set(["/data/version-2"]));
+  });
+
   test(
     "damage: a torn log loses its last record, and its server gets it from the leader",
     { timeout: timeoutMs },
@@ -52,9 +64,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const follower = await followerOf(cluster);
       const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "torn" });
       const logs = await inside(cluster, follower, "server", "cd /data/version-2 && ls -l log.*");
-      // A header of 16 bytes and the preallocated space. Only the torn log has another size.
+      // Preallocation gives whole KiB, with or without the header's 16 bytes. Only the torn log differs.
       const bytes = logs.split("\n").map((line) => Number(line.split(/\s+/)[4]));
-      expect(bytes.filter((size) => size % 1024 !== 16)).toHaveLength(1);
+      expect(bytes.filter((size) => ![0, 16].includes(size % 1024))).toHaveLength(1);
       expect(await read(cluster, "/torn", follower)).toBe("the last record");
       await fault.undo();
     },

@@ -43,7 +43,9 @@ export const corruptLog: FaultEntry = {
 };
 
 async function damageLog(member: DockerServer, damage: LogDamage): Promise<void> {
-  const logs = await member.files.read(member.logFolder, (name) => /\/version-2\/log\.[0-9a-f]+$/.test(name));
+  const logs = await member.files.readData(member.logFolder, (name) =>
+    /\/version-2\/log\.[0-9a-f]+$/.test(name),
+  );
   const newestFirst = Object.keys(logs).toSorted((a, b) => firstZxid(b) - firstZxid(a));
   for (const name of newestFirst) {
     const damaged = damagedLog(logs[name]!, damage);

@@ -178,7 +178,7 @@ async function silentServers(ensemble: DockerEnsemble): Promise<readonly ServerN
 async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
   const snapshots: Zxid[] = [];
   // Only the names of the snapshots matter, so none is read.
-  await member.files.read("/data", (name) => {
+  await member.files.readData("/data", (name) => {
     const zxid = /\/version-2\/snapshot\.([0-9a-f]+)$/.exec(name)?.[1];
     if (zxid !== undefined) snapshots.push(Number.parseInt(zxid, 16));
     return false;
@@ -189,7 +189,7 @@ async function snapshotZxids(member: DockerServer): Promise<Zxid[]> {
 /** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
 async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
   const isLog = (name: string): boolean => /\/version-2\/log\.[0-9a-f]+$/.test(name);
-  const logs = await member.files.read(member.logFolder, isLog);
+  const logs = await member.files.readData(member.logFolder, isLog);
   const lost = lostRecords(logs, await snapshotZxids(member));
   if (lost === undefined) return;
   const emptied = await awaitOthersServing(member.name, ensemble);
