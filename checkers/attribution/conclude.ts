@@ -38,7 +38,7 @@ export function concludeVerdict(
   if (firstNew !== undefined) {
     // The messages belong to the first finding, so they must go if the verdict now shows another one.
     if (firstNew !== findings[0]) delete annotated.messages;
-    const detail = summarizeFindings(newViolations) + describeExplained(explained);
+    const detail = summarizeUnexplained(newViolations, explained);
     return { ...annotated, detail, violation: asViolation(firstNew, events) };
   }
 
@@ -48,7 +48,7 @@ export function concludeVerdict(
   // In the last two cases the verdict is no longer `violated`, so it must not show a violation.
   delete annotated.violation;
   if (unexplainedFindings.length > 0) {
-    const detail = summarizeFindings(unexplainedFindings) + describeExplained(explained);
+    const detail = summarizeUnexplained(unexplainedFindings, explained);
     return { ...annotated, verdict: "unknown", detail };
   }
   return {
@@ -92,8 +92,9 @@ function summarizeFindings([first, ...otherFindings]: readonly Finding[]): strin
   return `${describeFinding(first!)}${more}`;
 }
 
-function describeExplained(explained: readonly Finding[]): string {
-  return `; known defects explain another ${explained.length}`;
+function summarizeUnexplained(unexplained: readonly Finding[], explained: readonly Finding[]): string {
+  const clause = summarizeFindings(unexplained).replace(/\.$/, "");
+  return `${clause}; known defects explain another ${explained.length}`;
 }
 
 /** `history` is empty if the check had none. The violation then has at most a time. */
