@@ -29,7 +29,7 @@ export function tornRecords(
 
 /**
  * A trigger for each log file with padding inside a record. The server's memory stays right, and it does not
- * start from that log. So this explains only what is found on the disks.
+ * start from that log. So the wrong data explain only findings that rest on this server's disk.
  */
 export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
   const triggers: MetTrigger[] = [];
@@ -37,10 +37,11 @@ export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
     for (const [index, { path, firstZxid, end }] of logs.entries()) {
       if (end.kind !== "damaged" || end.isPadded !== true) continue;
 
-      const concerns = ({ kind, file, zxid = afterAllZxids }: Finding): boolean => {
+      const concerns = ({ kind, file, blame, witnesses = [], zxid = afterAllZxids }: Finding): boolean => {
         const isAboutOneFile = kind === "damaged-log" || kind === "records-behind-end";
         if (isAboutOneFile) return file === path;
-        return kind in diskKinds && zxid >= firstZxid;
+        const restsOnThisDisk = [...blamedServers(blame), ...witnesses].includes(server);
+        return kind in diskKinds && restsOnThisDisk && zxid >= firstZxid;
       };
       // The file covers the zxids from its own first one up to the start of the next file.
       const zxids = { after: firstZxid - 1, to: logs[index + 1]?.firstZxid ?? afterAllZxids };

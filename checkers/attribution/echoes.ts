@@ -65,6 +65,9 @@ function keepsRefusing(
   { kind, details, timeNs = startOfTime }: Finding,
   facts: Facts,
 ): boolean {
+  // A finding on a disk has no time and no count, so the end of the server's log must show the attempts.
+  if (kind === "damaged-log") return facts.failedLoads(server) > 1;
+
   const timesLogged = Number(details?.["count"]);
   const isRepeatedRefusal = preventsStart(kind) && timesLogged > 1;
   return isRepeatedRefusal && !facts.joinsAfter(server, timeNs);

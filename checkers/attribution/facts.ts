@@ -107,6 +107,11 @@ export class Facts {
     return joins.some((join) => (join.timeNs ?? endOfTime) > timeNs);
   }
 
+  /** How often a damaged file has kept the server from loading its database, since its last vote. */
+  failedLoads(server: ServerName): number {
+    return this.logs.find((log) => log.server === server)?.facts?.failedLoads ?? 0;
+  }
+
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
   nextWipe(server: ServerName, timeNs: number): number {
     const wipes = this.faults.filter(({ repair }) => repair?.server === server && repair.isEmptied);
