@@ -8,6 +8,13 @@ import { evaluate, sourceModels, type SourceModel } from "./source-models.ts";
 
 const statesMax = 2000;
 
+const sharesMin = { clean: 0.35, violated: 0.15, holds: 0.15, refused: 0.05 };
+/**
+ * A small sample can miss a share by chance, and then grows by this many models. About 24 % of all models are
+ * violated, so one in 16 samples of 60 has too few of them.
+ */
+const extraModels = 200;
+
 type Outcome = "violated" | "holds" | "unknown" | "refused";
 
 /**
@@ -21,17 +28,21 @@ export async function compareSourceModels(count: number): Promise<void> {
     ...model,
     [fc.toStringMethod]: () => `\n// ${JSON.stringify(model.options)}\n${model.source}\n`,
   }));
-  await fc.assert(
-    fc.asyncProperty(printable, async (model) => {
-      tally[await compare(model)]++;
-      if (model.isClean) tally.clean++;
-    }),
-    // A bias towards small choices would mostly give models in which nothing happens.
-    { numRuns: count, unbiased: true },
-  );
-  const sharesMin = { clean: 0.35, violated: 0.15, holds: 0.15, refused: 0.05 };
-  for (const [kind, shareMin] of Object.entries(sharesMin))
-    expect(tally[kind as keyof typeof tally] / count, `the share of ${kind}`).toBeGreaterThan(shareMin);
+  let compared = 0;
+  const property = fc.asyncProperty(printable, async (model) => {
+    tally[await compare(model)]++;
+    if (model.isClean) tally.clean++;
+    compared++;
+  });
+  const rareKinds = (): string[] =>
+    Object.entries(sharesMin)
+      .filter(([kind, shareMin]) => tally[kind as keyof typeof sharesMin] / compared <= shareMin)
+      .map(([kind]) => kind);
+
+  // A bias towards small choices would mostly give models in which nothing happens.
+  await fc.assert(property, { numRuns: count, unbiased: true });
+  if (rareKinds().length > 0) await fc.assert(property, { numRuns: extraModels, unbiased: true });
+  expect(rareKinds(), `kinds that are too rare in ${JSON.stringify(tally)}`).toEqual([]);
 }
 
 async function compare(model: SourceModel): Promise<Outcome> {
