@@ -23,6 +23,12 @@ const schedule = [0, 17_000].flatMap((atMs) => [
   { startMs: atMs + 10_300, holdMs: 4500, family: "kill", plan: { target: "leader", first: 0 } },
 ]);
 
+/**
+ * In KiB. The workload `api` writes records above our default of 64, and so can hit padded-log. That defect
+ * violates checks on 3.9.4 too.
+ */
+const preallocation = ["--set", "preAllocSize=4096"];
+
 interface EndedRun {
   readonly code: number | null;
   readonly verdicts: readonly Verdict[];
@@ -35,7 +41,7 @@ async function under(release: string, workload: string): Promise<EndedRun> {
   const results = resultsFolder();
   const file = join(results, "schedule.json");
   writeFileSync(file, JSON.stringify(schedule));
-  const cluster = ["--cluster", "docker", "--release", release, "--schedule", file];
+  const cluster = ["--cluster", "docker", "--release", release, "--schedule", file, ...preallocation];
   const words = ["run", workload, ...cluster, "--time", "34s", "--rate", "150", "--results", results];
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [...words, "--json"]).ended;
   expect(stdout, stderr).not.toBe("");
