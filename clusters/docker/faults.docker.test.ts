@@ -26,6 +26,14 @@ import {
 
 const docker = await dockerForTests();
 
+async function expectRecovery(cluster: DockerCluster): Promise<void> {
+  await cluster.heal();
+  await cluster.awaitQuorum(30_000);
+  for (const server of cluster.servers) {
+    expect(await read(cluster, "/kept", server)).toBe("from the beginning");
+  }
+}
+
 /**
  * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is
  * undone. Slower tests are in faults.large.test.ts.
@@ -38,13 +46,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await cluster.start();
     await write(cluster, "/kept", "from the beginning");
   });
-  afterEach(async () => {
-    await cluster.heal();
-    await cluster.awaitQuorum(30_000);
-    for (const server of cluster.servers) {
-      expect(await read(cluster, "/kept", server)).toBe("from the beginning");
-    }
-  });
+  afterEach(() => expectRecovery(cluster));
   afterAll(() => cluster?.stop());
 
   const others = (server: ServerName): readonly ServerName[] =>
@@ -164,6 +166,58 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     );
   });
 
+  test("disk full: nothing can be logged until there is space again", async () => {
+    const follower = await followerOf(cluster);
+    const free = () => inside(cluster, follower, "server", "stat -f -c %a /data");
+    expect(Number(await free())).toBeGreaterThan(10_000);
+    const fault = await cluster.apply({ kind: "disk-full", servers: [follower] });
+    expect(await free()).toBe("0");
+    await until(async () => {
+      await write(cluster, "/full", "x".repeat(10_000));
+      return /No space left on device/.test(await logOf(cluster, follower));
+    }, "full disk");
+    await fault.undo();
+    expect(Number(await free())).toBeGreaterThan(10_000);
+    await cluster.awaitQuorum(20_000);
+    expect((await read(cluster, "/full", follower))?.length).toBe(10_000);
+  });
+
+  test("damage: a server with a flipped bit does not start until its log is restored", async () => {
+    const follower = await followerOf(cluster);
+    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
+    expect((await cluster.roles()).get(follower)).toBe("none");
+    expect(await logOf(cluster, follower)).toContain("CRC check failed");
+    await fault.undo();
+    await cluster.awaitQuorum(20_000);
+  });
+
+  test("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
+    expect(await membersOf(cluster)).toBe("1 2 3");
+    const leader = await leaderOf(cluster);
+    const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
+    expect(await membersOf(cluster)).toBe(
+      ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
+    );
+    await removed.undo();
+    expect(await membersOf(cluster)).toBe("1 2 3");
+    const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
+    expect(await membersOf(cluster)).toBe("1 2 3 4");
+    await added.undo();
+    expect(await membersOf(cluster)).toBe("1 2 3");
+  });
+});
+
+describe.skipIf(docker.reason !== undefined)(docker.title("held threads of real servers"), () => {
+  let cluster: DockerCluster;
+  beforeAll(async () => {
+    // A leader drops a follower that sends no ACK within syncLimit. The usual 2 s are too short under load.
+    cluster = await createDockerCluster({ release: "3.9.5", servers: 3, settings: { syncLimit: 150 } });
+    await cluster.start();
+    await write(cluster, "/kept", "from the beginning");
+  });
+  afterEach(() => expectRecovery(cluster));
+  afterAll(() => cluster?.stop());
+
   /**
    * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for
    * example with an expired session, holding it can stall the whole server. Then this tries again.
@@ -214,50 +268,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
       const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
       const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
-      expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(others(server));
+      expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(
+        cluster.servers.filter((other) => other !== server),
+      );
     } finally {
       rmSync(folder, { recursive: true });
     }
-  });
-
-  test("disk full: nothing can be logged until there is space again", async () => {
-    const follower = await followerOf(cluster);
-    const free = () => inside(cluster, follower, "server", "stat -f -c %a /data");
-    expect(Number(await free())).toBeGreaterThan(10_000);
-    const fault = await cluster.apply({ kind: "disk-full", servers: [follower] });
-    expect(await free()).toBe("0");
-    await until(async () => {
-      await write(cluster, "/full", "x".repeat(10_000));
-      return /No space left on device/.test(await logOf(cluster, follower));
-    }, "full disk");
-    await fault.undo();
-    expect(Number(await free())).toBeGreaterThan(10_000);
-    await cluster.awaitQuorum(20_000);
-    expect((await read(cluster, "/full", follower))?.length).toBe(10_000);
-  });
-
-  test("damage: a server with a flipped bit does not start until its log is restored", async () => {
-    const follower = await followerOf(cluster);
-    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
-    expect((await cluster.roles()).get(follower)).toBe("none");
-    expect(await logOf(cluster, follower)).toContain("CRC check failed");
-    await fault.undo();
-    await cluster.awaitQuorum(20_000);
-  });
-
-  test("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
-    expect(await membersOf(cluster)).toBe("1 2 3");
-    const leader = await leaderOf(cluster);
-    const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
-    expect(await membersOf(cluster)).toBe(
-      ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
-    );
-    await removed.undo();
-    expect(await membersOf(cluster)).toBe("1 2 3");
-    const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
-    expect(await membersOf(cluster)).toBe("1 2 3 4");
-    await added.undo();
-    expect(await membersOf(cluster)).toBe("1 2 3");
   });
 });
 

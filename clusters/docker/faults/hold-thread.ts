@@ -13,7 +13,8 @@ const endlessUs = 86_400_000_000;
 /**
  * Holds threads of a server. strace delays whatever system call they make next. Holding a busy thread can
  * stall the whole server: under constant writes, this happened about once in six times. With an idle thread
- * it did not happen.
+ * it did not happen. A follower whose SyncThread is held sends no ACK, so its leader drops it after
+ * `syncLimit`.
  */
 export const threads: Mechanism = {
   undo: (member, fault) =>
