@@ -37,6 +37,8 @@ const secondHolder = (at: number): Finding => found("two-holders", "", { at, eve
 const noStat =
   "Unexpected\njava.lang.NullPointerException\n\tat org.apache.zookeeper.proto.Create2Response.serialize(X.java:1)";
 const skipped = (on: string, at: number): Finding => found("skipped-response", on, { at });
+const wrongEvent = found("unexpected-watch-event", "s3", { at: 20 });
+const unwatched = { case: "unwatched-event", event: { index: 0 }, type: "NodeDeleted", path: "/a" };
 
 test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["s3 later contradicts an early read", "4882", answers("s3", 20), contradicted("s1 or s3")],
@@ -55,6 +57,8 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
     { s3: { 20: noStat } },
     found("malformed-response", "s3", { at: 20 }),
   ],
+  ["s3 sends an event that the true tree does not cause", "4882", {}, wrongEvent],
+  ["s3 sends an event that nobody has asked for", "new", {}, { ...wrongEvent, details: unwatched }],
   ["a wrong read of s3", "4882", {}, read("s3", 10)],
   ["a wrong read of s3 before", "new", {}, read("s3", 9)],
   ["a wrong read of s1", "new", {}, read("s1")],

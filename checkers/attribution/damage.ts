@@ -74,6 +74,8 @@ export class WrongData {
   #isAboutTheseData(finding: Finding): boolean {
     const { kind, path, timeNs = endOfTime } = finding;
     if (findingKinds[kind] !== "data" || timeNs < this.#trigger.timeNs) return false;
+    // This case rests only on the connection's own requests and responses, so the tree has no part in it.
+    if (finding.details?.["case"] === "unwatched-event") return false;
     if (this.#trigger.concerns?.(finding) === false) return false;
     // A defect that is only known to make replicas differ must not excuse a lost write.
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
