@@ -32,3 +32,8 @@ export function* inOrderOfEvents(
   }
   yield* otherMoments.reverse();
 }
+
+/** The fields that an answered step shares with the response to an unchecked read. */
+export function responseOf({ completedAt, invokedAt, op, session, server, zxid }: Step): OtherResponse {
+  return { index: completedAt, invokedAt, f: op, session, server, zxid };
+}

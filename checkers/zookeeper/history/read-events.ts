@@ -45,6 +45,8 @@ export class StepReader {
   readonly #otherOperationCounts = new Map<string, number>();
   /** Responses to reads whose results are not checked, but which show a zxid. */
   readonly #otherResponses: OtherResponse[] = [];
+  /** By process: the index of its last such read. */
+  readonly #otherRequests = new Map<Event["process"], number>();
   /** The first request that is neither a step nor a known read. */
   #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
@@ -81,8 +83,12 @@ export class StepReader {
     const isOnlyAttempt = sessionEvent?.f === "connect-failed" || sessionEvent?.f === "wrong-password";
     if (sessionEvent !== undefined && !isOnlyAttempt) this.#sessions.push({ index, event: sessionEvent });
 
-    const showsZxid = zxid > initialZxid && isResponse(event);
-    if (showsZxid && isUncheckedRead(f)) this.#otherResponses.push({ index, f, session, server, zxid });
+    if (!isUncheckedRead(f)) return;
+    if (event.type === "invoke") this.#otherRequests.set(event.process, index);
+    if (zxid > initialZxid && isResponse(event)) {
+      const invokedAt = this.#otherRequests.get(event.process)!;
+      this.#otherResponses.push({ index, invokedAt, f, session, server, zxid });
+    }
   }
 
   end(): ZookeeperHistory {

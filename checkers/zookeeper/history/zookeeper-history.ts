@@ -25,6 +25,8 @@ export interface SessionStep {
 export interface OtherResponse {
   /** The index of the event. */
   readonly index: number;
+  /** The index of its request. */
+  readonly invokedAt: number;
   readonly f: string;
   readonly session: string;
   readonly server: string;

@@ -1,8 +1,9 @@
 import type { WatchEventType, Zxid } from "../../../model/index.ts";
-import { appendTo, getOrCreate } from "../../collections.ts";
-import { afterAllZxids, hasZxid, initialZxid } from "../../zxids.ts";
+import { searchIndex } from "../../ascending.ts";
+import { appendTo } from "../../collections.ts";
+import { afterAllZxids, hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
-import type { WatchStep } from "../history/zookeeper-history.ts";
+import type { OtherResponse, WatchStep } from "../history/zookeeper-history.ts";
 import { eventByChange, pathsUpwards } from "../watches/watch-kinds.ts";
 import type { KnownChange } from "./path-facts.ts";
 
@@ -28,17 +29,33 @@ type EventKey = `${WatchEventType} ${string}`;
  *
  * A server sends a watch's event before any response that shows the change. So if /a is watched and changes
  * at 1:5, the event is due by the first response with a zxid of 1:5 or more. The caller passes each event to
- * `receive`, and the zxid of each response to `expected.settleUpTo`, which reports what is overdue.
+ * `receive`, and each response to `expected.settleUpTo`, which reports what is overdue.
  */
 export class ConnectionWatches {
   /** True if the history includes the handshake, and therefore all watches of the connection. */
   readonly hasHandshake: boolean;
+  /** The index of the event with which the connection began, or the previous one ended. */
+  readonly startIndex: number;
+  /** Requests that concern watches or are lost, in order. Each stays until it or a later one is answered. */
+  readonly pending: Step[] = [];
   readonly possible: PossibleWatches = new PossibleWatches();
   readonly received: ReceivedEvents = new ReceivedEvents();
   readonly expected: ExpectedEvents = new ExpectedEvents(this.received);
 
-  constructor({ hasHandshake }: { readonly hasHandshake: boolean }) {
+  constructor({ hasHandshake, startIndex }: Pick<ConnectionWatches, "hasHandshake" | "startIndex">) {
     this.hasHandshake = hasHandshake;
+    this.startIndex = startIndex;
+  }
+
+  copyRequestsFrom(other: ConnectionWatches): void {
+    for (const step of other.pending) this.pending.push(step);
+    this.possible.copyRequestsFrom(other.possible);
+  }
+
+  /** The watches may be gone, and the server may have restarted with another release. */
+  assumeReconnect(): void {
+    this.expected.clear();
+    this.received.hasZxids = false;
   }
 
   /** Records an event, and removes the one-shot watches that it ends. */
@@ -98,42 +115,60 @@ class PossibleWatches {
   }
 }
 
-/** The events that have arrived. A *recent* one came after the last response with a zxid. */
+/** The events that have arrived. */
 class ReceivedEvents {
-  readonly #recent = new Map<EventKey, WatchStep[]>();
-  readonly #lastZxids = new Map<EventKey, Zxid>();
+  /** True if one of them had a zxid. */
+  hasZxids = false;
+  readonly #byKey = new Map<EventKey, WatchStep[]>();
+  /** The last event that would end each one-shot watch. */
+  readonly #lastByWatch = new Map<WatchKey, WatchStep>();
 
   add(event: WatchStep): void {
-    const key: EventKey = `${event.type} ${event.path}`;
-    appendTo(this.#recent, key, event);
-    // An event without a zxid may be about any change, so it counts as late enough for all of them.
-    this.#lastZxids.set(key, hasZxid(event) ? event.zxid : afterAllZxids);
+    this.hasZxids ||= hasZxid(event);
+    appendTo(this.#byKey, `${event.type} ${event.path}`, event);
+    for (const key of oneShotsEndedBy(event)) this.#lastByWatch.set(key, event);
   }
 
-  /** Call it when a response with a zxid has been handled. */
-  clearRecent(): void {
-    this.#recent.clear();
+  /**
+   * True if the one-shot watch of this request may have fired already. Its event can overtake the response,
+   * and a setWatches reports a missed change at once.
+   */
+  mayHaveEnded(kind: OneShotKind, path: string, { invokedAt, zxid }: Step): boolean {
+    const event = this.#lastByWatch.get(`${kind} ${path}`);
+    return event !== undefined && event.index > invokedAt && mayBeAfter(event, zxid);
   }
 
-  /** The recent events with the type and the path of this change, whatever their zxids. */
-  recentFor(expected: ExpectedEvent): readonly WatchStep[] {
-    return this.#recent.get(eventKeyOf(expected)) ?? [];
+  /** True if such an event may have reported a change after this zxid. */
+  hasAnyAfter(key: EventKey, zxid: Zxid): boolean {
+    const event = this.#byKey.get(key)?.at(-1);
+    return event !== undefined && mayBeAfter(event, zxid);
   }
 
-  hasRecentAt(path: string): boolean {
-    return [...this.#recent.keys()].some((key) => key.endsWith(` ${path}`));
+  /** The first such event after an index of the history whose zxid is this one or unknown. */
+  find(key: EventKey, zxid: Zxid, afterIndex: number): WatchStep | undefined {
+    const events = this.#byKey.get(key) ?? [];
+    const start = searchIndex(events, ({ index }) => index > afterIndex);
+    for (let position = start; position < events.length; position++) {
+      const event = events[position]!;
+      if (event.zxid === zxid || !hasZxid(event)) return event;
+    }
+    return undefined;
   }
+}
 
-  /** The zxid of the last event with the type and the path of this change, whether recent or not. */
-  lastZxidFor(expected: ExpectedEvent): Zxid {
-    return this.#lastZxids.get(eventKeyOf(expected)) ?? initialZxid;
-  }
+/** An event without a zxid may be about any change. */
+function mayBeAfter(event: WatchStep, zxid: Zxid): boolean {
+  return !hasZxid(event) || event.zxid > zxid;
 }
 
 /** The changes that a persistent watch has to report, in order, and how many of them are past. */
 interface PersistentWatch {
   readonly expected: readonly ExpectedEvent[];
   next: number;
+  /** The events of the remaining changes come after this index of the history. */
+  afterIndex: number;
+  /** The index of the last event that was matched. One event serves all watches, so each has its own. */
+  readonly matchedIndexes: Map<EventKey, number>;
 }
 
 /** The events that the watches which surely exist have yet to send. */
@@ -162,8 +197,8 @@ class ExpectedEvents {
     this.#firstOneShotZxid = Math.min(this.#firstOneShotZxid, event.change.zxid);
   }
 
-  setPersistent(path: string, expected: readonly ExpectedEvent[]): void {
-    this.#persistentByPath.set(path, { expected, next: 0 });
+  setPersistent(path: string, { invokedAt }: Step, expected: readonly ExpectedEvent[]): void {
+    this.#persistentByPath.set(path, { expected, next: 0, afterIndex: invokedAt, matchedIndexes: new Map() });
   }
 
   endOneShots(event: WatchStep): void {
@@ -181,10 +216,19 @@ class ExpectedEvents {
     this.forgetPersistent(path);
   }
 
-  /** Drops all expectations up to this zxid, and calls `report` for those whose event has not arrived. */
-  settleUpTo(zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
+  clear(): void {
+    this.#oneShots.clear();
+    this.#persistentByPath.clear();
+  }
+
+  /** Drops all expectations up to the response's zxid, and calls `report` for each missing event. */
+  settleUpTo({ zxid, invokedAt }: OtherResponse, report: (missed: ExpectedEvent) => void): void {
     if (this.#firstOneShotZxid <= zxid) this.#settleOneShots(zxid, report);
-    for (const watch of this.#persistentByPath.values()) this.#settlePersistent(watch, zxid, report);
+    for (const watch of this.#persistentByPath.values()) {
+      this.#settlePersistent(watch, zxid, report);
+      // The server had not made the remaining changes when it got this request.
+      watch.afterIndex = Math.max(watch.afterIndex, invokedAt);
+    }
   }
 
   /** An event removes the expectation of its watch. So each one that is due and still here was missed. */
@@ -199,35 +243,25 @@ class ExpectedEvents {
   }
 
   #settlePersistent(watch: PersistentWatch, zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
-    // One event serves all watches of a connection, so each watch consumes its own copy of the recent events.
-    const unmatched = new Map<EventKey, WatchStep[]>();
     for (; watch.next < watch.expected.length; watch.next++) {
       const expected = watch.expected[watch.next]!;
       if (expected.change.zxid > zxid) return;
-      const hasArrived = this.#consumeEvent(expected, unmatched);
+      const hasArrived = this.#consumeEvent(watch, expected);
       if (!hasArrived) report(expected);
     }
   }
 
-  /** Removes the event of a change from `unmatched`. Returns false if the event was not received. */
-  #consumeEvent(expected: ExpectedEvent, unmatched: Map<EventKey, WatchStep[]>): boolean {
-    const { change } = expected;
+  /** Matches a change with the next event that can report it. Returns false if there is none. */
+  #consumeEvent({ afterIndex, matchedIndexes }: PersistentWatch, { path, change }: ExpectedEvent): boolean {
+    const key: EventKey = `${eventByChange[change.type]} ${path}`;
     // Any event of its type after the zxid `after` may be the report of an undated change.
-    if (!change.isDated) return this.#received.lastZxidFor(expected) > change.after;
+    if (!change.isDated) return this.#received.hasAnyAfter(key, change.after);
 
-    const events = getOrCreate(unmatched, eventKeyOf(expected), () => [
-      ...this.#received.recentFor(expected),
-    ]);
-    // An event without a zxid matches any change.
-    const index = events.findIndex((event) => event.zxid === change.zxid || !hasZxid(event));
-    if (index === -1) return false;
-    events.splice(index, 1);
+    const event = this.#received.find(key, change.zxid, Math.max(afterIndex, matchedIndexes.get(key) ?? 0));
+    if (event === undefined) return false;
+    matchedIndexes.set(key, event.index);
     return true;
   }
-}
-
-function eventKeyOf({ path, change }: ExpectedEvent): EventKey {
-  return `${eventByChange[change.type]} ${path}`;
 }
 
 /** The one-shot watches that an event ends. There are none for the event that confirms a removeWatches. */

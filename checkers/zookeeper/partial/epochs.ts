@@ -5,6 +5,7 @@ import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
+import { responseOf } from "../history/moments.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../time-units.ts";
 
@@ -21,14 +22,7 @@ const countedPauseMsMax = failoverMs / 2;
 
 /** All responses with a zxid, including those to pings, in the order of the history. */
 function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly OtherResponse[] {
-  const ofSteps = answered.map(({ completedAt, op, session, server, zxid }): OtherResponse => ({
-    index: completedAt,
-    f: op,
-    session,
-    server,
-    zxid,
-  }));
-  return ofSteps.concat(otherResponses).filter(hasZxid).sort(byIndex);
+  return answered.map(responseOf).concat(otherResponses).filter(hasZxid).sort(byIndex);
 }
 
 function byIndex(a: OtherResponse, b: OtherResponse): number {

@@ -1,7 +1,9 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Event, Json } from "../../../model/index.ts";
-import { watchEventDraft } from "../../../model/sequential/znodes/index.ts";
+import type { Event, Json, ZnodeRequest } from "../../../model/index.ts";
+import { sessionEventDraft, watchEventDraft } from "../../../model/sequential/znodes/index.ts";
 import { SmallHistory, client, statAt } from "../testing/small-history.ts";
+import { type Plan, type WatchMove, historyOf, lossyPlan, mortalPlan } from "../testing/watched-histories.ts";
 import { checkPartial } from "./check.ts";
 
 const [watcher, writer] = [client(0), client(1)];
@@ -122,4 +124,65 @@ test.each([
   const { events } = write(history, 1, 11).ok(watcher, "getData", { path: "/a", watch: false }, 20, later);
   const watches = checkPartial(events, { hasOneClock: true }).find(({ name }) => name === "watches");
   expect(watches?.findings?.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each([
+  ["before", 2, "violated"],
+  ["after", 1, "holds"],
+])("an event on a new connection, from a watch that was confirmed %s its handshake", (_, place, verdict) => {
+  const connection = { session: watcher.session!, server: watcher.server!, process: 0 };
+  const handshake = { resumed: true, timeoutMs: 10_000, lastZxidSeen: 0 };
+  const connect = sessionEventDraft({ f: "connect", ...connection, ...handshake });
+  const operation = read(new SmallHistory(), true).events;
+  const events = [
+    connect,
+    ...operation.slice(0, place),
+    connect,
+    ...operation.slice(place),
+    watchEventDraft({ type: "NodeDataChanged", path: "/a", zxid: 11 }, connection),
+  ].map((event, index): Event => ({ ...event, index, time: index }));
+  const watches = checkPartial(events, { hasOneClock: true }).find(({ name }) => name === "watches");
+  expect(watches?.verdict).toBe(verdict);
+});
+
+const undamaged = { startsOld: false, losesAny: true, damage: "none", which: 0, by: 0 } as const;
+const findingsOf = (plan: Plan) =>
+  checkPartial(historyOf(plan), { hasOneClock: true }).flatMap(({ findings = [] }) => findings);
+
+// A run on 3.9.6 recorded this order.
+test("a watch is set again, although its response was recorded after the end of the connection", () => {
+  const meanwhile = [{ op: "delete", path: "/a", version: -1 }] as const;
+  const moves = [
+    { what: "ask", session: 0, request: { op: "getData", path: "/a", watch: true } },
+    { what: "cut", session: 0, isLost: false, notesLate: true, toOld: false, meanwhile },
+  ] as const;
+  expect(findingsOf({ ...undamaged, moves })).toEqual([]);
+});
+
+test("a read replaces a recursive watch on an old server, although another server has sent zxids", () => {
+  const write = { what: "write", request: { op: "setData", path: "/a", data: "", version: -1 } } as const;
+  const ask = (request: ZnodeRequest): readonly WatchMove[] => [
+    { what: "apply", session: 0 },
+    { what: "ask", session: 0, request },
+    { what: "serve", session: 0 },
+    { what: "note", session: 0, which: 0 },
+  ];
+  const moves: readonly WatchMove[] = [
+    ...ask({ op: "addWatch", path: "/a", mode: "persistent-recursive" }),
+    write,
+    { what: "apply", session: 0 },
+    { what: "cut", session: 0, isLost: false, toOld: true, meanwhile: [] },
+    ...ask({ op: "getData", path: "/a", watch: true }),
+    ...ask({ op: "create", path: "/a/b", data: "", mode: "persistent" }),
+  ];
+  expect(findingsOf({ ...undamaged, moves })).toEqual([]);
+});
+
+test("correct servers hold, however late their responses are recorded, and whichever are lost", () => {
+  fc.assert(
+    fc.property(fc.oneof(mortalPlan, lossyPlan), (plan) => {
+      expect(findingsOf(plan)).toEqual([]);
+    }),
+    { numRuns: 300 },
+  );
 });

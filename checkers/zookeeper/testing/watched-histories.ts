@@ -38,6 +38,8 @@ export type WatchMove =
       readonly isLost: boolean;
       /** The history has no event for it, if a response is lost. */
       readonly isUntold?: boolean;
+      /** With `losesAny`: the client notes its last responses only after the end of the connection. */
+      readonly notesLate?: boolean;
       readonly toOld: boolean;
       readonly meanwhile: readonly ZnodeRequest[];
     };
@@ -96,6 +98,7 @@ function movesOf(writes: fc.Arbitrary<ZnodeRequest>): fc.Arbitrary<readonly Watc
         session,
         isLost: fc.boolean(),
         isUntold: fc.boolean(),
+        notesLate: fc.boolean(),
         toOld: fc.boolean(),
         meanwhile: fc.array(writes, { maxLength: 3 }),
       }),
@@ -198,6 +201,7 @@ class World {
     }));
     for (const path of ["/a", "/c"]) this.write({ op: "create", path, data: "", mode: "persistent" });
     for (const server of this.#servers.flat()) this.#apply(server, this.#log.length);
+    for (const watcher of this.#watchers) this.#recordConnect(watcher, { resumed: false });
   }
 
   take(move: WatchMove): void {
@@ -229,7 +233,7 @@ class World {
   #server(version: string): Server {
     const deliver = (name: string, event: WatchEvent): void => {
       const watcher = this.#watchers.find((each) => each.name === name) as Watcher;
-      this.builder.add(watchEventDraft(event, { session: name, server: version, process: watcher.first }));
+      this.builder.add(watchEventDraft(event, { session: name, server: "server", process: watcher.first }));
       watcher.watches.told(event);
     };
     return { state: new ZnodeServer<string>({ deliver, features: serverFeatures(version) }), applied: 0 };
@@ -299,24 +303,37 @@ class World {
     }
   }
 
+  #recordConnect({ name, first }: Watcher, { resumed }: { readonly resumed: boolean }): void {
+    const handshake = { resumed, timeoutMs: 10_000, lastZxidSeen: 0 };
+    this.builder.add(
+      sessionEventDraft({ f: "connect", session: name, server: "server", process: first, ...handshake }),
+    );
+  }
+
   #cut(watcher: Watcher, move: Extract<WatchMove, { what: "cut" }>): void {
-    const { isLost, isUntold = false, toOld, meanwhile } = move;
+    const { isLost, isUntold = false, notesLate = false, toOld, meanwhile } = move;
     const last = watcher.open.at(-1);
     // A reply to a later request would show that this one was answered.
     const isLast = last?.process === watcher.first + watcher.requests - 1;
     const asksWatch = last !== undefined && ("watch" in last.request || last.request.op === "addWatch");
-    this.#finish(watcher, isLost && isLast && (asksWatch || this.#losesAny) ? 1 : 0);
-    const isSilent = this.#losesAny && isUntold && watcher.open.length > 0;
+    const lostCount = isLost && isLast && (asksWatch || this.#losesAny) ? 1 : 0;
+    const isSilent = this.#losesAny && isUntold && lostCount > 0;
     const { name, first, server } = watcher;
-    for (const { process, request } of watcher.open.splice(0))
+
+    if (this.#losesAny && notesLate && lostCount === 0) watcher.open.forEach(() => this.#serve(watcher));
+    else this.#finish(watcher, lostCount);
+    for (const { process, request } of watcher.open.splice(0, lostCount))
       this.#complete(process, name, request, undefined);
     server.state.disconnect(name);
     const parting = { session: name, server: "server", process: first, reason: "lost" };
     if (!isSilent) this.builder.add(sessionEventDraft({ f: "disconnect", ...parting }));
+    this.#finish(watcher, 0);
+
     for (const request of meanwhile) this.write(request);
     const [recent, old] = this.#servers[this.#watchers.indexOf(watcher)] as readonly [Server, Server];
     watcher.server = toOld ? old : recent;
     this.#apply(watcher.server, this.#log.length);
+    if (!isSilent) this.#recordConnect(watcher, { resumed: true });
     this.#ask(watcher, watcher.watches.setAgain());
   }
 }

@@ -28,7 +28,7 @@ import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from ".
  * WATCH EVENTS are events of the process "watches", type info, f = the event's type, value = {path, session,
  * process, watchZxid}; watchZxid is -1 if the server does not send it, and then there is no evidence `zxid`.
  * They are recorded in the order in which the connection delivered them, before any reply that it delivered
- * later.
+ * later. A reply may be recorded after the end of its connection.
  *
  * THE LIFE OF SESSIONS is recorded as events of the process "sessions", type info, evidence session (and
  * server):
