@@ -97,6 +97,13 @@ test.each(Object.entries(cases))("each missed event is found if %s", (_, each) =
   }
 });
 
+test("an event without a zxid does not report a change that came after the next response", () => {
+  // The event belongs to a write at 11, which the history lacks.
+  const sent = [["NodeDataChanged", "/a", 11]] as const;
+  const after = (history: SmallHistory) => readAgain(write(history.ok(watcher, "ping", {}, 11), 2, 12));
+  expect(watchesOf({ before: persistent, sent, after }, sent, false)).toBe("violated");
+});
+
 test.each([
   [["/a"], []],
   [["/b"], ["missed-watch-event"]],
