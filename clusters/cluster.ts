@@ -138,7 +138,7 @@ export interface Cluster {
    * How far the clocks in the servers' logs and messages are ahead of this machine's. Known after the start.
    */
   readonly clocksAhead?: ClockReading | undefined;
-  /** The servers that have needed a repair so far. */
+  /** The servers that have needed a repair so far. Here, `timeNs` is a time of `clock`. */
   readonly repairs: readonly Repair[];
   /** Present after the start, if the cluster was made with failpoints. */
   readonly failpoints?: Failpoints | undefined;

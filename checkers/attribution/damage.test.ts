@@ -21,6 +21,9 @@ const causeOf = (scene: Scene, ...findings: readonly Finding[]): Promise<string>
 const read = (on: string, at = 20): Finding => found("wrong-read", on, { at });
 const led = { s3: { 15: looks, 16: leads } };
 const emptied = { history: { 12: repaired("s3") } };
+const reportedLate = (wipeNs: number, second: number): Scene => ({
+  history: { [second]: repaired("s3", { timeNs: wipeNs }) },
+});
 const lostByQuorum = (zxids: string): Finding => found("write-not-on-quorum", "s1 and s3", { zxids });
 const answers = (server: string, at: number): Scene => ({
   history: { [at]: { process: 1, type: "ok", f: "getData", value: null, server } },
@@ -95,8 +98,10 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
     { ...wrongWrite, events: [1] },
   ],
   ["s1, if s3 leads only after that", "new", { ...led, ...emptied }, read("s1")],
-  ["s3, if it kept its disk", "4882", { history: { 12: repaired("s3", false) } }, read("s3")],
+  ["s3, if it kept its disk", "4882", { history: { 12: repaired("s3", { isEmptied: false }) } }, read("s3")],
   ["s3, if it got an empty disk before the error", "4882", { history: { 9: repaired("s3") } }, read("s3")],
+  ["s3, if a wipe before the error is recorded after it", "4882", reportedLate(9e9, 12), read("s3")],
+  ["s3, if a wipe before the read is recorded after it", "new", reportedLate(12e9, 25), read("s3")],
   ["s3, if s1 got an empty disk", "4882", { history: { 12: repaired("s1") } }, read("s3")],
   ["the same hole on a follower of s3", "4882", led, found("hole-in-log", "s1", { zxids: "1:5-1:7" })],
   ["an earlier hole on a follower of s3", "new", led, found("hole-in-log", "s1", { zxids: "1:5-1:6" })],

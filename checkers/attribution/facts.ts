@@ -115,7 +115,8 @@ export class Facts {
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
   nextWipe(server: ServerName, timeNs: number): number {
     const wipes = this.faults.filter(({ repair }) => repair?.server === server && repair.isEmptied);
-    return wipes.find(({ time }) => time > timeNs)?.time ?? endOfTime;
+    const times = wipes.map(({ repair, time }) => repair?.timeNs ?? time);
+    return times.find((wipeNs) => wipeNs > timeNs) ?? endOfTime;
   }
 
   /** When the server logged events of this kind, as far as their times are known. */

@@ -9,7 +9,8 @@ import { type Verdict, violatedWith } from "../verdict.ts";
  */
 export function checkRepairs(repairs: readonly Repair[]): readonly Verdict[] {
   const findings = repairs.flatMap((repair): readonly Finding[] => {
-    const { server, kind, summary, isEmptied: _, ...lost } = repair;
+    // The time of the repair is not that of the hole.
+    const { server, kind, summary, isEmptied: _isEmptied, timeNs: _timeNs, ...lost } = repair;
     if (kind === "refusal") return [];
     const blame = { all: [server] };
     const report: RuleReport = { kind, details: { case: "repaired", server, text: summary } };

@@ -573,7 +573,7 @@ export class DockerCluster implements Cluster {
       roles: () => this.roles(),
       awaitServing: (server, timeoutMs) => this.#awaitServing(this.#member(server), timeoutMs),
       requestAsAdmin: (request, except, timeoutMs) => askAnother(this, request, except, timeoutMs),
-      recordRepair: (repair) => this.#repairs.push(repair),
+      recordRepair: (repair) => this.#repairs.push({ ...repair, timeNs: this.clock.now() }),
     };
   }
 

@@ -128,6 +128,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     }
     expect(cluster.repairs[0]).toMatchObject({
       kind: expect.stringMatching(/^(hole-in-log|records-behind-end|refusal)$/),
+      timeNs: expect.any(Number),
     });
   });
 

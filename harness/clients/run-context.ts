@@ -24,7 +24,10 @@ export interface RunContextOptions {
 }
 
 /** The parts of a run that the faults of a schedule use. */
-export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
+export type FaultContext = Pick<
+  RunContext,
+  "cluster" | "startNs" | "stopping" | "stop" | "sleep" | "now" | "record"
+>;
 
 /**
  * What the clients of a run may do. All times are in ns since the run's start, like those of events.

@@ -3,6 +3,7 @@ import type { AppliedFault } from "../../clusters/index.ts";
 import {
   OperationError,
   type Fault,
+  type Repair,
   type ServerName,
   type FaultEvent,
   faultEventDraft,
@@ -28,6 +29,13 @@ export interface NumberedPlan extends Pick<TimedFault, "family" | "plan"> {
 export interface ResolvedFault {
   readonly fault: Fault;
   readonly leader?: ServerName | undefined;
+}
+
+/** The cluster's repairs so far, with their times converted from its clock to the history's. */
+export function repairsOf({ cluster, startNs }: FaultContext): readonly Repair[] {
+  return cluster.repairs.map((repair) =>
+    repair.timeNs === undefined ? repair : { ...repair, timeNs: repair.timeNs - startNs },
+  );
 }
 
 /**
@@ -85,7 +93,7 @@ export class FaultInjector {
       await handle.undo();
       return true;
     });
-    for (const repair of this.#context.cluster.repairs.slice(this.#recordedRepairs)) {
+    for (const repair of repairsOf(this.#context).slice(this.#recordedRepairs)) {
       this.#recordedRepairs++;
       this.record({ family, id, action: "finding", repair });
     }

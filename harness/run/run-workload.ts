@@ -125,6 +125,7 @@ async function workOvertime(context: RunContext, durationMs: number): Promise<vo
 function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
   return {
     cluster: context.cluster,
+    startNs: context.startNs,
     get stopping() {
       return context.stopping || isOver();
     },

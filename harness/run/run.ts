@@ -16,6 +16,7 @@ import { saveWatchLists } from "../clients/monitor.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
+import { repairsOf } from "../faults/fault-injector.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
@@ -214,7 +215,7 @@ async function recordHistory(
     directory.update({
       recovery,
       stoppedNs: context.stoppedNs,
-      repairs: cluster.repairs,
+      repairs: repairsOf(context),
       ...(stoppedAt === undefined ? {} : { stoppedAt: formatStep(stoppedAt) }),
     });
   } catch (error) {

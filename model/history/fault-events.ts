@@ -44,6 +44,11 @@ export interface Repair {
   readonly lastZxid?: number;
   /** True if it got an empty disk. It is left as it is unless all others serve. */
   readonly isEmptied: boolean;
+  /**
+   * When the repair was made, in the history's time. Its event can be much later, because it is recorded when
+   * the next fault is undone. Older runs lack this time.
+   */
+  readonly timeNs?: number;
   readonly summary: string;
 }
 
@@ -93,12 +98,13 @@ export function parseFaultEvent({
 function parseRepair(value: JsonObject): Repair | undefined {
   // Older histories have no kind. They mark a hole in the log by naming this defect.
   const legacyKind = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
-  const { server, kind: recordedKind = legacyKind, zxid, lastZxid, isEmptied, summary } = value;
+  const { server, kind: recordedKind = legacyKind, zxid, lastZxid, isEmptied, timeNs, summary } = value;
   const kind = repairKinds.find((each) => each === recordedKind);
   // Every event of a fault is tried here. One that reports no repair lacks `server` and `summary`.
   if (kind === undefined || typeof server !== "string" || typeof summary !== "string") return undefined;
   const lost = typeof zxid === "number" && typeof lastZxid === "number" ? { zxid, lastZxid } : {};
-  return { server, kind, ...lost, isEmptied: isEmptied === true, summary };
+  const repair = { server, kind, ...lost, isEmptied: isEmptied === true, summary };
+  return typeof timeNs === "number" ? { ...repair, timeNs } : repair;
 }
 
 /** The events of all faults in a history, each with its time in ns. */

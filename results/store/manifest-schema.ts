@@ -95,6 +95,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
           zxid: z.number().exactOptional(),
           lastZxid: z.number().exactOptional(),
           isEmptied: z.boolean(),
+          timeNs: z.number().exactOptional(),
           summary: z.string(),
         }),
       )

@@ -66,8 +66,8 @@ export const logs: { readonly [name in Line]: string } & {
   snap: (zxid) => `Getting a snapshot from leader ${hex(zxid)}`,
 };
 
-export function repaired(server: string, isEmptied: boolean = true): Omit<Event, "index" | "time"> {
-  const repair: Repair = { server, kind: "refusal", isEmptied, summary: "" };
+export function repaired(server: string, fields: Partial<Repair> = {}): Omit<Event, "index" | "time"> {
+  const repair: Repair = { server, kind: "refusal", isEmptied: true, summary: "", ...fields };
   return faultEventDraft({ family: "disk-full", id: 0, action: "finding", repair });
 }
 

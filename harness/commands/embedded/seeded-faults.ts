@@ -54,6 +54,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   // `FaultRunner` expects a run. This stand-in prints the fault events instead of writing a history.
   const context: FaultContext = {
     cluster,
+    startNs,
     get stopping() {
       return options.isStopping();
     },

@@ -44,6 +44,7 @@ async function perform(
   const events: FaultEvent[] = [];
   const context: FaultContext = {
     cluster,
+    startNs: 0,
     get stopping() {
       return clock.now() > 100e9;
     },
