@@ -81,6 +81,7 @@ export class Complaints {
   readonly #explains: Explains;
   readonly #patterns: readonly LogPattern[];
   readonly #complaints = new ComplaintTable();
+  readonly #repeatedHole = new RepeatedHole(this.#complaints);
   readonly #ordinary = new Map<Cause, number>();
   readonly #followUps = new FollowUps();
   readonly #snapshotWarnings = new SnapshotWarnings();
@@ -194,6 +195,7 @@ export class Complaints {
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#complaints.add(key, { kind, severity }, text, entry);
     this.#complaints.noteZxid(key, text);
+    if (kind === "refuses-hole") this.#repeatedHole.note(key, text);
     return true;
   }
 
@@ -260,6 +262,15 @@ class ComplaintTable {
     this.#byKey.set(key, { ...complaint, count: complaint.count + 1 });
   }
 
+  /** Counts a complaint as further occurrences of another, and frees its place. */
+  merge(key: string, intoKey: string): void {
+    const complaint = this.#byKey.get(key);
+    const into = this.#byKey.get(intoKey);
+    if (complaint === undefined || into === undefined) return;
+    this.#byKey.set(intoKey, { ...into, count: into.count + complaint.count });
+    this.#byKey.delete(key);
+  }
+
   /** If the text warns about a repeated zxid or a wrong digest, adds its zxid to the complaint. */
   noteZxid(key: string, text: string): void {
     const zxid = repeatedZxid.exec(text)?.groups?.["zxid"] ?? mismatchedZxid(text);
@@ -267,6 +278,33 @@ class ComplaintTable {
     if (zxid === undefined || complaint === undefined || complaint.count > zxidsMax) return;
     const { zxids = [] } = complaint;
     this.#byKey.set(key, { ...complaint, zxids: [...zxids, Number(zxid)] });
+  }
+}
+
+const zxidsOfHole = /0x[0-9a-f]+ is not the next proposal of 0x[0-9a-f]+/;
+
+/**
+ * A running server can fail on the same hole after each of hundreds of elections, which would fill the table.
+ * So these attempts count as the first one. Only the last stays apart, because its time tells whether the
+ * server has come back since.
+ */
+class RepeatedHole {
+  readonly #table: ComplaintTable;
+  #attempts: { readonly hole: string; readonly firstKey: string; lastKey: string } | undefined;
+
+  constructor(table: ComplaintTable) {
+    this.#table = table;
+  }
+
+  /** Takes each refusal, after it was added to the table under this key. */
+  note(key: string, text: string): void {
+    const hole = zxidsOfHole.exec(text)?.[0];
+    if (hole === undefined) return;
+    if (this.#attempts?.hole !== hole) this.#attempts = { hole, firstKey: key, lastKey: key };
+
+    const { firstKey, lastKey } = this.#attempts;
+    if (lastKey !== firstKey && lastKey !== key) this.#table.merge(lastKey, firstKey);
+    this.#attempts.lastKey = key;
   }
 }
 

@@ -24,6 +24,8 @@ const commits = "Configuring CommitProcessor with 2 worker threads";
 const termEnds = "shutdown of request processor complete";
 const skipsTo = (counter: number): string =>
   `!Committed proposal cached out of order: 0x40000000${counter} is not the next proposal of 0x400000001`;
+const attemptsWith = (...counters: readonly number[]): readonly string[] =>
+  counters.flatMap((counter) => ["New election. My id = 1", skipsTo(counter), skipsTo(counter)]);
 const race = [commits, termEnds, skipsTo(3)];
 const idle = (count: number): readonly string[] => Array.from({ length: count }, () => "x");
 
@@ -131,6 +133,8 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", "Committed proposal"],
     ["refuses-hole, refuses-hole", hole, "New election. My id = 1", hole],
     ["refuses-hole", hole, "LOOKING", hole],
+    ["refuses-hole, refuses-hole", ...attemptsWith(5, 5, 5, 5)],
+    ["refuses-hole, refuses-hole, refuses-hole", ...attemptsWith(5, 6, 7)],
   ],
   "replay-overtakes-commit": [
     ["replay-overtakes-commit", ...race],
