@@ -77,7 +77,19 @@ function checkAcknowledged(
 
   let detailIfHolds = `${formatCount(coverage.examined)} of ${formatCount(acknowledged)} acknowledged writes are on a quorum (${quorum} of ${voters.size})`;
   if (inSnapshotsOnly > 0) detailIfHolds += `, ${formatCount(inSnapshotsOnly)} of them in snapshots only`;
-  return writesVerdict("acknowledged-on-disk", violations, { detailIfHolds, coverage, counts });
+  const lost = violations.filter((violation) => isLost(violation, ensemble)).length;
+  return writesVerdict("acknowledged-on-disk", violations, {
+    detailIfHolds,
+    coverage,
+    counts: { ...counts, lost },
+  });
+}
+
+/** False if a quorum still has the write, so that only a minority or an observer is damaged. */
+function isLost({ missingOn = [], zxid }: WriteViolation, { voters, quorum }: LoggedEnsemble): boolean {
+  return (
+    [...voters].filter((server) => holdsZxid(server, zxid) && !missingOn.includes(server)).length < quorum
+  );
 }
 
 /** True if the transaction is in the server's log, or one of its snapshots may have brought it. */

@@ -86,6 +86,16 @@ describe("joined with a history", () => {
     expect(verdict?.violation?.events.length).toBe(2);
   });
 
+  test.each<[string, number, ServerDisk[], Event[]]>([
+    ["one server has", 1, three([at(11), at(12)], [at(11)], [at(11)]), ok(0, 12)],
+    ["another transaction has replaced", 1, three([at(11)], [at(11)]), ok(0, 11, { xid: 999 })],
+    ["one server has skipped", 0, three([at(11), at(12)], [at(11), at(12)], [at(11), at(13)]), ok(0, 12)],
+  ])("a write that %s counts as %i lost", (_, lost, disks, history) => {
+    const verdicts = checkTransactionLogs(disks, { history });
+    const counts = verdicts.find(({ name }) => name === "acknowledged-on-disk")?.counts;
+    expect(counts).toMatchObject({ violations: 1, lost });
+  });
+
   test("the finding names the servers that lack a write", () => {
     const disks = three([at(11), at(12)], [at(11)], [at(11)]);
     const verdicts = checkTransactionLogs(disks, { history: ok(0, 12) });

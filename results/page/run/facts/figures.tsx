@@ -10,6 +10,7 @@ import type { History } from "../history/history.ts";
 import { countSessions, countWorkers } from "../timeline/groups.ts";
 import { outcomeOf } from "../timeline/lanes.ts";
 import { lengthText } from "../timeline/time-window.ts";
+import { type Losses, lossesIn } from "./losses.ts";
 
 /** The figures that an operator asks for first. A figure that was not measured is left out. */
 export function Figures({
@@ -38,13 +39,7 @@ export function Figures({
           with requests
         </Figure>
       )}
-      {losses === undefined ? null : (
-        <Figure
-          name="Lost writes"
-          value={formatCount(losses.lost)}
-          isBad={losses.lost > 0}
-        >{`of ${formatCount(losses.checked)} acknowledged`}</Figure>
-      )}
+      {losses === undefined ? null : <LossFigure losses={losses} />}
       {outage === undefined ? null : (
         <Figure
           name="Longest outage"
@@ -82,17 +77,16 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
   );
 }
 
-/** Counts lost writes by the clients' reads, or by the servers' disks if the workload has no such check. */
-function lossesIn(
-  verdicts: readonly Verdict[],
-): { readonly lost: number; readonly checked: number } | undefined {
-  // A check that decided nothing must not show up as "0 lost".
-  const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
-  const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
-    .map((check) => decided.find(({ name }) => name === check)?.counts)
-    .find((each) => each !== undefined);
-  if (counts === undefined) return undefined;
-  return { lost: counts["violations"] ?? 0, checked: counts["checked"] ?? counts["acknowledged"] ?? 0 };
+function LossFigure({ losses }: { readonly losses: Losses }): ComponentChild {
+  const { acknowledged, lost, missing } = losses;
+  // Not "of 90 acknowledged": a write that somebody has read can be lost, too.
+  const notes = [`${formatCount(acknowledged)} acknowledged`];
+  if (missing > 0) notes.push(`${formatCount(missing)} missing on some servers`);
+  return (
+    <Figure name="Lost writes" value={formatCount(lost)} isBad={lost + missing > 0}>
+      {`(${notes.join(", ")})`}
+    </Figure>
+  );
 }
 
 function Figure({

@@ -1,0 +1,37 @@
+import type { Verdict } from "../../../../checkers/verdict.ts";
+
+/** What became of a run's writes, according to one check. */
+export interface Losses {
+  readonly acknowledged: number;
+  /** The writes that the ensemble has lost. */
+  readonly lost: number;
+  /** Further writes, which only some servers lack or lacked. */
+  readonly missing: number;
+}
+
+/** The checks that look for lost writes, and their names for the counts. */
+const sources = [
+  { check: "acknowledged-writes", acknowledged: "checked", lost: "lost everywhere" },
+  { check: "acknowledged-on-disk", acknowledged: "acknowledged", lost: "lost" },
+  { check: "disks", acknowledged: "acknowledged", lost: "lost" },
+] as const;
+
+/**
+ * Counts lost writes by the clients' reads. If the servers' disks show worse damage, they count instead,
+ * because clients do not read every write back. Returns undefined if no check has counted them.
+ */
+export function lossesIn(verdicts: readonly Verdict[]): Losses | undefined {
+  // A check that decided nothing must not show up as "0 lost".
+  const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
+  const byCheck: Losses[] = [];
+  for (const source of sources) {
+    const counts = decided.find(({ name }) => name === source.check)?.counts;
+    if (counts === undefined) continue;
+    const violations = counts["violations"] ?? 0;
+    const lost = violations === 0 ? 0 : counts[source.lost];
+    // An older manifest does not say which of its violations are losses.
+    if (lost === undefined) return undefined;
+    byCheck.push({ acknowledged: counts[source.acknowledged] ?? 0, lost, missing: violations - lost });
+  }
+  return byCheck.toSorted((a, b) => b.lost - a.lost || b.missing - a.missing)[0];
+}
