@@ -2,6 +2,8 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 
 const charactersMax = 300;
+/** The button that unfolds a text is about this long, so hiding less would save no room. */
+const hiddenCharactersMin = 20;
 /** A value between backticks. A backtick in the middle of a word belongs to the data, and stays visible. */
 const quoted = /(?<=^|[\s(])`([^`]+)`(?=$|[\s,;:.)])/;
 
@@ -24,7 +26,7 @@ export function Data({
   readonly marked?: readonly string[];
 }): ComponentChild {
   const [isWhole, setWhole] = useState(false);
-  const isLong = text.length > max;
+  const isLong = text.length >= max + hiddenCharactersMin;
   const shown = visible(isLong && !isWhole ? text.slice(0, max) : text);
   return (
     <bdi class="data">
