@@ -99,9 +99,9 @@ export const agreementSentences: Sentences<AgreementDetails> = {
   "prefixes-differ": ({ having, without, shared, range }) =>
     `${having} and ${without} both have ${formatZxid(shared)}, but only ${having} has ${zxidRange(range)} before it`,
   "digest-unexplained": ({ server, record, witness }) =>
-    `${server}: the digest that the leader logged with ${formatZxid(record.zxid)} (${describeRecord(record)}; ` +
-    `${placeOf(record)}) is not that of the znodes that this server's log builds; ` +
-    (witness === undefined ? "no other server's log explains it either" : `${witness}'s log explains it`),
+    `replaying the log of ${server} does not give the leader's digest at ${formatZxid(record.zxid)} ` +
+    `(${describeRecord(record)}; ${placeOf(record)}); ` +
+    (witness === undefined ? "no other server's log gives it either" : `the log of ${witness} gives it`),
   "restore-failed": ({ server, file, zxid, exception }) =>
     `${server} cannot start from ${fileName(file)}: at ${formatZxid(zxid)}, its classes throw ${exception}`,
   "restore-differs": ({ server, file, zxid, difference }) =>
@@ -111,7 +111,7 @@ export const agreementSentences: Sentences<AgreementDetails> = {
       name === "log" ? "the tree built from the log" : `the tree of ${fileName(file)}`,
     );
     const how = describeTreeDifference(difference, on);
-    return `${server}: ${fileName(file)} does not hold the znodes that the log builds: ${how}`;
+    return `${server}: ${fileName(file)} differs from a replay of the log: ${how}`;
   },
   "trees-differ": ({ servers, zxid, difference }) =>
     `${inWords(servers)} have different znodes after ${formatZxid(zxid)}` +
