@@ -24,6 +24,9 @@ const emptied = { history: { 12: repaired("s3") } };
 const reportedLate = (wipeNs: number, second: number): Scene => ({
   history: { [second]: repaired("s3", { timeNs: wipeNs }) },
 });
+const wipedAtEnd: Scene = {
+  repairs: [{ server: "s3", kind: "refusal", isEmptied: true, summary: "", timeNs: 12e9 }],
+};
 const lostByQuorum = (zxids: string): Finding => found("write-not-on-quorum", "s1 and s3", { zxids });
 const answers = (server: string, at: number): Scene => ({
   history: { [at]: { process: 1, type: "ok", f: "getData", value: null, server } },
@@ -102,6 +105,8 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["s3, if it got an empty disk before the error", "4882", { history: { 9: repaired("s3") } }, read("s3")],
   ["s3, if a wipe before the error is recorded after it", "4882", reportedLate(9e9, 12), read("s3")],
   ["s3, if a wipe before the read is recorded after it", "new", reportedLate(12e9, 25), read("s3")],
+  ["s3, before a wipe that only the manifest has", "4882", wipedAtEnd, read("s3", 11)],
+  ["s3, after a wipe that only the manifest has", "new", wipedAtEnd, read("s3")],
   ["s3, if s1 got an empty disk", "4882", { history: { 12: repaired("s1") } }, read("s3")],
   ["the same hole on a follower of s3", "4882", led, found("hole-in-log", "s1", { zxids: "1:5-1:7" })],
   ["an earlier hole on a follower of s3", "new", led, found("hole-in-log", "s1", { zxids: "1:5-1:6" })],

@@ -1,5 +1,5 @@
 import { type Event, faultEvents } from "../../model/history/index.ts";
-import type { ServerDisk, ServerName } from "../../model/index.ts";
+import type { Repair, ServerDisk, ServerName } from "../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { type LogClock, logClock } from "../server-logs/log-clock.ts";
 import { endOfTime } from "../time-units.ts";
@@ -13,6 +13,8 @@ export interface CauseEvidence {
   /** The history's time 0 on the clock of the logs, in ms. */
   readonly zeroMs?: number | undefined;
   readonly disks?: readonly ServerDisk[] | undefined;
+  /** The run's repairs. The history lacks those that came after its last fault was undone. */
+  readonly repairs?: readonly Repair[] | undefined;
   /** The release of servers whose logs do not name it. */
   readonly release?: string | undefined;
   /** The ids of defects that this build has fixed, whatever its release says. */
@@ -36,12 +38,14 @@ export class Facts {
   readonly fixed: readonly string[];
   readonly clock: LogClock;
   readonly #release: string | undefined;
+  readonly #repairs: readonly Repair[];
 
   constructor({
     events = [],
     logs = [],
     zeroMs = 0,
     disks = [],
+    repairs = [],
     release,
     relayed = [],
     fixed = [],
@@ -54,6 +58,11 @@ export class Facts {
     this.fixed = fixed;
     this.clock = logClock(events, zeroMs);
     this.#release = release;
+    // A repair in an older history has only the time of its event.
+    const recorded = this.faults.flatMap(({ repair, time }) =>
+      repair === undefined ? [] : [{ ...repair, timeNs: repair.timeNs ?? time }],
+    );
+    this.#repairs = [...recorded, ...repairs];
   }
 
   /** The releases that these servers ran, or else those of the ensemble; empty if nothing names them. */
@@ -114,9 +123,9 @@ export class Facts {
 
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
   nextWipe(server: ServerName, timeNs: number): number {
-    const wipes = this.faults.filter(({ repair }) => repair?.server === server && repair.isEmptied);
-    const times = wipes.map(({ repair, time }) => repair?.timeNs ?? time);
-    return times.find((wipeNs) => wipeNs > timeNs) ?? endOfTime;
+    const wipes = this.#repairs.filter((repair) => repair.server === server && repair.isEmptied);
+    const times = wipes.flatMap((wipe) => wipe.timeNs ?? []);
+    return Math.min(endOfTime, ...times.filter((wipeNs) => wipeNs > timeNs));
   }
 
   /** When the server logged events of this kind, as far as their times are known. */

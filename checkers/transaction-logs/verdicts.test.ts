@@ -267,7 +267,7 @@ test("a hole that a repair has found is an anomaly, and a refusal is left to the
   const refusal = { server: "s1", kind: "refusal", isEmptied: true, summary: "" } as const;
   const [verdict] = checkRepairs([
     refusal,
-    { ...refusal, kind: "hole-in-log", zxid: zx(12), lastZxid: zx(13) },
+    { ...refusal, kind: "hole-in-log", zxid: zx(12), lastZxid: zx(13), timeNs: 5 },
   ]);
   expect(verdict).toMatchObject({
     name: "repairs",
@@ -276,6 +276,7 @@ test("a hole that a repair has found is an anomaly, and a refusal is left to the
     violation: { events: [] },
   });
   expect(verdict?.findings?.map(fieldsIn)).toEqual(["hole-in-log s1 1:2-1:3 (anomaly)"]);
+  expect(verdict?.findings?.[0]).not.toHaveProperty("timeNs");
   expect(checkRepairs([refusal])).toEqual([]);
 });
 

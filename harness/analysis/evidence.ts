@@ -249,12 +249,14 @@ export function causeEvidenceIn({
   cluster,
   build,
   logsZeroMs,
+  repairs,
   spec: { fixed },
-}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "relayed" | "isEmbedded"> {
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "relayed" | "isEmbedded"> {
   const hasObserverMasters = build?.settings["observerMasterPort"] !== undefined;
   const observers = cluster.servers.filter((each) => !cluster.voters.includes(each));
   return {
     zeroMs: logsZeroMs,
+    repairs,
     fixed: typeof fixed === "string" ? defectIdsIn(fixed) : [],
     relayed: hasObserverMasters ? observers : [],
     isEmbedded: cluster.kind === "embedded",

@@ -26,6 +26,7 @@ export interface Scene {
   readonly relayed?: readonly string[];
   readonly fixed?: readonly string[];
   readonly disks?: readonly ServerDisk[];
+  readonly repairs?: readonly Repair[];
 }
 
 const hex = (zxid: string): string => `0x${parseZxid(zxid).toString(16)}`;
@@ -72,7 +73,7 @@ export function repaired(server: string, fields: Partial<Repair> = {}): Omit<Eve
 }
 
 export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
-  const { release = "3.9.6", history = {}, relayed, disks, fixed } = scene;
+  const { release = "3.9.6", history = {}, relayed, disks, fixed, repairs } = scene;
   const zeroMs = Date.UTC(2026, 0, 1);
   const read = (["s1", "s2", "s3"] as const).map(async (server) => {
     const first = release === null ? "Hello" : `Server environment:zookeeper.version=${release}`;
@@ -87,7 +88,7 @@ export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
     index,
     time: Number(second) * 1e9,
   }));
-  return { events, logs: await Promise.all(read), zeroMs, relayed, disks, fixed };
+  return { events, logs: await Promise.all(read), zeroMs, relayed, disks, fixed, repairs };
 }
 
 /**
