@@ -79,12 +79,11 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
 
 function LossFigure({ losses }: { readonly losses: Losses }): ComponentChild {
   const { acknowledged, lost, missing } = losses;
-  // Not "of 90 acknowledged": a write that somebody has read can be lost, too.
-  const notes = [`${formatCount(acknowledged)} acknowledged`];
-  if (missing > 0) notes.push(`${formatCount(missing)} missing on some servers`);
+  const total =
+    acknowledged === undefined ? "acknowledged or read" : `of ${formatCount(acknowledged)} acknowledged`;
   return (
     <Figure name="Lost writes" value={formatCount(lost)} isBad={lost + missing > 0}>
-      {`(${notes.join(", ")})`}
+      {missing === 0 ? total : `${total}; ${formatCount(missing)} missing on some servers`}
     </Figure>
   );
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { found } from "../../../../checkers/attribution/testing/scene.ts";
 import type { Verdict } from "../../../../checkers/verdict.ts";
 import { type Losses, lossesIn } from "./losses.ts";
 
@@ -29,6 +30,16 @@ test.for<readonly [string, readonly Verdict[], Losses | undefined]>([
     "only the disks show a loss",
     [byReads(4, 0), byDisks({ violations: 1, lost: 1 })],
     { acknowledged: 100, lost: 1, missing: 0 },
+  ],
+  [
+    "both show losses",
+    [byDisks({ violations: 3, lost: 3 }), byReads(2, 2)],
+    { acknowledged: 90, lost: 2, missing: 0 },
+  ],
+  [
+    "one was never acknowledged",
+    [{ ...byReads(1, 1), findings: [found("lost-observed-write", "")] }],
+    { acknowledged: undefined, lost: 1, missing: 0 },
   ],
   ["the manifest is older", [byReads(0, 0), byDisks({ violations: 52 })], undefined],
   ["the check is unknown", [{ ...byReads(0, 0), verdict: "unknown" }], undefined],

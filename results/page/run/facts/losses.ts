@@ -2,7 +2,8 @@ import type { Verdict } from "../../../../checkers/verdict.ts";
 
 /** What became of a run's writes, according to one check. */
 export interface Losses {
-  readonly acknowledged: number;
+  /** All acknowledged writes. Undefined if the losses include others, which somebody has only read. */
+  readonly acknowledged: number | undefined;
   /** The writes that the ensemble has lost. */
   readonly lost: number;
   /** Further writes, which only some servers lack or lacked. */
@@ -17,21 +18,23 @@ const sources = [
 ] as const;
 
 /**
- * Counts lost writes by the clients' reads. If the servers' disks show worse damage, they count instead,
- * because clients do not read every write back. Returns undefined if no check has counted them.
+ * Counts lost writes by the clients' reads, as the headline does. If those show none, the servers' disks
+ * decide, because clients do not read every write back. Returns undefined if no check has counted them.
  */
 export function lossesIn(verdicts: readonly Verdict[]): Losses | undefined {
   // A check that decided nothing must not show up as "0 lost".
   const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
   const byCheck: Losses[] = [];
   for (const source of sources) {
-    const counts = decided.find(({ name }) => name === source.check)?.counts;
+    const { counts, findings = [] } = decided.find(({ name }) => name === source.check) ?? {};
     if (counts === undefined) continue;
     const violations = counts["violations"] ?? 0;
     const lost = violations === 0 ? 0 : counts[source.lost];
     // An older manifest does not say which of its violations are losses.
     if (lost === undefined) return undefined;
-    byCheck.push({ acknowledged: counts[source.acknowledged] ?? 0, lost, missing: violations - lost });
+    const hasOthers = findings.some(({ kind }) => kind === "lost-observed-write");
+    const acknowledged = hasOthers ? undefined : counts[source.acknowledged];
+    byCheck.push({ acknowledged, lost, missing: violations - lost });
   }
-  return byCheck.toSorted((a, b) => b.lost - a.lost || b.missing - a.missing)[0];
+  return byCheck.find(({ lost }) => lost > 0) ?? byCheck.find(({ missing }) => missing > 0) ?? byCheck[0];
 }
