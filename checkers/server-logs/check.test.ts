@@ -444,6 +444,15 @@ test("an observer that is too far behind its observer master is routine", async 
   expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { elections: 1 } }]);
 });
 
+test("an observer master that refuses an observer after its term is routine", async () => {
+  const log = `2026-12-31 23:53:39,999 [LearnerHandler-/10.0.0.4:57932] ERROR org.apache.zookeeper.server.quorum.LearnerHandler - Unexpected exception in LearnerHandler.
+java.lang.RuntimeException: ObserverMaster is not running
+	at org.apache.zookeeper.server.quorum.ObserverMaster.addLearnerHandler(ObserverMaster.java:157)
+	at org.apache.zookeeper.server.quorum.LearnerHandler.run(LearnerHandler.java:465)
+`;
+  expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { shutdown: 1 } }]);
+});
+
 test("the dump of a request belongs to the exception with which the request failed", async () => {
   const error = "2026-12-28 13:20:01,000 [myid:3] - ERROR [ProcessThread:PrepRequestProcessor@1] -";
   const dump = `${error} Dumping request buffer: 0x00022f61ffffffff\n`;

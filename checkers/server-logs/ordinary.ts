@@ -124,6 +124,11 @@ const table: readonly Ordinary[] = [
     pattern: /^LearnerHandler is too far behind \(/,
   },
   {
+    // An observer master has accepted a connection just before its term ended, and now refuses that observer.
+    cause: "shutdown",
+    pattern: /^java\.lang\.RuntimeException: ObserverMaster is not running\b/,
+  },
+  {
     // An observer master's thread can outlive its term, and forward a session before the next connection to a
     // leader exists.
     cause: "shutdown",
