@@ -9,7 +9,7 @@ import { withConsequences } from "./consequences.ts";
 import { type WrongData, findDamage } from "./damage.ts";
 import { isEcho } from "./echoes.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
-import type { MetTrigger } from "./met-trigger.ts";
+import { type MetTrigger, sameMomentNs } from "./met-trigger.ts";
 import { replayTriggers } from "./replays.ts";
 import { type Sighting, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
 import { findTriggers } from "./triggers.ts";
@@ -51,9 +51,6 @@ function withCauses(finding: Finding, causes: readonly string[]): Finding {
   const { causes: _, ...rest } = finding;
   return causes.length === 0 ? rest : { ...rest, causes: [...new Set(causes)] };
 }
-
-/** How far a line of a server's log and its effect on a client may be apart. */
-const sameMomentNs = 1e9;
 
 /** The errors of `DataTree.processTxn`. Only the leader checks versions and ACLs, before it logs a write. */
 const treeErrors: ReadonlySet<string> = new Set(["NoNode", "NodeExists"]);

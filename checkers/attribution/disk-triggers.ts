@@ -1,6 +1,7 @@
 import { type Finding, blamedServers, diskKinds } from "../../model/findings/index.ts";
 import type { Zxid } from "../../model/index.ts";
 import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
+import type { ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../time-units.ts";
 import { afterAllZxids } from "../zxids.ts";
 import { Facts } from "./facts.ts";
@@ -79,6 +80,15 @@ export function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
     if (refusal === undefined || refusal > breach.zxid) return [];
     return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
   });
+}
+
+/** True if a disk has the session's createSession, with a zxid in this range. */
+export function isOpenedWithin(session: string, { after, to }: ZxidRange, { disks }: Facts): boolean {
+  const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
+  return records
+    .map(({ transaction }) => transaction)
+    .filter(({ header, body }) => body.type === "createSession" && header.session === session)
+    .some(({ header }) => after < header.zxid && header.zxid <= to);
 }
 
 function requestKey(session: string, xid: number): string {

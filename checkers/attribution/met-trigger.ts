@@ -20,6 +20,9 @@ export interface MetTrigger {
   readonly learner?: ServerName | undefined;
 }
 
+/** How far a line of a server's log and its effect on a client may be apart. */
+export const sameMomentNs = 1e9;
+
 /** True unless the finding names transactions outside of the range. */
 export function isWithin({ zxid, lastZxid }: Finding, range: ZxidRange | undefined): boolean {
   if (range === undefined || zxid === undefined) return true;

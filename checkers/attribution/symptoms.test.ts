@@ -318,6 +318,35 @@ table("a skipped response", [
   ["in another session", "new", moved, skipped(6, "s3", "0x2")],
 ]);
 
+/** s3 logs the lines of its `term`, and refuses session 0x1 at 6 s. That session was opened as `zxid`. */
+function refusing(term: Scene["s3"], zxid = "3:1"): Scene {
+  const opened = record(parseZxid(zxid), {
+    body: { type: "createSession", timeoutMs: 2000 },
+    session: "0x1",
+  });
+  return {
+    s3: { ...term, 6: "Invalid session 0x1 for client /10.0.0.5:56894, probably expired" },
+    disks: [disk("s1", [opened])],
+    history: { 6: sessionEventDraft({ f: "session-expired", session: "0x1", process: 1 }) },
+  };
+}
+const leadsEpoch2 = { 1: `${leads} and setting last processed zxid: 0x200000000` };
+const deposed = refusing(leadsEpoch2);
+const early = found("early-expiry", "", { at: 6, session: "0x1", events: [0] });
+
+table("an early expiry", [
+  ["a deposed leader refused the session", "stale-expiry", deposed, early],
+  ["its follower did", "stale-expiry", refusing({ 1: "Set the current epoch to 2" }), early],
+  ["the client read that before it was logged", "stale-expiry", deposed, { ...early, timeNs: 5.9e9 }],
+  ["long before it was logged", "new", deposed, { ...early, timeNs: 4e9 }],
+  ["the session is of the server's own epoch", "new", refusing(leadsEpoch2, "2:1"), early],
+  ["the server has begun another term", "new", refusing({ ...leadsEpoch2, 2: looks }), early],
+  ["no disk shows the opening", "new", { ...deposed, disks: [] }, early],
+  ["in another session", "new", deposed, { ...early, session: "0x2" }],
+  ["the session has really ended", "new", deposed, { ...early, events: [] }],
+  ["it excuses no wrong data", "new", deposed, early, found("wrong-read", "s3", { at: 7, session: "0x1" })],
+]);
+
 const outlives = found("log-thread-outlives-term", "s3", { at: 9 });
 const inTerm: Scene = { release: "3.8.6", s3: { 2: looks, 5: looks, 7: leads, 12: looks } };
 const optimized: Scene = { s3: { 1: "Using org.WatchManagerOptimized as watch manager" } };

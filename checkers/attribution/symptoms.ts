@@ -128,6 +128,8 @@ function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): bo
   // Any server can be harmed, so only the zxids link the finding to the trigger. Both must have them.
   if (harmsQuorum.has(trigger.kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
   if (trigger.concerns?.(finding) === false) return false;
+  // The history does not say which server has reported an expiry. The session is the link.
+  if (trigger.kind === "newer-session-refused") return true;
   return canHarmBlamedServers(trigger, finding, facts);
 }
 

@@ -5,9 +5,9 @@ import type { DetailsOf } from "../sentences/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../time-units.ts";
 import { afterAllZxids, initialZxid } from "../zxids.ts";
-import { movedSessions, paddedRecords, tornRecords } from "./disk-triggers.ts";
+import { isOpenedWithin, movedSessions, paddedRecords, tornRecords } from "./disk-triggers.ts";
 import type { Facts } from "./facts.ts";
-import type { MetTrigger } from "./met-trigger.ts";
+import { type MetTrigger, sameMomentNs } from "./met-trigger.ts";
 
 /*
  * A *trigger* is the situation in which a known defect strikes, such as a disk error. A finding is blamed on
@@ -85,9 +85,26 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
     case "session-relayed":
       // A leader can distinguish its own clients from those of its observers, so it is not affected.
       return asLogged.filter(({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts));
+    case "newer-session-refused":
+      return [refusedSession(met, trigger, facts)];
     default:
       return asLogged;
   }
+}
+
+/**
+ * A refusal explains only what the client was told. It changes no data, and does not end the session. The
+ * server may log it after the client has read it.
+ */
+function refusedSession(met: MetTrigger, { session, zxids }: TriggerInLog, facts: Facts): MetTrigger {
+  const concerns = (finding: Finding): boolean => {
+    if (finding.kind !== "early-expiry" || finding.session !== session) return false;
+    const isReported = facts.events.some(
+      ({ f, index }) => f === "session-expired" && finding.events.includes(index),
+    );
+    return isReported && isOpenedWithin(session!, zxids!, facts);
+  };
+  return { ...met, timeNs: met.timeNs - sameMomentNs, session, concerns };
 }
 
 /**

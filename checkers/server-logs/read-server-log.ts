@@ -14,6 +14,7 @@ import type { Cause } from "./ordinary.ts";
 import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
+import { RefusedSessions } from "./refused-sessions.ts";
 import { RelayedSessions } from "./relayed-sessions.ts";
 import type { ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
@@ -135,6 +136,7 @@ function createTriggerDetectors(): readonly TriggerDetector[] {
     new LateProposals(),
     new EarlyExpiries(),
     new RelayedSessions(),
+    new RefusedSessions(),
     new DiffsFromFiles(),
     new UnfinishedSyncs(),
     new OverwrittenSnapshots(),

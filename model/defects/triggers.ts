@@ -110,6 +110,8 @@ export const triggerKinds = [
   "session-moved",
   /** As an observer, it revalidated a session through a follower, which thereby owns that session again. */
   "session-relayed",
+  /** The server refused a session as expired, which a later epoch than its own had opened. */
+  "newer-session-refused",
   "power-cut",
   "restart",
   /** The server received a snapshot from its leader. */

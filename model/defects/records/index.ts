@@ -23,6 +23,7 @@ export * from "./redis-lock.ts";
 export * from "./session-returns.ts";
 export * from "./skipped-answer.ts";
 export * from "./snapshot-in-place.ts";
+export * from "./stale-expiry.ts";
 export * from "./start-zxid.ts";
 export * from "./sync-disk-error.ts";
 export * from "./torn-record.ts";
