@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { found } from "../../../../checkers/attribution/testing/scene.ts";
 import type { Verdict } from "../../../../checkers/verdict.ts";
+import type { Finding } from "../../../../model/index.ts";
 import { type Losses, lossesIn } from "./losses.ts";
 
 const byReads = (violations: number, everywhere: number): Verdict => ({
@@ -15,6 +15,12 @@ const byDisks = (counts: Verdict["counts"]): Verdict => ({
   detail: "",
   counts: { acknowledged: 100, ...counts },
 });
+const onlyRead: Finding = {
+  kind: "lost-observed-write",
+  severity: "violation",
+  blame: { oneOf: [] },
+  events: [],
+};
 const agreement: Verdict = { name: "disks", verdict: "holds", detail: "", counts: { acknowledged: 100 } };
 
 test.for<readonly [string, readonly Verdict[], Losses | undefined]>([
@@ -38,7 +44,7 @@ test.for<readonly [string, readonly Verdict[], Losses | undefined]>([
   ],
   [
     "one was never acknowledged",
-    [{ ...byReads(1, 1), findings: [found("lost-observed-write", "")] }],
+    [{ ...byReads(1, 1), findings: [onlyRead] }],
     { acknowledged: undefined, lost: 1, missing: 0 },
   ],
   ["the manifest is older", [byReads(0, 0), byDisks({ violations: 52 })], undefined],
