@@ -10,7 +10,7 @@ import type { History } from "../history/history.ts";
 import { countSessions, countWorkers } from "../timeline/groups.ts";
 import { outcomeOf } from "../timeline/lanes.ts";
 import { lengthText } from "../timeline/time-window.ts";
-import { type Losses, lossesIn } from "./losses.ts";
+import { type LossCounts, lossesIn } from "./losses.ts";
 
 /** The figures that an operator asks for first. A figure that was not measured is left out. */
 export function Figures({
@@ -77,7 +77,7 @@ function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): Componen
   );
 }
 
-function LossFigure({ losses }: { readonly losses: Losses }): ComponentChild {
+function LossFigure({ losses }: { readonly losses: LossCounts }): ComponentChild {
   const { acknowledged, lost, missing } = losses;
   const total =
     acknowledged === undefined ? "acknowledged or read" : `of ${formatCount(acknowledged)} acknowledged`;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../checkers/verdict.ts";
 import type { Finding } from "../../../../model/index.ts";
-import { type Losses, lossesIn } from "./losses.ts";
+import { type LossCounts, lossesIn } from "./losses.ts";
 
 const byReads = (violations: number, everywhere: number): Verdict => ({
   name: "acknowledged-writes",
@@ -23,7 +23,7 @@ const onlyRead: Finding = {
 };
 const agreement: Verdict = { name: "disks", verdict: "holds", detail: "", counts: { acknowledged: 100 } };
 
-test.for<readonly [string, readonly Verdict[], Losses | undefined]>([
+test.for<readonly [string, readonly Verdict[], LossCounts | undefined]>([
   ["all checks hold", [agreement, byReads(0, 0)], { acknowledged: 90, lost: 0, missing: 0 }],
   ["only the disks were checked", [agreement], { acknowledged: 100, lost: 0, missing: 0 }],
   ["reads show both kinds", [byReads(5, 2), agreement], { acknowledged: 90, lost: 2, missing: 3 }],

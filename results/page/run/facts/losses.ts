@@ -1,7 +1,7 @@
 import type { Verdict } from "../../../../checkers/verdict.ts";
 
 /** What became of a run's writes, according to one check. */
-export interface Losses {
+export interface LossCounts {
   /** All acknowledged writes. Undefined if the losses include others, which somebody has only read. */
   readonly acknowledged: number | undefined;
   /** The writes that the ensemble has lost. */
@@ -21,10 +21,10 @@ const sources = [
  * Counts lost writes by the clients' reads, as the headline does. If those show none, the servers' disks
  * decide, because clients do not read every write back. Returns undefined if no check has counted them.
  */
-export function lossesIn(verdicts: readonly Verdict[]): Losses | undefined {
+export function lossesIn(verdicts: readonly Verdict[]): LossCounts | undefined {
   // A check that decided nothing must not show up as "0 lost".
   const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
-  const byCheck: Losses[] = [];
+  const byCheck: LossCounts[] = [];
   for (const source of sources) {
     const { counts, findings = [] } = decided.find(({ name }) => name === source.check) ?? {};
     if (counts === undefined) continue;
