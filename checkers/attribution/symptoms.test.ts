@@ -334,6 +334,15 @@ const leadsEpoch2 = { 1: `${leads} and setting last processed zxid: 0x200000000`
 const deposed = refusing(leadsEpoch2);
 const early = found("early-expiry", "", { at: 6, session: "0x1", events: [0] });
 
+const newerRead = {
+  process: 1,
+  type: "ok",
+  f: "getData",
+  value: null,
+  session: "0x1",
+  zxid: parseZxid("3:2"),
+} as const;
+
 table("an early expiry", [
   ["a deposed leader refused the session", "stale-expiry", deposed, early],
   ["its follower did", "stale-expiry", refusing({ 1: "Set the current epoch to 2" }), early],
@@ -341,6 +350,12 @@ table("an early expiry", [
   ["long before it was logged", "new", deposed, { ...early, timeNs: 4e9 }],
   ["the session is of the server's own epoch", "new", refusing(leadsEpoch2, "2:1"), early],
   ["the server has begun another term", "new", refusing({ ...leadsEpoch2, 2: looks }), early],
+  [
+    "the client had seen a zxid of the later epoch",
+    "new",
+    { ...deposed, history: { ...deposed.history, 5: newerRead } },
+    { ...early, events: [1] },
+  ],
   ["no disk shows the opening", "new", { ...deposed, disks: [] }, early],
   ["in another session", "new", deposed, { ...early, session: "0x2" }],
   ["the session has really ended", "new", deposed, { ...early, events: [] }],

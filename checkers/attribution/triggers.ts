@@ -102,7 +102,11 @@ function refusedSession(met: MetTrigger, { session, zxids }: TriggerInLog, facts
     const isReported = facts.events.some(
       ({ f, index }) => f === "session-expired" && finding.events.includes(index),
     );
-    return isReported && isOpenedWithin(session!, zxids!, facts);
+    // A stock server hangs up on a client that has seen a newer zxid, before it looks at the session.
+    const hasSeenNewer = facts.events.some(
+      (event) => event.session === session && (event.zxid ?? initialZxid) > zxids!.after,
+    );
+    return isReported && !hasSeenNewer && isOpenedWithin(session!, zxids!, facts);
   };
   return { ...met, timeNs: met.timeNs - sameMomentNs, session, concerns };
 }
