@@ -2,6 +2,7 @@ import { byteLength, noOwner, parentPath, type SubRequest } from "../../../model
 import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession, anyVersion } from "../history/steps.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
+import type { TransactionPosition } from "./inference.ts";
 import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unanswered-writes.ts";
 
 /*
@@ -56,18 +57,26 @@ export const ranks = {
   /** A write that expects a version, and so fits nowhere else. */
   conditional: 0,
   ordinary: 1,
+  /** A multi at an observed zxid. Unlike a single write, it makes events due on other paths, too. */
+  observedMulti: 2,
   /** A write that would take effect after a later write of its session. */
-  outOfOrder: 2,
+  outOfOrder: 3,
   /** An explanation that needs further assumptions. */
-  speculative: 3,
+  speculative: 4,
 } as const;
 
 type Rank = (typeof ranks)[keyof typeof ranks];
 
 /** Ranks a write as the explanation of a change of `path` at or after the zxid `earliestZxid`. */
-export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, path: string): Rank {
+export function rankCandidate(
+  candidate: UnansweredWrite,
+  earliestZxid: Zxid,
+  path: string,
+  position: TransactionPosition,
+): Rank {
   // The next write of its session has already happened by then.
   if (candidate.nextWriteZxid <= earliestZxid) return ranks.outOfOrder;
+  if (position.precision === "observed" && candidate.requests.length > 1) return ranks.observedMulti;
   const isConditional = candidate.requests.some(
     (part) => part.path === path && "version" in part && part.version !== anyVersion,
   );
@@ -75,9 +84,9 @@ export function rankCandidate(candidate: UnansweredWrite, earliestZxid: Zxid, pa
 }
 
 /**
- * If a read shows data that only one unanswered write has sent, that write must have made the change. This
- * maps each such write to the zxid of its change. A write happens at most once, so the replay must not spend
- * it on another change.
+ * If the data in a response, or their length, fit only one unanswered write, that write has made the change.
+ * This maps each such write to the zxid of its change. A write happens at most once, so the replay must not
+ * spend it on another change.
  */
 export function reservedCandidates(
   transactions: readonly ImpliedTransaction[],
@@ -86,8 +95,10 @@ export function reservedCandidates(
   const reserved = new Map<UnansweredWrite, Zxid>();
   for (const { zxid, changes } of transactions) {
     for (const change of changes) {
-      const { type, path, data, seenAt } = change;
-      if (data === undefined || (type !== "created" && type !== "data")) continue;
+      const { type, path, data, dataLength, seenAt } = change;
+      // The replay tries every create, but only one of several setDatas. So those need the length, too.
+      const hasEvidence = data !== undefined || (type === "data" && dataLength !== undefined);
+      if (!hasEvidence) continue;
       const kind = type === "created" ? "create" : "setData";
       const writers = unansweredWrites
         .find(kind, path, zxid, seenAt)

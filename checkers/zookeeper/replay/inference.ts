@@ -14,7 +14,7 @@ export interface InferenceSources {
   readonly lives: SessionLives;
   readonly bounds: SequenceBounds;
   readonly laterEvidence: LaterEvidence;
-  /** Unanswered writes whose data was read at a zxid, so that they took effect there. */
+  /** Unanswered writes that alone fit the data seen at a zxid, so that they took effect there. */
   readonly reservedZxids: ReadonlyMap<UnansweredWrite, Zxid>;
 }
 

@@ -1,5 +1,4 @@
 import {
-  childPath,
   countFrom,
   noOwner,
   ownerKind,
@@ -8,6 +7,7 @@ import {
   type TransactionBody,
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { initialZxid } from "../../zxids.ts";
 import { isUnknownSession, anyVersion } from "../history/steps.ts";
 import { explains, mayCreate, rankCandidate, ranks } from "./candidate-matching.ts";
@@ -23,6 +23,7 @@ import {
 } from "./inference.ts";
 import type { InsertedTransactions } from "./inserted-transactions.ts";
 import { prepareCandidate } from "./prepared-writes.ts";
+import { type Prerequisite, absentChildren, prerequisitesOf } from "./prerequisites.ts";
 import { type UnansweredWrite, type CandidateKind } from "./unanswered-writes.ts";
 
 /** The limit of unanswered writes that are inserted before each other to make one of them possible. */
@@ -36,7 +37,8 @@ interface Explanation {
   /** Compared by identity: the unanswered write, the session that expires, or the path the leader deletes. */
   readonly cause: UnansweredWrite | string;
   readonly rank: number;
-  readonly apply: () => void;
+  /** Inserts the transaction. Returns false if the writes that it needs first cannot be inserted. */
+  readonly apply: () => boolean;
 }
 
 /**
@@ -57,7 +59,8 @@ interface Explanation {
  * applied. `InsertedTransactions` then changes the tree, and remembers what is used up.
  *
  * The methods are mutually recursive. An option may need other writes first, such as the create of a parent.
- * Applying it then calls `create`, `setData` or `delete` again, at most `depthMax` levels deep.
+ * Applying it then calls `create`, `setData` or `delete` again. Prerequisites go at most `depthMax` levels
+ * deep.
  */
 export class InferredWrites {
   readonly #host: InferenceHost;
@@ -88,7 +91,8 @@ export class InferredWrites {
     const options = this.#explainChildChange(path, position, (triedPlace) =>
       this.#explainByWrites("create", path, triedPlace, fits),
     );
-    return this.#applyChosen(path, options);
+    // The prerequisites of a failed option may have added the node, as one that is older than the history.
+    return this.#applyChosen(path, options) || this.#host.tree.node(path) !== undefined;
   }
 
   /** Inserts a setData of the path. One that expects a later version needs others before it. */
@@ -98,9 +102,12 @@ export class InferredWrites {
     const fits = (request: SubRequest): boolean => {
       if (request.op !== "setData" || request.path !== path) return false;
       if (data !== undefined && request.data !== data) return false;
-      return request.version === anyVersion || countFrom(version, request.version) >= 0;
+      return mayReachVersion(version, request.version);
     };
-    return this.#applyChosen(path, this.#explainByWrites("setData", path, position, fits));
+    const options = this.#explainByWrites("setData", path, position, fits);
+    if (takesRealZxid(position) && options.length > 0)
+      options.push(...this.#explainAfterConditionalWrite(path, position, data));
+    return this.#applyChosen(path, options);
   }
 
   /**
@@ -122,11 +129,8 @@ export class InferredWrites {
     // The leader deletes a container or a TTL node only when it is empty, so its children must go first.
     const { containers, ttls } = this.#host.tree;
     const isCollected = containers.has(path) || ttls.has(path);
-    if (isCollected || this.#mayBeOldContainer(path, node)) {
-      const before = prerequisitePlace(position);
-      const children = [...(node.children ?? [])];
-      if (!children.every((name) => this.delete(childPath(path, name), before))) return false;
-    }
+    const mayBeCollected = isCollected || this.#mayBeOldContainer(path, node);
+    if (mayBeCollected && !this.#meetAll(absentChildren(path, this.#host.tree), position)) return false;
 
     const options = this.#explainChildChange(path, position, (triedPlace) =>
       this.#explainDeletion(path, node, triedPlace),
@@ -143,7 +147,7 @@ export class InferredWrites {
     const { tree } = this.#host;
     const { unanswered, laterEvidence, lives } = this.#sources;
     const node = tree.node(path);
-    if (node === undefined || (node.children?.size ?? 0) > 0) return [];
+    if (node === undefined || hasChildren(node)) return [];
     const survives = (removed: string): boolean =>
       !laterEvidence.mayDelete(removed, tree.node(removed)!, position.zxid);
 
@@ -185,9 +189,9 @@ export class InferredWrites {
     if (!this.#sources.laterEvidence.mayDelete(path, node, position.zxid)) return [];
 
     // A client has deleted it.
-    const isEmpty = (node.children?.size ?? 0) === 0;
-    const fits = (request: SubRequest): boolean => deletes(request, path, node);
-    const options = isEmpty ? this.#explainByWrites("delete", path, position, fits) : [];
+    const fits = (request: SubRequest): boolean =>
+      request.op === "delete" && request.path === path && mayReachVersion(node.version, request.version);
+    const options = this.#explainByWrites("delete", path, position, fits);
 
     // Its session has expired.
     const owner = node.ephemeralOwner;
@@ -196,12 +200,12 @@ export class InferredWrites {
       options.push({
         cause: owner,
         rank: ranks.ordinary,
-        apply: () => this.#inserted.addExpiry(owner, position),
+        apply: unfailing(() => this.#inserted.addExpiry(owner, position)),
       });
 
     // The leader has removed it as an empty container or TTL node.
-    if (!isEmpty) return options;
-    const apply = (): void => this.#inserted.addDeletionByLeader(path, position);
+    if (hasChildren(node)) return options;
+    const apply = unfailing(() => this.#inserted.addDeletionByLeader(path, position));
     if (kind === "container" || kind === "ttl") options.push({ cause: path, rank: ranks.ordinary, apply });
     else if (this.#mayBeOldContainer(path, node))
       options.push({ cause: path, rank: ranks.speculative, apply });
@@ -216,12 +220,11 @@ export class InferredWrites {
     return ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner);
   }
 
-  /** Returns true if an option was tried. One with prerequisites may still fail to insert its write. */
+  /** Returns false if there is no option, or if the chosen one fails. */
   #applyChosen(path: string, options: readonly Explanation[]): boolean {
     const ranked = options.toSorted((a, b) => a.rank - b.rank);
     const option = ranked[this.#choices.choose(ranked.length, path)];
-    option?.apply();
-    return option !== undefined;
+    return option?.apply() ?? false;
   }
 
   /** The unanswered writes that can have changed the path, the most likely first. */
@@ -232,9 +235,9 @@ export class InferredWrites {
     fits: (request: SubRequest) => boolean,
   ): Explanation[] {
     const options: Explanation[] = [];
-    // If only the order is known, it may have happened at any time since the last change.
-    const earliestZxid = takesRealZxid(position) ? position.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
-    const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, earliestZxid, path);
+    const earliestZxid = this.#earliestZxid(kind, path, position);
+    const rankOf = (candidate: UnansweredWrite): number =>
+      rankCandidate(candidate, earliestZxid, path, position);
     // Among equally likely candidates, the one whose range of zxids ends first is used first.
     const candidates = this.#sources.unanswered
       .find(kind, path, position.zxid, position.seenAt)
@@ -264,11 +267,38 @@ export class InferredWrites {
       options.push({
         cause: candidate,
         rank: rankOf(candidate),
-        apply: () => this.#inserted.addWrite(candidate, position, body),
+        apply: unfailing(() => this.#inserted.addWrite(candidate, position, body)),
       });
       options.push(...this.#explainAfterCompetingWrite(hypothesis));
     }
     return options;
+  }
+
+  /** If only its order is known, a write may have happened long before its position. */
+  #earliestZxid(kind: CandidateKind, path: string, position: TransactionPosition): Zxid {
+    if (takesRealZxid(position)) return position.zxid;
+    const node = this.#host.tree.node(path);
+    if (node === undefined) return initialZxid;
+    // A setData may even precede the node's last change, unless a Stat has shown that change's version.
+    return kind === "setData" ? this.#sources.laterEvidence.lastShownChange(path, node) : node.mzxid;
+  }
+
+  /**
+   * Explanations in which a setData that expects a version comes just before the observed one. A watch event
+   * has no version, so only a later Stat shows that a write is missing. By then its version has passed.
+   */
+  #explainAfterConditionalWrite(
+    path: string,
+    position: TransactionPosition,
+    data: string | null | undefined,
+  ): Explanation[] {
+    const fits = (request: SubRequest): boolean =>
+      request.op === "setData" && request.path === path && request.version !== anyVersion;
+    return this.#explainByWrites("setData", path, prerequisitePlace(position), fits).map((earlier) => ({
+      cause: earlier.cause,
+      rank: ranks.speculative,
+      apply: () => earlier.apply() && this.setData(path, position, data),
+    }));
   }
 
   /**
@@ -285,51 +315,51 @@ export class InferredWrites {
       if (part.op !== "setData" || part.path === path) continue;
       const otherWrites = this.#sources.unanswered.find("setData", part.path, before.zxid, position.seenAt);
       if (!otherWrites.some((other) => other !== candidate && this.#isAvailable(other, before))) continue;
-      const apply = (): void => {
+      const apply = (): boolean => {
         const outer = this.#waitingMulti;
         this.#waitingMulti = candidate;
         const isDone = this.#oneLevelDeeper(() => this.setData(part.path, before));
         this.#waitingMulti = outer;
-        if (isDone) this.#applyIfAccepted(hypothesis);
+        return isDone && this.#applyIfAccepted(hypothesis);
       };
       options.push({ cause: candidate, rank: ranks.speculative, apply });
     }
     return options;
   }
 
-  /**
-   * What must happen before the leader would accept the candidate: nodes must exist or be gone, and versions
-   * must be reached. Each function inserts the writes for one such condition, and returns false if it cannot.
-   */
-  #listPrerequisites(candidate: UnansweredWrite, before: TransactionPosition): (() => boolean)[] {
-    const prerequisites: (() => boolean)[] = [];
-    for (const part of candidate.requests) {
-      const node = this.#host.tree.node(part.path);
-      if (part.op === "create") {
-        const parent = parentPath(part.path);
-        if (this.#host.tree.node(parent) === undefined)
-          prerequisites.push(() => this.#ensureExists(parent, before));
-        if (node !== undefined) prerequisites.push(() => this.delete(part.path, before));
-      } else if (node === undefined) {
-        prerequisites.push(() => this.#ensureExists(part.path, before));
-      } else if (part.version !== anyVersion) {
-        const gap = countFrom(node.version, part.version);
-        if (gap > 0) prerequisites.push(() => this.fillVersions(part.path, gap, before));
-      }
+  /** Inserts the writes that meet these conditions, just before the position. Returns false if it cannot. */
+  #meetAll(prerequisites: readonly Prerequisite[], position: TransactionPosition): boolean {
+    return prerequisites.every((prerequisite) => this.#meet(prerequisite, prerequisitePlace(position)));
+  }
+
+  #meet(prerequisite: Prerequisite, position: TransactionPosition): boolean {
+    const { tree, observed } = this.#host;
+    const { path } = prerequisite;
+    // The write for an earlier condition may have met this one, too: an expiry deletes several nodes.
+    const exists = tree.node(path) !== undefined;
+    switch (prerequisite.kind) {
+      case "exists":
+        return exists || this.create(path, position) || observed.assumePreexisting(path);
+      case "can-have-children":
+        if (!this.#meet({ kind: "exists", path }, position)) return false;
+        observed.assumeNotEphemeral(path);
+        return true;
+      case "absent":
+        return !exists || this.delete(path, position);
+      case "version":
+        return this.fillVersions(path, prerequisite.gap, position);
     }
-    return prerequisites;
   }
 
   /** The candidate would be refused now, but not after other unanswered writes. */
   #explainWithPrerequisites(hypothesis: Hypothesis): Explanation[] {
     const { candidate, position } = hypothesis;
-    const prerequisites = this.#listPrerequisites(candidate, prerequisitePlace(position));
+    const prerequisites = prerequisitesOf(candidate.requests, this.#host.tree);
     if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
 
-    const apply = (): void => {
-      if (this.#inserted.isUsed(candidate)) return;
-      const isReady = this.#oneLevelDeeper(() => prerequisites.every((insert) => insert()));
-      if (isReady) this.#applyIfAccepted(hypothesis);
+    const apply = (): boolean => {
+      const isReady = this.#oneLevelDeeper(() => this.#meetAll(prerequisites, position));
+      return isReady && this.#applyIfAccepted(hypothesis);
     };
     return [{ cause: candidate, rank: ranks.speculative, apply }];
   }
@@ -342,16 +372,12 @@ export class InferredWrites {
   }
 
   /** Applies a candidate after its prerequisites, unless the leader would refuse it, or they have used it. */
-  #applyIfAccepted(hypothesis: Hypothesis): void {
+  #applyIfAccepted(hypothesis: Hypothesis): boolean {
     const { candidate, position } = hypothesis;
     const body = prepareCandidate(this.#host, hypothesis);
-    if (body !== undefined && !this.#inserted.isUsed(candidate))
-      this.#inserted.addWrite(candidate, position, body);
-  }
-
-  /** Makes a node exist: by an unanswered create, or because it is older than the history. */
-  #ensureExists(path: string, position: TransactionPosition): boolean {
-    return this.create(path, position) || this.#host.observed.assumePreexisting(path);
+    if (body === undefined || this.#inserted.isUsed(candidate)) return false;
+    this.#inserted.addWrite(candidate, position, body);
+    return true;
   }
 
   /**
@@ -367,11 +393,11 @@ export class InferredWrites {
     const raisesCount = "parentCversion" in body && body.parentCversion !== parent.creates;
     if (!raisesCount) return [];
 
-    const apply = (): void => {
+    const apply = unfailing(() => {
       pendingChildren.usePrecountedCreate(parentName);
       this.#inserted.addWrite(candidate, position, { ...body, parentCversion: parent.creates });
-    };
-    const rank = rankCandidate(candidate, takesRealZxid(position) ? position.zxid : initialZxid, path);
+    });
+    const rank = rankCandidate(candidate, this.#earliestZxid("create", path, position), path, position);
     return [{ cause: candidate, rank, apply }];
   }
 
@@ -405,6 +431,23 @@ export class InferredWrites {
       .filter((candidate) => !this.#inserted.isUsed(candidate) && candidate.lastSeenZxid < position.zxid);
     return canExpiryExplain(this.#host, session, possibleWrites, position.transaction);
   }
+}
+
+/** The `apply` of an explanation that needs no other write first. */
+function unfailing(insert: () => void): () => boolean {
+  return () => {
+    insert();
+    return true;
+  };
+}
+
+function hasChildren(node: Readonly<Znode>): boolean {
+  return (node.children?.size ?? 0) > 0;
+}
+
+/** True if a request accepts the current version, or one that further writes would make. */
+function mayReachVersion(current: number, expected: number): boolean {
+  return expected === anyVersion || countFrom(current, expected) >= 0;
 }
 
 /** True for a delete of this node that accepts its version. */

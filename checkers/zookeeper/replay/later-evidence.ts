@@ -88,6 +88,13 @@ export class LaterEvidence {
     return next.mzxid === zxid ? changes === 1 : changes > 1;
   }
 
+  /** The zxid of the node's last change so far that a Stat shows, or else that of its creation. */
+  lastShownChange(path: string, node: Pick<Stat, "czxid" | "mzxid">): Zxid {
+    const stats = this.#stats.get(path) ?? [];
+    const last = stats[searchIndex(stats, ({ mzxid }) => mzxid > node.mzxid) - 1];
+    return Math.max(node.czxid, last?.mzxid ?? initialZxid);
+  }
+
   /** True if the node may be gone from `zxid` on. */
   mayDelete(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     const lastSeenZxid = this.#lastSeen.get(path)?.get(node.czxid) ?? initialZxid;

@@ -1,8 +1,14 @@
 import type { Stat } from "../../../model/history/index.ts";
-import { childPath, parentPath, statOf, type ZnodeTree } from "../../../model/sequential/znodes/index.ts";
+import {
+  childPath,
+  noOwner,
+  parentPath,
+  statOf,
+  type ZnodeTree,
+} from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { isInSystemTree } from "../history/server-managed.ts";
-import { unknownOwner } from "../history/steps.ts";
+import { isUnknownSession, unknownOwner } from "../history/steps.ts";
 import { unknownData, unknownStat } from "./differences.ts";
 import type { UndoLog } from "./undo-log.ts";
 
@@ -126,6 +132,14 @@ export class ObservedNodes {
   /** Like `assumePreexisting`, but only if the nearest ancestor in the tree is partial. */
   assumeUnseenChild(path: string): boolean {
     return this.#isBelowPartial(path) && this.assumePreexisting(path);
+  }
+
+  /** For a node that gets a child. Returns false if the tree lacks the node, or already knows its owner. */
+  assumeNotEphemeral(path: string): boolean {
+    const node = this.#replay.tree.node(path);
+    if (node === undefined || !isUnknownSession(node.ephemeralOwner)) return false;
+    this.amendStat(path, { ephemeralOwner: noOwner });
+    return true;
   }
 
   #isBelowPartial(path: string): boolean {

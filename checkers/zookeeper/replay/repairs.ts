@@ -1,13 +1,12 @@
 import {
   countFrom,
   isSequential,
-  noOwner,
   parentPath,
   sequenceNumber,
   sequenceSuffix,
   childPath,
 } from "../../../model/sequential/znodes/index.ts";
-import { isUnknownSession, type Step } from "../history/steps.ts";
+import type { Step } from "../history/steps.ts";
 import { unknownStat } from "./differences.ts";
 import { placeBefore, type TransactionPosition } from "./inference.ts";
 import type { ReplayState } from "./state.ts";
@@ -73,8 +72,10 @@ function avoidPredictedError(state: ReplayState, write: WriteToRepair): boolean 
     case "NodeExists":
       return inference.delete(predictedPath(state, write), position);
     case "NoChildrenForEphemerals":
-      return learnOwner(state, write.neededNode);
+      return state.observed.assumeNotEphemeral(write.neededNode);
     case "NotEmpty":
+      // The leader checks the version first, so BadVersion says nothing about the children.
+      if (write.actual === "BadVersion") return inference.setData(path, position);
       return deleteOneChild(state, write);
     case "BadVersion":
       if (!("version" in request)) return false;
@@ -148,14 +149,6 @@ function versionBeforeWrite(
   // The server has refused the assumed version, so any other one will do.
   if (actual === "BadVersion" && request.version === assumed) return (assumed + 1) | 0;
   return undefined;
-}
-
-/** A node with children is not ephemeral. */
-function learnOwner(state: ReplayState, path: string): boolean {
-  const node = state.tree.node(path);
-  if (node === undefined || !isUnknownSession(node.ephemeralOwner)) return false;
-  state.observed.amendStat(path, { ephemeralOwner: noOwner });
-  return true;
 }
 
 /** The number of a sequential node reveals how many were created before it, including unanswered creates. */
