@@ -1,5 +1,10 @@
-import type { SubRequest, ZnodeTree } from "../../../model/sequential/znodes/index.ts";
-import { type InferenceSources, type TransactionPosition, takesRealZxid } from "./inference.ts";
+import { parentPath, type SubRequest, type ZnodeTree } from "../../../model/sequential/znodes/index.ts";
+import {
+  type InferenceHost,
+  type InferenceSources,
+  type TransactionPosition,
+  takesRealZxid,
+} from "./inference.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 /** The assumption that an unanswered write has caused an observed change. */
@@ -13,11 +18,15 @@ export interface Hypothesis {
 }
 
 /** False if the rest of the history rules the hypothesis out. The replay then need not try it. */
-export function fitsEvidence(hypothesis: Hypothesis, sources: InferenceSources, tree: ZnodeTree): boolean {
+export function fitsEvidence(
+  hypothesis: Hypothesis,
+  sources: InferenceSources,
+  host: InferenceHost,
+): boolean {
   return (
     fitsSequenceNumber(hypothesis, sources) &&
-    fitsLaterResponses(hypothesis, sources, tree) &&
-    fitsOwner(hypothesis, sources)
+    fitsLaterResponses(hypothesis, sources, host.tree) &&
+    fitsOwner(hypothesis, sources, host)
   );
 }
 
@@ -47,7 +56,25 @@ function fitsLaterResponses(
 }
 
 /** True if the node is seen to exist and disappear as one of the candidate's session would. */
-function fitsOwner({ candidate, request, path, position }: Hypothesis, sources: InferenceSources): boolean {
+function fitsOwner(hypothesis: Hypothesis, sources: InferenceSources, host: InferenceHost): boolean {
+  const { candidate, request, path, position } = hypothesis;
   if (request.op !== "create" || request.mode !== "ephemeral-sequential") return true;
-  return sources.laterEvidence.mayOwn(path, candidate.step.session, position.zxid);
+  const { session } = candidate.step;
+  const { lives, laterEvidence } = sources;
+  // If the owner is certain, a later list that disagrees is wrong, and the replay reports that list. But it
+  // does not know the zxid of an expiry, so only `mayOwn` notices a node that outlives one.
+  if (isOwnerCertain(hypothesis, host) && !lives.isReportedExpired(session))
+    return position.zxid < lives.endedBefore(session);
+  return laterEvidence.mayOwn(path, session, position.zxid);
+}
+
+/** True if a Stat names the candidate's session as the owner, or if nobody else can have created the node. */
+function isOwnerCertain({ candidate, path, position }: Hypothesis, host: InferenceHost): boolean {
+  const { session } = candidate.step;
+  const changes = position.precision === "observed" ? position.transaction.changes : [];
+  if (changes.some((change) => change.path === path && change.owner === session)) return true;
+
+  const mayBeOlder = host.observed.isPartial(parentPath(path));
+  const creates = host.unanswered.find("create", path, position.zxid, position.seenAt);
+  return !mayBeOlder && creates.every(({ step }) => step.session === session);
 }

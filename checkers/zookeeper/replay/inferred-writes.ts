@@ -249,7 +249,7 @@ export class InferredWrites {
       const request = candidate.requests.find((part) => part.op === kind && fits(part));
       if (request === undefined) continue;
       const hypothesis = { candidate, request, path, position };
-      if (!fitsEvidence(hypothesis, this.#sources, this.#host.tree)) continue;
+      if (!fitsEvidence(hypothesis, this.#sources, this.#host)) continue;
       const body = prepareCandidate(this.#host, hypothesis);
       if (body === undefined) {
         // The leader would refuse this write on the current tree.

@@ -37,6 +37,11 @@ export class SessionLives {
     return !this.#closed.has(session) && this.lastAlive(session) < zxid;
   }
 
+  /** True if the session's client was told of its expiry, and has not closed it. */
+  isReportedExpired(session: string): boolean {
+    return this.#endedBefore.has(session) && !this.#closed.has(session);
+  }
+
   /** The greatest zxid at which a response shows the session alive. */
   lastAlive(session: string): Zxid {
     return this.#lastAlive.get(session)?.zxid ?? 0;
