@@ -52,19 +52,6 @@ async function under(release: string, workload: string): Promise<EndedRun> {
   return { code, verdicts, message };
 }
 
-const attemptsMax = 3;
-
-/**
- * Runs 3.9.3 until a run finds anything. The schedule can miss the defect: if another server wins the first
- * election, the one that was left behind may get a snapshot instead of a DIFF.
- */
-async function untilDefectShows(workload: string): Promise<EndedRun> {
-  for (let attempt = 1; ; attempt++) {
-    const run = await under("3.9.3", workload);
-    if (run.code !== 0 || attempt === attemptsMax) return run;
-  }
-}
-
 function defectsIn(verdicts: readonly Verdict[]): readonly string[] {
   return verdicts.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue));
 }
@@ -76,7 +63,7 @@ describe.skipIf(docker.reason !== undefined)(
   () => {
     for (const name of workloadNames) {
       test(`${name}: is found and named on 3.9.3, and not on 3.9.4`, async () => {
-        const broken = await untilDefectShows(name);
+        const broken = await under("3.9.3", name);
         const violated = broken.verdicts.filter(({ verdict }) => verdict === "violated");
         expect(broken.code, broken.message).toBe(onlyKnownDefects);
         expect(defectsIn(violated), broken.message).toContain("ZOOKEEPER-4925");
