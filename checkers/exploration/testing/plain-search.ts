@@ -53,8 +53,7 @@ export function searchPlainly(subject: Model<unknown>, options: PlainOptions): P
     if (!shortest.has(name)) shortest.set(name, length);
   };
   const visit = (reached: State, length: number): void => {
-    const tables = tablesOf(reached);
-    sharesTables ||= new Set(tables).size < tables.length;
+    sharesTables ||= hasSharedTable(reached);
     const spelling = spell(reached, Object.keys, options.aliasing ? [] : undefined);
     if (spellings.has(spelling)) return;
     spellings.add(spelling);
@@ -117,7 +116,13 @@ function withOwnTables(record: State): State {
   return copy;
 }
 
-function tablesOf(record: State): State[] {
+/** True if one table is in two places of this state or table. */
+export function hasSharedTable(record: object): boolean {
+  const tables = tablesOf(record);
+  return new Set(tables).size < tables.length;
+}
+
+function tablesOf(record: object): State[] {
   return Object.values(record).flatMap((value) => (isTable(value) ? [value, ...tablesOf(value)] : []));
 }
 

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { InputError } from "../../../model/errors.ts";
 import { explore } from "../explore.ts";
 import type { ExplorationResult } from "../findings/result.ts";
-import { searchPlainly, type PlainSearchResult } from "./plain-search.ts";
+import { hasSharedTable, searchPlainly, type PlainSearchResult } from "./plain-search.ts";
 import { evaluate, sourceModels, type SourceModel } from "./source-models.ts";
 
 const statesMax = 2000;
@@ -30,7 +30,7 @@ export async function compareSourceModels(count: number): Promise<void> {
   }));
   let compared = 0;
   const property = fc.asyncProperty(printable, async (model) => {
-    tally[await compare(model)]++;
+    tally[await compareSourceModel(model)]++;
     if (model.isClean) tally.clean++;
     compared++;
   });
@@ -45,9 +45,16 @@ export async function compareSourceModels(count: number): Promise<void> {
   expect(rareKinds(), `kinds that are too rare in ${JSON.stringify(tally)}`).toEqual([]);
 }
 
-async function compare(model: SourceModel): Promise<Outcome> {
+/** Explores one model both ways. Throws if they differ, or if the engine refuses it without a reason. */
+export async function compareSourceModel(model: SourceModel): Promise<Outcome> {
   const { source, options, isClean } = model;
-  const plain = searchPlainly(evaluate(source), {
+  // A step can share a table, clone it and end the sharing again. No state shows that.
+  let hasClonedSharedTable = false;
+  const watchedClone = (value: object): object => {
+    hasClonedSharedTable ||= hasSharedTable(value);
+    return structuredClone(value);
+  };
+  const plain = searchPlainly(evaluate(source, { structuredClone: watchedClone }), {
     deadlock: options.deadlock,
     aliasing: !isClean,
     statesMax,
@@ -57,8 +64,10 @@ async function compare(model: SourceModel): Promise<Outcome> {
   try {
     result = await explore(evaluate(source), options);
   } catch (error) {
-    const clonesSharedTables = plain.sharesTables && source.includes("structuredClone");
-    if (error instanceof InputError && (!isClean || clonesSharedTables)) return "refused";
+    // docs/models.md: a model must not use `structuredClone` and put one table in two places.
+    const breaksCloneRule =
+      hasClonedSharedTable || (plain.sharesTables && source.includes("structuredClone"));
+    if (error instanceof InputError && (!isClean || breaksCloneRule)) return "refused";
     throw error;
   }
   expectSameVerdicts(result, plain, model);

@@ -234,12 +234,16 @@ export const sourceModels: fc.Arbitrary<SourceModel> = fc
   .oneof(...themes.flatMap((theme) => [plans(theme, false), plans(theme, true)]))
   .map(render);
 
-/** Evaluates a model's source. Each call has its own constants and caches. */
-export function evaluate(source: string): library.Model<unknown> {
+/**
+ * Evaluates a model's source. Each call has its own constants and caches. The model sees the fields of
+ * `globals` instead of the global variables with their names.
+ */
+export function evaluate(source: string, globals: object = {}): library.Model<unknown> {
   const { disabled, each, equal, nameOf, pairs, servers, setOf, table, update, vacuous, vocabulary } =
     library;
   const names = { disabled, each, equal, nameOf, pairs, servers, setOf, table, update, vacuous, vocabulary };
+  const scope = { ...names, ...globals };
   // oxlint-disable-next-line typescript/no-implied-eval -- the text is generated above
-  const build = new Function(...Object.keys(names), `"use strict";\n${source}`);
-  return (build as (...given: unknown[]) => library.Model<unknown>)(...Object.values(names));
+  const build = new Function(...Object.keys(scope), `"use strict";\n${source}`);
+  return (build as (...given: unknown[]) => library.Model<unknown>)(...Object.values(scope));
 }
