@@ -9,7 +9,7 @@ import {
 import { root } from "../workloads/workload.ts";
 import { TracePlayer, type PlayerContext } from "./player.ts";
 import { ModelStage, type TraceStage } from "./stage.ts";
-import { OffScript, SteppedSession } from "./stepped-session.ts";
+import { OffScript, SteppedSession, type HighWaterMark } from "./stepped-session.ts";
 
 /** How long the servers get to send something more, when the model says that nothing is left to happen. */
 const restMs = 1000;
@@ -61,6 +61,7 @@ class ScriptRunner implements PlayerContext {
   readonly #script: TraceScript;
   readonly #players = new Map<Client, TracePlayer>();
   readonly #sessions: SteppedSession[] = [];
+  readonly #highWaterMark: HighWaterMark = { zxid: 0 };
   readonly #setupSession: SteppedSession;
   /** How many process numbers each worker has used. */
   readonly #processes: number[];
@@ -93,7 +94,7 @@ class ScriptRunner implements PlayerContext {
     const nextProcess = (): number => worker + stride * this.#processes[worker]!++;
     // c1 uses s1, and so on. c0 gets the last server.
     const server = servers.at((worker - 1) % servers.length)!;
-    const session = new SteppedSession(this.stage, server, nextProcess);
+    const session = new SteppedSession(this.stage, server, nextProcess, this.#highWaterMark);
     this.#sessions.push(session);
     return session;
   }

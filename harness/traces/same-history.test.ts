@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Event } from "../../model/index.ts";
+import type { Event, WatchEvent } from "../../model/index.ts";
 import { modelHistory, performScript } from "./perform.ts";
 import { compareWithModel } from "./same-history.ts";
 import { ModelStage } from "./stage.ts";
@@ -38,6 +38,43 @@ test("servers that send no watch events stop the script, and the missing event i
   expect(await performScript(script, stage)).toContain("has not sent NodeDeleted");
   const { evidence } = compareWithModel(await modelHistory(script), stage.events);
   expect(evidence).toMatchObject({ model: expect.stringContaining("watches info NodeDeleted") });
+});
+
+/** A server that answers this many syncs from its old state, whenever a commit has fired a watch. */
+function laggingStage(staleSyncs: number): ModelStage {
+  const stage = new ModelStage();
+  const connect = stage.connect.bind(stage);
+  stage.connect = async (options) => {
+    const heldEvents: WatchEvent[] = [];
+    const result = await connect({ ...options, onEvent: (event) => void heldEvents.push(event) });
+    if (!result.connected) return result;
+
+    const respond = result.client.request.bind(result.client);
+    let appliedZxid = 0;
+    let syncs = 0;
+    result.client.request = async (request) => {
+      const reply = await respond(request);
+      if (reply.outcome !== "answered") return reply;
+      const isStale = request.op === "sync" && heldEvents.length > 0 && syncs++ < staleSyncs;
+      if (isStale) return { ...reply, response: { ...reply.response, zxid: appliedZxid } };
+      appliedZxid = reply.response.zxid;
+      syncs = 0;
+      for (const event of heldEvents.splice(0)) options.onEvent?.(event);
+      return reply;
+    };
+    return result;
+  };
+  return stage;
+}
+
+test("a server that answers a sync before it has applied a commit still gives the model's history", async () => {
+  const stage = laggingStage(2);
+  expect(await performScript(script, stage)).toBeUndefined();
+  expect(compareWithModel(await modelHistory(script), stage.events).verdict).toBe("holds");
+});
+
+test("a server that never applies a commit stops the script", async () => {
+  expect(await performScript(script, laggingStage(Infinity))).toContain("s1 has not applied zxid 1:13");
 });
 
 test("a reply that is not the one in the trace stops the script", async () => {

@@ -2,6 +2,7 @@ import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/cluster.ts";
 import {
   assert,
+  formatZxid,
   sessionEventDraft,
   watchEventDraft,
   znodeCompletion,
@@ -10,6 +11,7 @@ import {
   type WatchEvent,
   type ZnodeResponse,
   type ZnodeRequest,
+  type Zxid,
 } from "../../model/index.ts";
 import type { TraceStage } from "./stage.ts";
 import { SteppedWatches } from "./stepped-watches.ts";
@@ -19,6 +21,14 @@ export class OffScript extends Error {}
 
 /** Only the script may end a session or lose a request, however busy the machine is. */
 const longTimeouts = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
+
+/** The pause between two syncs to a server that lags. */
+const syncIntervalMs = 10;
+
+/** The highest zxid in any reply so far. All sessions of a script share it. */
+export interface HighWaterMark {
+  zxid: Zxid;
+}
 
 /** A request, and whether the history marks it as following a sync. */
 export interface SteppedRequest {
@@ -50,6 +60,7 @@ export class SteppedSession {
   readonly #stage: TraceStage;
   readonly #server: ServerName;
   readonly #nextProcess: () => number;
+  readonly #highWaterMark: HighWaterMark;
   #process: number;
   #connection: ClusterClient | undefined;
   #credentials: SessionCredentials | undefined;
@@ -59,10 +70,16 @@ export class SteppedSession {
   /** Events that the server has sent, and that count as still in the network. */
   #inTransit: WatchEvent[] = [];
 
-  constructor(stage: TraceStage, server: ServerName, nextProcess: () => number) {
+  constructor(
+    stage: TraceStage,
+    server: ServerName,
+    nextProcess: () => number,
+    highWaterMark: HighWaterMark,
+  ) {
     this.#stage = stage;
     this.#server = server;
     this.#nextProcess = nextProcess;
+    this.#highWaterMark = highWaterMark;
     this.#process = nextProcess();
   }
 
@@ -129,6 +146,8 @@ export class SteppedSession {
     const sent = this.#progress;
     assert(sent.phase !== "idle", "a connected session to have sent its request");
     const reply = await this.#connection!.request(outgoing.request);
+    if (reply.outcome === "answered")
+      this.#highWaterMark.zxid = Math.max(this.#highWaterMark.zxid, reply.response.zxid);
     this.#progress = { phase: "served", request: sent.request, synced: sent.synced, reply };
     this.#recordEvents();
   }
@@ -151,13 +170,22 @@ export class SteppedSession {
   }
 
   /**
-   * Waits until the server has applied every commit, and its watch events have arrived. This sync is not
+   * Waits until the server has applied every commit, and its watch events have arrived. The syncs are not
    * recorded.
+   *
+   * One sync is not enough. The leader answers the sync of its own client like a read, and a follower may
+   * have applied a commit before the leader has.
    */
   async catchUp(): Promise<void> {
     if (this.#connection === undefined) return;
-    responseIn(await this.#connection.request({ op: "sync", path: "/" }));
-    this.#recordEvents();
+    const awaitedZxid = this.#highWaterMark.zxid;
+    for (let waitedMs = 0; waitedMs < longTimeouts.requestTimeoutMs; waitedMs += syncIntervalMs) {
+      const { zxid } = responseIn(await this.#connection.request({ op: "sync", path: "/" }));
+      this.#recordEvents();
+      if (zxid >= awaitedZxid) return;
+      await this.#stage.sleep(syncIntervalMs);
+    }
+    throw new OffScript(`${this.#server} has not applied zxid ${formatZxid(awaitedZxid)}`);
   }
 
   /** Delivers this watch event. The server must have sent it. */
