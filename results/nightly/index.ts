@@ -2,11 +2,4 @@ export { causesOf, type FailureCause, failuresOf, goneSince, nightlyRunBefore } 
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";
-export {
-  countsOf,
-  describeStatus,
-  notCovered,
-  endingSentence,
-  headline,
-  headlineSoFar,
-} from "./summary-words.ts";
+export { countsOf, describeStatus, notCovered, headline, headlineSoFar } from "./summary-words.ts";

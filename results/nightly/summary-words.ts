@@ -1,4 +1,5 @@
 import type { Outcome } from "../../checkers/verdict.ts";
+import { plural } from "../../model/plural.ts";
 import type { JobResult, NightlyState } from "./journal.ts";
 import type { JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
 
@@ -43,7 +44,7 @@ export function failsNightlyRun(
   return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
 }
 
-/** The counts of the jobs, and what has changed since the previous nightly run. */
+/** The counts of the jobs, what has changed since the previous nightly run, and which jobs did not run. */
 export function headline(summary: NightlySummary): string {
   const { failures, comparedWith, gone } = summary;
   // A known defect that is only reported does not count as a new failure.
@@ -52,16 +53,16 @@ export function headline(summary: NightlySummary): string {
     comparedWith === null || fresh + gone.length === 0
       ? ""
       : `; ${fresh} ${fresh === 1 ? "failure is" : "failures are"} new, ${gone.length} gone since the previous nightly run`;
-  return `${countsOf(summary)}${news}.`;
+  return `${countsOf(summary)}${news}.${endingSentence(summary)}`;
 }
 
 /** Why a nightly run did not run all of its jobs, with a space before it for appending; "" if it ran all. */
-export function endingSentence({ ending, jobs }: NightlySummary): string {
+function endingSentence({ ending, jobs, dropped = [] }: NightlySummary): string {
   const left = jobs.filter(({ status }) => status === "not run").length;
   const jobsLeft = `${left} ${left === 1 ? "job was" : "jobs were"} not run`;
   switch (ending) {
     case "finished":
-      return "";
+      return dropped.length === 0 ? "" : ` There was no time for ${plural(dropped.length, "more job")}.`;
     case "out of time":
       return ` The plan's time was up: ${jobsLeft}.`;
     case "ended early":

@@ -31,6 +31,11 @@ export interface NightlySummary {
   /** The beginning of the previous nightly run; null if there is none. */
   readonly comparedWith: string | null;
   readonly jobs: readonly JobSummary[];
+  /**
+   * The jobs that a plan with `fillsTime` left out, because they no longer fitted into its time. They are not
+   * in `jobs`, and do not affect the verdict.
+   */
+  readonly dropped?: readonly JobSummary[];
   readonly coverage: NightlyCoverage;
   /** The command that runs the plan again with the same seeds. */
   readonly command: string;
@@ -214,6 +219,23 @@ const failedJobSchema = z.object({
   command: z.string().describe("the command that reproduces it"),
 });
 
+const jobSchema = z.object({
+  id: z.string(),
+  topic: topicSchema,
+  status: z.enum(jobStatuses),
+  verdict: outcomeSchema,
+  detail: z.string(),
+  directory: z.string().nullable(),
+  command: z.string(),
+  failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
+  held: z.array(z.string()),
+  vacuous: z.array(z.string()).describe("properties that nothing exercised"),
+  machineLimits: machineLimitsSchema.exactOptional(),
+  operations: count,
+  seconds: z.number().nonnegative(),
+  starts: count,
+});
+
 export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   format: z.literal("zabcheck-nightly-summary"),
   formatVersion: z.literal(2),
@@ -250,24 +272,11 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     z.object({ key: z.string(), property: z.string(), where: z.string(), since: z.iso.datetime() }),
   ),
   comparedWith: z.iso.datetime().nullable().describe("beginning of the previous nightly run"),
-  jobs: z.array(
-    z.object({
-      id: z.string(),
-      topic: topicSchema,
-      status: z.enum(jobStatuses),
-      verdict: outcomeSchema,
-      detail: z.string(),
-      directory: z.string().nullable(),
-      command: z.string(),
-      failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
-      held: z.array(z.string()),
-      vacuous: z.array(z.string()).describe("properties that nothing exercised"),
-      machineLimits: machineLimitsSchema.exactOptional(),
-      operations: count,
-      seconds: z.number().nonnegative(),
-      starts: count,
-    }),
-  ),
+  jobs: z.array(jobSchema),
+  dropped: z
+    .array(jobSchema)
+    .exactOptional()
+    .describe("jobs that did not fit into the time of a plan with fillsTime; they do not affect the verdict"),
   coverage: z.object({
     cells: z.array(
       z.object({ workload: z.string(), fault: z.string(), runs: count, applied: count, effective: count }),

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { worst } from "../../checkers/verdict.ts";
 import type { Json } from "../../model/index.ts";
 import {
-  endingSentence,
   headline,
   headlineSoFar,
   journalLines,
@@ -44,7 +43,7 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
     return {
       ...common,
       state: ending === "finished" || ending === "out of time" ? "ended" : "interrupted",
-      headline: headline(summary) + endingSentence(summary),
+      headline: headline(summary),
       outcome: verdict,
       endedAt,
     };

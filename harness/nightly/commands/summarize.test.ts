@@ -43,7 +43,7 @@ const broken = (name: string): Partial<JobResult> => ({
 
 let nightlyRuns = 0;
 function nightlyRun(
-  results: readonly (readonly [Job, JobResult])[],
+  results: readonly (readonly [Job, JobResult | undefined])[],
   earlier: readonly NightlySummary[] = [],
   ending: NightlySummary["ending"] = "finished",
   knownDefects: NightlySummary["knownDefects"] = "fail",
@@ -56,7 +56,7 @@ function nightlyRun(
   };
   const outcome = {
     ending,
-    results: new Map(results.map(([each, result]) => [each.id, result])),
+    results: new Map(results.flatMap(([each, result]) => (result === undefined ? [] : [[each.id, result]]))),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
   const summary = summarize(of, outcome, earlier, "plan.json", knownDefects);
@@ -125,6 +125,19 @@ test("the headline shows the unknown check of a job that has also hit a known de
   );
   expect(summary.verdict).toBe("unknown");
   expect(headline(summary)).toBe("0 of 1 job holds, 1 hit a known defect (1 of them with an unknown check).");
+});
+
+test("lists the jobs that the scheduler dropped, and does not count them as failures", () => {
+  const summary = nightlyRun([
+    [job("a"), done()],
+    [job("b"), undefined],
+  ]);
+  expect(summary).toMatchObject({
+    verdict: "holds",
+    failures: [],
+    jobs: [{ id: "a" }],
+    dropped: [{ id: "b", status: "not run", detail: "there was no time left" }],
+  });
 });
 
 test("a failure is not gone if the nightly run did not look for it", () => {

@@ -3,11 +3,14 @@ import {
   failuresOf,
   goneSince,
   nightlyRunBefore,
+  type JobResult,
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
 import { decidingOutcomes, type KnownDefects } from "../../terminal/known-defects.ts";
 import { version } from "../../terminal/version.ts";
+import type { Job } from "../plan/job.ts";
+import { noTimeLeft, notRun } from "../scheduler/job-result.ts";
 import type { NightlyRunOutcome } from "../scheduler/job-scheduler.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 import { coverageOf } from "../summary/coverage.ts";
@@ -24,12 +27,14 @@ export function summarize(
   const { results, starts, ending } = outcome;
   const before = nightlyRunBefore(earlierSummaries);
   const failures = failuresOf(jobs, results, startedAt, before, ending);
-  const summaries = jobs.flatMap(({ id, topic }): readonly JobSummary[] => {
-    const result = results.get(id);
-    if (result === undefined) return [];
-    const { evidence: _, ...rest } = result;
-    return [{ id, topic, ...rest, starts: starts.get(id) ?? 0 }];
-  });
+  const summaries: JobSummary[] = [];
+  const dropped: JobSummary[] = [];
+  for (const job of jobs) {
+    const result = results.get(job.id);
+    const startCount = starts.get(job.id) ?? 0;
+    if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
+    else summaries.push(summarizeJob(job, result, startCount));
+  }
   const deciding = decidingOutcome({ jobs: summaries, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
@@ -47,9 +52,16 @@ export function summarize(
     gone: goneSince(before, failures, jobs, results),
     comparedWith: before?.startedAt ?? null,
     jobs: summaries,
+    dropped,
     coverage: coverageOf(jobs, results, earlierSummaries),
     command,
   };
+}
+
+function summarizeJob({ id, topic }: Job, result: JobResult, starts: number): JobSummary {
+  // The evidence goes into the coverage instead.
+  const { evidence: _, ...rest } = result;
+  return { id, topic, ...rest, starts };
 }
 
 /** The outcome that decides a nightly run's exit code. */

@@ -47,6 +47,9 @@ export function resultOfOrphan(job: Job, nightlyRun: string): JobResult | undefi
   return buildResult(job, nightlyRun, run, { status: "ended early", detail: "its supervisor died", ms });
 }
 
+/** The reason why a job did not start before the end of the plan's time. */
+export const noTimeLeft = "there was no time left";
+
 /** The result of a job that never started. */
 export function notRun(job: Job, reason: string): JobResult {
   return {

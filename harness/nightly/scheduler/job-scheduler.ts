@@ -8,7 +8,7 @@ import type { Job } from "../plan/job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
-import { notRun, resultOfOrphan, type JobOutcome } from "./job-result.ts";
+import { noTimeLeft, notRun, resultOfOrphan, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
 import { nextJob, type Capacity } from "./next-job.ts";
 import type { NightlyRun } from "./nightly.ts";
@@ -301,14 +301,9 @@ class JobScheduler {
     // A nightly run that has dropped most of its plan must not look like a pass. With fewer than half of its
     // jobs done, the others are reported as not run.
     const mayDropRest = nightlyRun.plan.fillsTime === true && results.size >= nightlyRun.jobs.length / 2;
-    if (ending === "out of time" && mayDropRest) {
-      this.#options.observer.note(
-        `this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`,
-      );
-      return { ending: "finished", results, starts: this.#starts };
-    }
+    if (ending === "out of time" && mayDropRest) return { ending: "finished", results, starts: this.#starts };
 
-    const reason = ending === "out of time" ? "there was no time left" : ending;
+    const reason = ending === "out of time" ? noTimeLeft : ending;
     for (const job of nightlyRun.jobs) {
       if (!results.has(job.id)) results.set(job.id, notRun(job, reason));
     }

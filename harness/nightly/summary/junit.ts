@@ -17,8 +17,11 @@ const xml = markup;
  * not run is skipped. (The escapes of `markup` are also valid in XML.)
  */
 export function junitOf(summary: NightlySummary): string {
-  const { plan, startedAt, knownDefects = "fail" } = summary;
-  const jobs = summary.jobs.map((job): Case => ({ job, result: resultOf(job, knownDefects) }));
+  const { plan, startedAt, knownDefects = "fail", dropped = [] } = summary;
+  const jobs = [...summary.jobs, ...dropped].map((job): Case => ({
+    job,
+    result: resultOf(job, knownDefects),
+  }));
   const suites = new Map<string, Case[]>();
   for (const each of jobs) {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;

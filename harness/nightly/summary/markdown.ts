@@ -2,7 +2,6 @@ import { plural } from "../../../model/plural.ts";
 import {
   countsOf,
   type CoverageCell,
-  endingSentence,
   type FailureGroup,
   headline,
   notCovered,
@@ -32,7 +31,7 @@ export function markdownOf(summary: NightlySummary): string {
   const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
   const blocks = [
     `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
-    `${headline(summary)}${endingSentence(summary)}`,
+    headline(summary),
   ];
   for (const sentence of describeMachineLimits(summary.jobs)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
   for (const group of failures) blocks.push(failureSection(group));

@@ -1,9 +1,9 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { JSDOM } from "jsdom";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { junitOf } from "./junit.ts";
 import { markdownOf } from "./markdown.ts";
 import {
@@ -15,6 +15,8 @@ import {
   type NightlySummary,
   readSummary,
 } from "../../../results/nightly/index.ts";
+import { StoreReader } from "../../../results/site/index.ts";
+import { nightlyTerminalSummary } from "./text.ts";
 import { writeSummary } from "./write-summary.ts";
 
 const hostile = `</script><script>document.title="owned"</script><img src=x onerror=alert(1)>&"'\`|*_ ]]>\u0000\u0007`;
@@ -189,6 +191,36 @@ test("the Markdown begins with failures, folds the rest, and escapes all texts",
   expect(outside).not.toMatch(/<(script|img)/);
 });
 
+/** The page is made from the whole directory, so it needs this file beside the summary. */
+function writePlannedRun(directory: string): void {
+  const { zabcheck, startedAt, seed, plan: name } = summary;
+  const planned = { format: "zabcheck-nightly", formatVersion: 2, zabcheck, name, seed, startedAt, jobs: [] };
+  writeFileSync(join(directory, nightlyFiles.nightlyRun), JSON.stringify(planned));
+}
+
+const late = job("late", { verdict: "unknown", status: "not run", detail: "there was no time left" });
+
+test.each<[Partial<NightlySummary>, string]>([
+  [{ ending: "finished", dropped: [late] }, "1 of 1 job holds. There was no time for 1 more job."],
+  [{ ending: "ended early", jobs: [job("good"), late] }, "It was ended early: 1 job was not run."],
+])("every form of a summary says which jobs did not run: %#", (change, sentence) => {
+  const results = mkdtempSync(join(tmpdir(), "zabcheck-nights-"));
+  onTestFinished(() => rmSync(results, { recursive: true, force: true }));
+  const directory = makeNightlyDirectory(results, "docker", summary.startedAt, summary.seed);
+  const partial = { ...summary, failures: [], gone: [], jobs: [job("good")], ...change };
+  writePlannedRun(directory);
+  writeSummary(directory, partial);
+
+  const read = (name: string): string => readFileSync(join(directory, name), "utf8");
+  const [entry] = new StoreReader(results, summary.zabcheck, () => false).index().entries;
+  expect(entry?.headline).toContain(sentence);
+  expect(nightlyTerminalSummary(partial, directory).about).toContain(sentence);
+  expect(read(nightlyFiles.markdown)).toContain(sentence);
+  expect(read(nightlyFiles.junit)).toContain(sentence);
+  expect(read(nightlyFiles.junit)).toContain('tests="2" failures="0" errors="0" skipped="1"');
+  expect(readSummary(directory)).toEqual(partial);
+});
+
 test("reads back summaries, sorts nightly runs by time, and refuses invalid ones", () => {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-nights-"));
   try {
@@ -198,17 +230,7 @@ test("reads back summaries, sorts nightly runs by time, and refuses invalid ones
     expect(nightlyRunsOfPlan(results, "docker")).toEqual([first, second]);
     expect(nightlyRunsOfPlan(results, "other")).toEqual([]);
     expect(readSummary(first!)).toBeUndefined();
-    const { zabcheck, startedAt, seed, plan: name } = summary;
-    const nightlyRun = {
-      format: "zabcheck-nightly",
-      formatVersion: 2,
-      zabcheck,
-      name,
-      seed,
-      startedAt,
-      jobs: [],
-    };
-    writeFileSync(join(first!, nightlyFiles.nightlyRun), JSON.stringify(nightlyRun));
+    writePlannedRun(first!);
     writeSummary(first!, summary);
     expect(readSummary(first!)).toEqual(summary);
     for (const name of ["page", "markdown", "junit"] as const)

@@ -3,7 +3,6 @@ import { plural } from "../../../model/index.ts";
 import {
   causesOf,
   describeFailpoints,
-  endingSentence,
   type FailureCause,
   type FailureGroup,
   headline,
@@ -34,7 +33,7 @@ export function nightlyTerminalSummary(summary: NightlySummary, directory: strin
     brief: () => briefLines(summary),
     full: () => fullLines(summary),
     outcome: summary.verdict,
-    about: `nightly ${summary.plan}: ${headline(summary)}${endingSentence(summary)}`,
+    about: `nightly ${summary.plan}: ${headline(summary)}`,
     next: [
       fileLine("report", join(directory, nightlyFiles.page)),
       ...commandLines(nextCommand(summary, directory)),
