@@ -36,6 +36,8 @@ export type WatchMove =
       readonly what: "cut";
       readonly session: 0 | 1;
       readonly isLost: boolean;
+      /** With `losesAny`: the responses to the requests just before the last one are lost, too. */
+      readonly losesSeveral?: boolean;
       /** The history has no event for it, if a response is lost. */
       readonly isUntold?: boolean;
       /** With `losesAny`: the client notes its last responses only after the end of the connection. */
@@ -97,6 +99,7 @@ function movesOf(writes: fc.Arbitrary<ZnodeRequest>): fc.Arbitrary<readonly Watc
         what: fc.constant("cut"),
         session,
         isLost: fc.boolean(),
+        losesSeveral: fc.boolean(),
         isUntold: fc.boolean(),
         notesLate: fc.boolean(),
         toOld: fc.boolean(),
@@ -310,13 +313,20 @@ class World {
     );
   }
 
+  /** The number of open requests whose responses the cut loses. They are the last ones. */
+  #countLost({ open, first, requests }: Watcher, move: Extract<WatchMove, { what: "cut" }>): number {
+    // A reply to a later request would show that a request was answered.
+    const losable = open.filter(({ process }, at) => process === first + requests - (open.length - at));
+    const last = losable.at(-1);
+    if (!move.isLost || last === undefined) return 0;
+    if (this.#losesAny) return move.losesSeveral === true ? losable.length : 1;
+    const asksWatch = "watch" in last.request || last.request.op === "addWatch";
+    return asksWatch ? 1 : 0;
+  }
+
   #cut(watcher: Watcher, move: Extract<WatchMove, { what: "cut" }>): void {
-    const { isLost, isUntold = false, notesLate = false, toOld, meanwhile } = move;
-    const last = watcher.open.at(-1);
-    // A reply to a later request would show that this one was answered.
-    const isLast = last?.process === watcher.first + watcher.requests - 1;
-    const asksWatch = last !== undefined && ("watch" in last.request || last.request.op === "addWatch");
-    const lostCount = isLost && isLast && (asksWatch || this.#losesAny) ? 1 : 0;
+    const { isUntold = false, notesLate = false, toOld, meanwhile } = move;
+    const lostCount = this.#countLost(watcher, move);
     const isSilent = this.#losesAny && isUntold && lostCount > 0;
     const { name, first, server } = watcher;
 

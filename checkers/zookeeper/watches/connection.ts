@@ -112,8 +112,7 @@ export class Connection {
   #matchByZxid(event: WatchStep): void {
     const { violations } = this.#context;
     const { index, zxid } = event;
-    while (this.#server.hasRequestBefore(zxid)) this.#server.executeNext(index);
-    this.#server.finishSetWatches(index);
+    this.#server.executeBefore(zxid, index);
 
     const { newestReply, lastEvent } = this.#server.delivered;
     if (newestReply !== undefined && newestReply.zxid >= zxid)
@@ -133,6 +132,13 @@ export class Connection {
     const timesMade = changes.timesMade(type, path, zxid);
     if (timesMade === 0) return violations.withoutChange(event);
 
+    const timesMax = timesMade === "unknown" ? this.#timesMaxOfUnknownTransaction(event) : timesMade;
+    // If several requests can have caused the event, it proves none of their watches, and ends none.
+    if (this.#watches.hasRivalSources(event)) {
+      if (timesSent > timesMax) violations.repeated(event);
+      return;
+    }
+
     // A possible watch that fits becomes certain and fires, so that the event can now be consumed.
     for (const possible of this.#watches.matchingPossible(type, path)) {
       const isConfirmed = this.#watches.confirmIfSource(possible, event, zxid);
@@ -144,7 +150,6 @@ export class Connection {
     const sources = mayHide(path) || timesMade === "unknown" ? this.#watches.sourcesOf(event) : [];
     if (sources.length === 0) return violations.noWatch(event);
 
-    const timesMax = timesMade === "unknown" ? this.#timesMaxOfUnknownTransaction(event) : timesMade;
     if (timesSent > timesMax) return violations.repeated(event);
     for (const source of sources) if (source.isOneShot) this.#watches.end(source);
   }
@@ -218,8 +223,9 @@ export class Connection {
     if (change === undefined) return violations.noWatch(event);
 
     // The event is about this change or a later one, so the server has sent everything before it.
+    this.#server.executeBefore(change.zxid, index);
     this.#watches.certain.advanceTo(change.zxid - 1, index);
-    if (possible.isOneShot) this.#watches.end(possible);
+    if (possible.isOneShot && !this.#watches.hasRivalSources(event)) this.#watches.end(possible);
   }
 
   /** An event of a path that may have unknown changes. */

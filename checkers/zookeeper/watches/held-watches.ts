@@ -64,6 +64,12 @@ export class HeldWatches {
     return this.#possible === undefined ? noWatches : this.#possible.matching(type, path);
   }
 
+  /** True if possible watches of different requests may have sent the event. */
+  hasRivalSources({ type, path }: WatchStep): boolean {
+    const requests = new Set(this.matchingPossible(type, path).map(({ step }) => step));
+    return [...requests].filter((step) => canReport(step, type)).length > 1;
+  }
+
   /** Every watch that may have sent the event. */
   sourcesOf({ type, path }: WatchStep): readonly Registration[] {
     const certain = this.certain.matching(type, path);
@@ -109,10 +115,22 @@ export class HeldWatches {
 
   addPossible(requestedWatches: readonly RequestedWatch[], step: Step): void {
     for (const { kinds: watchKinds, path } of requestedWatches)
-      for (const kind of watchKinds) {
-        this.#possible ??= new WatchTable();
-        this.#possible.set(new Registration(kind, path, step, unknownZxid, noChanges));
-      }
+      for (const kind of watchKinds) this.#addOnePossible(kind, path, step);
+  }
+
+  /** Requests for the same kind and path share one possible watch, which must explain all their events. */
+  #addOnePossible(kind: WatchKind, path: string, step: Step): void {
+    this.#possible ??= new WatchTable();
+    const earlier = this.#possible.get(kind, path);
+    // The earlier request may be able to report a creation, which this one cannot.
+    const source = earlier === undefined || canReport(step, "NodeCreated") ? step : earlier.step;
+    const watch = new Registration(kind, path, source, unknownZxid, noChanges);
+    if (earlier?.isOneShot === true) {
+      // The server may execute an unanswered request after the other request's watch has fired.
+      const mayRenew = !step.isAnswered || !earlier.step.isAnswered;
+      watch.renewals = earlier.renewals + (mayRenew ? 1 : 0);
+    }
+    this.#possible.set(watch);
   }
 
   /** From now on, the watch only may exist. */
@@ -136,11 +154,16 @@ export class HeldWatches {
         continue;
       }
       this.end(watch);
-      this.end(this.#possible?.get(kind, step.path));
+      this.#possible?.end(this.#possible.get(kind, step.path));
     }
   }
 
+  /** Ends a watch, unless an unanswered request may set it again. */
   end(watch: Registration | undefined): void {
+    if (watch !== undefined && watch.renewals > 0) {
+      watch.renewals--;
+      return;
+    }
     this.certain.end(watch);
     this.#possible?.end(watch);
   }

@@ -108,6 +108,12 @@ export class ServerSide {
     return this.#setWatches?.consume(type, path) === true;
   }
 
+  /** Executes the requests that were answered before this zxid, or may have been. */
+  executeBefore(zxid: Zxid, seenAt: number): void {
+    while (this.hasRequestBefore(zxid)) this.executeNext(seenAt);
+    this.finishSetWatches(seenAt);
+  }
+
   /** Requests are answered in order, so a response shows that all up to its own were executed. */
   executeUpTo(step: Step): void {
     const seenAt = step.completedAt;

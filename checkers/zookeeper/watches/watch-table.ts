@@ -17,6 +17,8 @@ export class Registration {
   next: number;
   /** True if it was triggered, replaced or removed, or if its connection has ended. */
   isOver = false;
+  /** For a possible one-shot watch: how many unanswered requests may set it again after it has fired. */
+  renewals = 0;
 
   constructor(kind: WatchKind, path: string, step: Step, zxid: Zxid, changes: readonly ZnodeChange[]) {
     this.kind = kind;

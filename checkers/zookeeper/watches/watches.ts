@@ -55,6 +55,7 @@ import { pathsOf, relativeZxidOf } from "./watch-kinds.ts";
  * - a request that was lost on a connection without zxids;
  * - several requests that were lost together, each by itself, and a lost setWatches or removeWatches;
  * - watches that were set by replies without a zxid;
+ * - an event that the uncertain watches of several requests explain: it uses up none of them;
  * - replies that were recorded after the end of their connection;
  * - everything after an unanswered operation, if no session event shows that its connection has ended.
  */
