@@ -65,6 +65,14 @@ function findsUnfinishedLog(exception: string, { message }: LogEntry): boolean {
   );
 }
 
+/** A server that cannot load its database logs the exception, and then again as the cause of this one. */
+const failedStart = /^java\.lang\.RuntimeException: Unable to run quorum server\b.*?; caused by ([^;]+)/;
+
+function wraps(exception: string, inner: string): boolean {
+  const firstLineOfCause = failedStart.exec(exception)?.[1];
+  return firstLineOfCause !== undefined && inner.startsWith(`${firstLineOfCause} at `);
+}
+
 /**
  * Sorts what one server has logged into ordinary errors and complaints. For the message of an entry, and for
  * each of its exceptions, the first match decides:
@@ -95,6 +103,8 @@ export class Complaints {
   #hasDiverged = false;
   /** True once the server has logged a disk error, whether or not a fault explains it. */
   #hasDiskFailed = false;
+  /** The newest error about a damaged file, if it came after a disk error. */
+  #damageAfterDiskError: string | undefined;
   /**
    * How many elections the server has begun. It can only vote after it has loaded its database. So two
    * failures to load it are separate incidents if an election lies between them.
@@ -201,8 +211,9 @@ export class Complaints {
 
   /** Counts an error as ordinary if its cause allows that, and otherwise as a complaint. */
   #recordError(text: string, entry: LogEntry): void {
-    const cause = ordinaryCause(text);
+    const cause = this.#causeOf(text);
     this.#hasDiskFailed ||= cause === "disk";
+    if (cause === "damaged files" && this.#hasDiskFailed) this.#damageAfterDiskError = text;
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
 
@@ -219,6 +230,15 @@ export class Complaints {
       text,
       entry,
     );
+  }
+
+  /**
+   * A failed start has the cause of the error that it wraps. That needs a disk error as evidence: a torn
+   * record can have an "Unreasonable length", but so can an intact one that exceeds jute.maxbuffer.
+   */
+  #causeOf(text: string): Cause | undefined {
+    const damage = this.#damageAfterDiskError;
+    return damage !== undefined && wraps(text, damage) ? "damaged files" : ordinaryCause(text);
   }
 
   #countOrdinary(cause: Cause): void {

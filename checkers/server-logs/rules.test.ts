@@ -258,6 +258,33 @@ test.each<readonly [Cause, string, boolean]>([
   expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
 });
 
+// The exceptions are those of 3.9.6 and 3.4.14 on a log whose record has a wrong length.
+describe("a start that fails on a record's length", () => {
+  const badLength = "io.IOException: Unreasonable length = 1489899381";
+  const cannotLoad = `!${thrown(badLength, "server.persistence.Util.readTxnBytes")}`;
+  const cannotRun = (cause: string): string =>
+    `!${thrown("lang.RuntimeException: Unable to run quorum server ", "QuorumPeer.loadDataBase")}\nCaused by: java.${cause}`;
+  const complaintsAbout = async (entries: readonly string[], explains = (_: Cause) => true) =>
+    (await read([...entries, exits], { explains })).complaints.map(({ kind }) => kind);
+
+  test("is explained after an injected disk error", async () => {
+    expect(await complaintsAbout([diskFull, cannotLoad, cannotRun(badLength)])).toEqual([]);
+  });
+
+  test.for<readonly [string, ...string[]]>([
+    ["without a disk error", cannotLoad, cannotRun(badLength)],
+    ["if the disk error comes later", cannotLoad, diskFull, cannotRun(badLength)],
+    ["if it has another cause", diskFull, cannotLoad, cannotRun("io.IOException: Found x in currentEpoch")],
+  ])("is reported %s", async ([, ...entries]) => {
+    expect(await complaintsAbout(entries)).toEqual(["unknown-error"]);
+  });
+
+  test("is reported if no fault explains the damage", async () => {
+    const entries = [diskFull, cannotLoad, cannotRun(badLength)];
+    expect(await complaintsAbout(entries, (cause) => cause === "disk")).toHaveLength(2);
+  });
+});
+
 test("a snapshot may be empty only while its server writes it", async () => {
   const begins = (zxid: string): string => `Snapshotting: 0x${zxid} to /data/snapshot.${zxid}.gz`;
   const isEmpty = "!Read incorrect number of bytes from snapshot.1a.gz";
