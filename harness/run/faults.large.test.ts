@@ -1,20 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { families } from "../faults/families/index.ts";
 import { installed } from "../testing/index.ts";
+import { resultsFolder } from "../testing/results-folder.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
-let results = "";
-beforeAll(() => {
-  results = mkdtempSync(join(tmpdir(), "zabcheck-faults-"));
-});
-afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Runs the command and expects exit code 0. Returns the counts of its recovery. */
 async function run(...words: readonly string[]): Promise<{ readonly [name: string]: number }> {
@@ -22,14 +15,14 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
     "run",
     ...words,
     "--results",
-    results,
+    resultsFolder(),
     "--json",
   ]).ended;
   expect(stdout, stderr).toContain('"directory"');
   const { directory } = JSON.parse(stdout) as { directory: string };
   const { verdicts } = readManifest(directory);
   const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
-  expect(code, `${words.join(" ")}\n${JSON.stringify(problems)}`).toBe(0);
+  expect(code, `${words.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toBe(0);
   const recovery = verdicts.find(({ name }) => name === "recovery");
   return recovery?.counts ?? {};
 }
@@ -43,17 +36,7 @@ const stockServers = ["--cluster", "docker", "--known-defects", "report"];
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
   for (const { name } of families.filter(({ needs }) => needs !== "clock-rate")) {
     test(`${name}: takes effect, the ensemble recovers, and nothing new is violated`, async () => {
-      const counts = await run(
-        "register",
-        ...stockServers,
-        "--faults",
-        name,
-
-        "--time",
-        "30s",
-        "--seed",
-        "1",
-      );
+      const counts = await run("register", ...stockServers, "--faults", name, "--time", "30s", "--seed", "1");
       expect(counts["applied"]).toBeGreaterThan(0);
       expect(counts["failed"]).toBe(0);
     });
