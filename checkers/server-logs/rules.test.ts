@@ -3,6 +3,7 @@ import type { LogFindingKind } from "../../model/index.ts";
 import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { expectReadable } from "../testing/readable.ts";
 import { analyzeServerLogs } from "./check.ts";
+import type { Explains } from "./complaints.ts";
 import { type Cause, ordinaryCause } from "./ordinary.ts";
 import { readServerLines } from "./read-server-log.ts";
 import { closedAt, diskFull, hole, read, thrown } from "./testing/entries.ts";
@@ -264,7 +265,7 @@ describe("a start that fails on a record's length", () => {
   const cannotLoad = `!${thrown(badLength, "server.persistence.Util.readTxnBytes")}`;
   const cannotRun = (cause: string): string =>
     `!${thrown("lang.RuntimeException: Unable to run quorum server ", "QuorumPeer.loadDataBase")}\nCaused by: java.${cause}`;
-  const complaintsAbout = async (entries: readonly string[], explains = (_: Cause) => true) =>
+  const complaintsAbout = async (entries: readonly string[], explains: Explains = () => true) =>
     (await read([...entries, exits], { explains })).complaints.map(({ kind }) => kind);
 
   test("is explained after an injected disk error", async () => {
