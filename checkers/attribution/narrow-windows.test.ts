@@ -213,3 +213,11 @@ table("late-proposal", [
   ["an earlier commit", log(prepares, looks, "LEADING", prepared), skips(3)],
   ["a commit in a later term", log(prepares, looks, "LEADING", prepared, looks), skips(9)],
 ]);
+
+const warnsOfOrder = (at: number): Finding => found("zxid-order-warning", "s1", { at });
+table("late-proposal", [
+  ["a follower warns about its zxid", log(prepares, looks, "LEADING", prepared), warnsOfOrder(9)],
+  ["a warning without a late thread", log(prepares, looks, prepared, "LEADING"), warnsOfOrder(9)],
+  ["an earlier warning", log(prepares, looks, "LEADING", prepared), warnsOfOrder(3)],
+  ["a warning in a later term", log(prepares, looks, "LEADING", prepared, looks), warnsOfOrder(9)],
+]);

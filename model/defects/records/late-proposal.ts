@@ -11,6 +11,8 @@ export const lateProposal: ServerDefect = {
   mechanisms: [
     { trigger: "proposal-outlives-term", symptoms: ["commit-skips-proposal"], echoes: ["server-down"] },
     { trigger: "proposal-outlives-term", symptoms: ["impossible-message", "commit-out-of-order"] },
+    // A follower warns about the old zxid if it has already logged a write of the new term.
+    { trigger: "proposal-outlives-term", symptoms: ["zxid-order-warning"] },
   ],
   logPatterns: [
     {
