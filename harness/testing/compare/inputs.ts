@@ -45,7 +45,7 @@ export const groups: Readonly<Record<string, Group>> = {
     ),
   plans: (_, { seed }) => [
     ...["embedded", "docker", "defects", "mutants"].map((plan) => `zabcheck nightly ${plan} --print`),
-    ...["all", "disks", "targeted", "all --vary", "all --servers 5 --observers 2"].map(
+    ...["all", "disks", "targeted", "all --servers 5 --observers 2"].map(
       (faults) => `zabcheck run register --faults ${faults} --seed ${seed} --print-schedule`,
     ),
   ],

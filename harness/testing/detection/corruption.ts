@@ -8,10 +8,10 @@ export interface Site {
   /** The type of the message, such as "getData", "multi/create" or "NodeDeleted". */
   readonly message: string;
   readonly event: Event;
-  corrupt(random: Random): Change;
+  corrupt(random: Random): HistoryEdit;
 }
 
-export interface Change {
+export interface HistoryEdit {
   readonly field: string;
   readonly before: Json;
   readonly after: Json;
@@ -20,7 +20,7 @@ export interface Change {
 }
 
 /** The corrupted history. New events get the time of the one that they replace. */
-export function applyChange(events: readonly Event[], { edits }: Change): readonly Event[] {
+export function applyChange(events: readonly Event[], { edits }: HistoryEdit): readonly Event[] {
   return renumbered(
     events.flatMap((event) => {
       const edit = edits.find(({ replaced }) => replaced === event);

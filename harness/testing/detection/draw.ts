@@ -1,12 +1,12 @@
 import { Random } from "../../../model/random.ts";
-import type { Change, Site } from "./corruption.ts";
+import type { HistoryEdit, Site } from "./corruption.ts";
 import { exchangesIn } from "./exchanges.ts";
 import { fieldSites } from "./field-sites.ts";
 import { outcomeSites } from "./outcome-sites.ts";
 import type { StockRecording } from "./recordings.ts";
 import { watchSites } from "./watch-sites.ts";
 
-export interface Corruption extends Change, Omit<Site, "corrupt"> {
+export interface Corruption extends HistoryEdit, Omit<Site, "corrupt"> {
   /** Its position in the draw. It depends on the seed and the recordings, but not on the size. */
   readonly number: number;
   readonly recording: StockRecording;

@@ -3,7 +3,7 @@ import { isResponse } from "../../../model/history/index.ts";
 import type { ClientRequest } from "../../../model/sequential/znodes/index.ts";
 
 /** A request that a server has answered. */
-export interface Exchange {
+export interface AnsweredRequest {
   readonly op: ClientRequest["op"] | "ping";
   readonly invocation: Event;
   readonly response: Event;
@@ -12,15 +12,15 @@ export interface Exchange {
 }
 
 /** In the order of the responses. */
-export function exchangesIn(events: readonly Event[]): readonly Exchange[] {
+export function exchangesIn(events: readonly Event[]): readonly AnsweredRequest[] {
   const invocations = new Map<number, Event>();
-  const exchanges: Exchange[] = [];
+  const exchanges: AnsweredRequest[] = [];
   for (const event of events) {
     if (typeof event.process !== "number") continue;
     if (event.type === "invoke") invocations.set(event.process, event);
     if (!isResponse(event)) continue;
     const invocation = invocations.get(event.process)!;
-    const op = event.f.replace("sync+", "") as Exchange["op"];
+    const op = event.f.replace("sync+", "") as AnsweredRequest["op"];
     exchanges.push({ op, invocation, response: event, request: fieldsOf(invocation.value) });
   }
   return exchanges;

@@ -8,7 +8,7 @@ import type {
   ZnodeResult,
 } from "../../../model/sequential/znodes/index.ts";
 import { type Keys, type Site, offByOne, otherText, pickOther, withField } from "./corruption.ts";
-import { type Exchange, partsOf } from "./exchanges.ts";
+import { type AnsweredRequest, partsOf } from "./exchanges.ts";
 
 /*
  * Corrupts one field of a response. The tables are typed by the protocol's types, so the compiler asks for a
@@ -20,7 +20,7 @@ type Changers<Fields> = { readonly [name in keyof Fields]-?: Changer<Exclude<Fie
 type KeysOfAny<Union> = Union extends unknown ? keyof Union : never;
 
 /** The fields that the server sends. The other fields of a response's value repeat the request. */
-export const resultFields: Readonly<Record<Exchange["op"], readonly (keyof ZnodeResult)[]>> = {
+export const resultFields: Readonly<Record<AnsweredRequest["op"], readonly (keyof ZnodeResult)[]>> = {
   create: ["path", "stat"],
   delete: [],
   setData: ["stat"],
@@ -120,7 +120,7 @@ interface Field extends Place {
   readonly change: (old: never, random: Random) => unknown;
 }
 
-function fieldsOfResponse({ op, request, response }: Exchange): readonly Field[] {
+function fieldsOfResponse({ op, request, response }: AnsweredRequest): readonly Field[] {
   const place = { message: op, event: response, request, keys: ["value"] };
   const hasBody = response.type === "ok" || op === "multi";
   return [
@@ -170,7 +170,7 @@ function otherPart({ op, error }: JsonObject, message: string): Field["change"] 
 }
 
 /** The new value is the smallest change, or else an earlier value of this field at the same path. */
-export function fieldSites(exchanges: readonly Exchange[]): readonly Site[] {
+export function fieldSites(exchanges: readonly AnsweredRequest[]): readonly Site[] {
   const fields = exchanges.flatMap(fieldsOfResponse);
   return fields.map((field) => {
     const { kind, message, event, keys, value } = field;

@@ -3,7 +3,7 @@ import { type Event, type Json, type JsonObject, type Stat, fieldsOf } from "../
 import type { Random } from "../../../model/random.ts";
 import type { ErrorCode } from "../../../model/sequential/znodes/index.ts";
 import { type Keys, type Site, offByOne, pickOther, withField } from "./corruption.ts";
-import { type Exchange, partsOf } from "./exchanges.ts";
+import { type AnsweredRequest, partsOf } from "./exchanges.ts";
 import { resultFields } from "./field-sites.ts";
 
 /* Corrupts a response as a whole. The new one is what a server could have sent in another state. */
@@ -11,7 +11,7 @@ import { resultFields } from "./field-sites.ts";
 const writes: ReadonlySet<string> = new Set(["create", "delete", "setData", "setACL", "check", "multi"]);
 
 /** The errors by which a server says something about its tree or its watches. */
-const errorsByOp: Readonly<Record<Exchange["op"], readonly ErrorCode[]>> = {
+const errorsByOp: Readonly<Record<AnsweredRequest["op"], readonly ErrorCode[]>> = {
   create: ["NodeExists", "NoNode", "NoChildrenForEphemerals", "NoAuth"],
   delete: ["NoNode", "BadVersion", "NotEmpty", "NoAuth"],
   setData: ["NoNode", "BadVersion", "NoAuth"],
@@ -38,9 +38,9 @@ const errorsByOp: Readonly<Record<Exchange["op"], readonly ErrorCode[]>> = {
   ping: [],
 };
 
-export function outcomeSites(exchanges: readonly Exchange[]): readonly Site[] {
+export function outcomeSites(exchanges: readonly AnsweredRequest[]): readonly Site[] {
   const sites: Site[] = [];
-  const successes: Exchange[] = [];
+  const successes: AnsweredRequest[] = [];
   for (const exchange of exchanges) {
     const { op, response, request } = exchange;
     const group = writes.has(op) ? "write" : "read";
@@ -66,7 +66,11 @@ export function outcomeSites(exchanges: readonly Exchange[]): readonly Site[] {
   return sites;
 }
 
-function replacement(kind: string, { op, response }: Exchange, replace: (random: Random) => Event): Site {
+function replacement(
+  kind: string,
+  { op, response }: AnsweredRequest,
+  replace: (random: Random) => Event,
+): Site {
   const outcomeOf = (event: Event): Json =>
     event.type === "ok" ? { ok: resultIn(event, op) } : (fieldsOf(event.value)["results"] ?? event.error!);
   return {
@@ -81,15 +85,15 @@ function replacement(kind: string, { op, response }: Exchange, replace: (random:
   };
 }
 
-function resultIn({ value }: Event, op: Exchange["op"]): JsonObject {
+function resultIn({ value }: Event, op: AnsweredRequest["op"]): JsonObject {
   const names: readonly string[] = resultFields[op];
   return Object.fromEntries(Object.entries(fieldsOf(value)).filter(([name]) => names.includes(name)));
 }
 
-function failure({ op, request, response }: Exchange, random: Random): Event {
+function failure({ op, request, response }: AnsweredRequest, random: Random): Event {
   const parts = op === "multi" ? partsOf(request) : [{ op }];
   const culprit = random.below(parts.length);
-  const errors = errorsByOp[parts[culprit]!["op"] as Exchange["op"]];
+  const errors = errorsByOp[parts[culprit]!["op"] as AnsweredRequest["op"]];
   const error = pickOther<string>(errors, response.error ?? "ok", random);
   const results = parts.map((_, position) => {
     if (position === culprit) return { op: "error", error };
@@ -98,15 +102,15 @@ function failure({ op, request, response }: Exchange, random: Random): Event {
   return { ...response, type: "fail", error, value: op === "multi" ? { ...request, results } : request };
 }
 
-function success({ request, response }: Exchange, result: JsonObject): Event {
+function success({ request, response }: AnsweredRequest, result: JsonObject): Event {
   const { error: _, ...rest } = response;
   return { ...rest, type: "ok", value: { ...request, ...result } };
 }
 
 /** The last different result of the same read, if there is one. */
 function earlierResult(
-  { op, request, response }: Exchange,
-  successes: readonly Exchange[],
+  { op, request, response }: AnsweredRequest,
+  successes: readonly AnsweredRequest[],
 ): JsonObject | undefined {
   const own = response.type === "ok" ? resultIn(response, op) : undefined;
   if (resultFields[op].length === 0) return own === undefined ? {} : undefined;
@@ -125,7 +129,7 @@ function earlierResult(
 function writeResult(
   request: JsonObject,
   response: Event,
-  successes: readonly Exchange[],
+  successes: readonly AnsweredRequest[],
 ): JsonObject | undefined {
   const { op, path, mode, data } = request;
   if (op === "delete" || op === "check") return {};
@@ -152,7 +156,7 @@ function writeResult(
 }
 
 /** A write that succeeded gets another version as its condition, as if the server had ignored that. */
-function conditionSites({ op, request, invocation, response }: Exchange): readonly Site[] {
+function conditionSites({ op, request, invocation, response }: AnsweredRequest): readonly Site[] {
   const siteAt = ({ version }: JsonObject, message: string, keys: Keys): readonly Site[] => {
     if (typeof version !== "number") return [];
     const corrupt: Site["corrupt"] = (random) => {

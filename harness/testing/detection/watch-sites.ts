@@ -2,13 +2,13 @@ import { isResponse } from "../../../model/history/index.ts";
 import { type Event, fieldsOf } from "../../../model/index.ts";
 import type { Random } from "../../../model/random.ts";
 import { type WatchEvent, sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
-import { type Change, type Site, offByOne, otherText, pickOther, withField } from "./corruption.ts";
+import { type HistoryEdit, type Site, offByOne, otherText, pickOther, withField } from "./corruption.ts";
 
 const types = ["NodeCreated", "NodeDeleted", "NodeDataChanged", "NodeChildrenChanged"];
 /** How many messages of its connection an event may pass. */
 const distanceMax = 3;
 
-const alterations: Readonly<Record<keyof WatchEvent, (event: Event, random: Random) => Change>> = {
+const alterations: Readonly<Record<keyof WatchEvent, (event: Event, random: Random) => HistoryEdit>> = {
   type(event, random) {
     const after = pickOther(types, event.f, random);
     return { field: "f", before: event.f, after, edits: [{ replaced: event, by: [{ ...event, f: after }] }] };
@@ -62,7 +62,7 @@ function sitesOf(event: Event, earlier: readonly Event[], later: readonly Event[
   const add = (kind: string, corrupt: Site["corrupt"]): void => {
     sites.push({ kind: `watch: ${kind}`, message: event.f, event, corrupt });
   };
-  const moved = (after: string, ...edits: Change["edits"]): Change => ({
+  const moved = (after: string, ...edits: HistoryEdit["edits"]): HistoryEdit => ({
     field: "position",
     before: event.index,
     after,
