@@ -120,6 +120,11 @@ export class Session {
     if (options.only !== undefined) this.#serverChoice.pin(options.only);
   }
 
+  /** True with `--connect`. The session then sees the run's folder as its root, which has no /zookeeper. */
+  get isGuest(): boolean {
+    return this.#context.cluster.kind === "connected";
+  }
+
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
   get process(): number {
     return this.#lanes.processOf(mainLane);

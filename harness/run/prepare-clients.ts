@@ -2,6 +2,7 @@ import { serverVariants, systems } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { lookUpByName } from "../terminal/named.ts";
 import { hintOfNames } from "../terminal/names.ts";
+import { api, harmfulApiOptions } from "../workloads/api.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
@@ -21,11 +22,7 @@ export function prepareClients(
   const { variant, options } = spec;
   const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
   requireKnownVariant(spec, clientVariants);
-  if (workload.needsLogs === true && spec.connect !== undefined)
-    throw new InputError(
-      `the workload ${workload.name} is checked by the servers' transaction logs, which --connect cannot read`,
-      "choose another workload",
-    );
+  if (spec.connect !== undefined) requireHarmless(spec, workload);
 
   if (spec.app !== undefined)
     return withApplication({ command: spec.app, image: spec.programImage }, options);
@@ -63,5 +60,21 @@ function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): 
     throw new InputError(
       `real servers have no variant ${variant}`,
       "leave it out, or use the embedded ensemble",
+    );
+}
+
+/** Throws InputError for clients that could affect more of the user's ensemble than the run's own folder. */
+function requireHarmless({ options }: RunSpec, workload: Workload): void {
+  if (workload.isForeign === true)
+    throw new InputError(
+      "--connect cannot keep an application within the run's folder",
+      "leave --connect out",
+    );
+
+  const harmful = harmfulApiOptions.find((name) => Number(options[name] ?? 0) !== 0);
+  if (workload === api && harmful !== undefined)
+    throw new InputError(
+      `-o ${harmful} provokes a defect of the servers, so --connect does not allow it`,
+      "use --cluster docker",
     );
 }

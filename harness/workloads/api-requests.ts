@@ -88,6 +88,14 @@ const acls: readonly (readonly Acl[])[] = [
   [{ permissions: allPermissions, scheme: "digest", id: "without a hash" }],
 ];
 
+/**
+ * The ACLs of a guest (see api.ts). Anybody may change them, so they cannot block the cleanup. "auth" would
+ * copy the hash of the user's password into the history, and "ip" depends on the user's network.
+ */
+const guestAcls = acls
+  .filter((acl) => acl.every(({ scheme }) => scheme !== "auth" && scheme !== "ip"))
+  .map((acl) => [...acl, { permissions: admin, ...anyone }]);
+
 /** A client that has more items than this deletes its oldest one. */
 const itemsMax = 8;
 /** A client uses only this many of its newest leases. */
@@ -99,6 +107,8 @@ export class ApiRequests {
   readonly #traits: ServerTraits;
   readonly #name: string;
   readonly #largeBytes: number;
+  readonly #isGuest: boolean;
+  readonly #acls: typeof acls;
   /** The last version that this client has seen, by path. */
   readonly #versions = new Map<string, number>();
   /** The paths of its znodes below `rootPaths.queue` and `rootPaths.leases`, the oldest first. */
@@ -106,11 +116,19 @@ export class ApiRequests {
   readonly #leases: string[] = [];
   #uniqueCount = 0;
 
-  constructor(random: Random, traits: ServerTraits, name: string, largeBytes: number) {
+  constructor(
+    random: Random,
+    traits: ServerTraits,
+    name: string,
+    largeBytes: number,
+    { isGuest = false }: { readonly isGuest?: boolean } = {},
+  ) {
     this.#random = random;
     this.#traits = traits;
     this.#name = name;
     this.#largeBytes = largeBytes;
+    this.#isGuest = isGuest;
+    this.#acls = isGuest ? guestAcls : acls;
   }
 
   /** Takes note of a successful response, so that later requests can name its version or its znode. */
@@ -159,7 +177,7 @@ export class ApiRequests {
         // All clients work below this root, so it keeps its open ACL.
         return path === rootPaths.tree
           ? { op: "getACL", path }
-          : { op: choice, path, acl: random.pick([openAcl, ...acls]), version: random.between(-1, 1) };
+          : { op: choice, path, acl: random.pick([openAcl, ...this.#acls]), version: random.between(-1, 1) };
       case "queue":
         return this.#drawQueueRequest();
       case "quota":
@@ -193,7 +211,7 @@ export class ApiRequests {
       getACL: 20,
       setACL: 15,
       queue: 70,
-      quota: 30,
+      quota: weightIf(!this.#isGuest, 30),
       large: 0.5,
       lease: weightIf(features.extendedOperations, 30),
       removeWatches: weightIf(features.extendedOperations, 30),
@@ -201,7 +219,8 @@ export class ApiRequests {
       addWatch: weightIf(features.persistentWatches && !optimizedWatches, 15),
       // These requests have no feature of their own, so one that came with the same release stands in.
       query: weightIf(features.persistentWatches, 40),
-      whoAmI: weightIf(features.hardQuotas, 2),
+      // The history does not show the identities of `--credentials`.
+      whoAmI: weightIf(features.hardQuotas && !this.#isGuest, 2),
     });
   }
 
@@ -233,7 +252,7 @@ export class ApiRequests {
     if (op === "setData") return { op, path, data, version: this.#drawVersion(path) };
     const mode = random.chance(0.25) ? "ephemeral" : "persistent";
     const request = { op, path, data, mode } as const;
-    return random.chance(0.3) ? { ...request, acl: random.pick(acls) } : request;
+    return random.chance(0.3) ? { ...request, acl: random.pick(this.#acls) } : request;
   }
 
   #drawSubRequest(): SubRequest {
@@ -309,7 +328,7 @@ export class ApiRequests {
     if (this.#leases.length > leasesMax) this.#leases.shift();
 
     const lease: CreateRequest =
-      this.#traits.extendedTypes && random.chance(0.5)
+      this.#traits.extendedTypes && !this.#isGuest && random.chance(0.5)
         ? { op: "create", path, data: "", mode: "persistent-ttl", ttlMs: random.between(100, 3000) }
         : { op: "create", path, data: "", mode: "container" };
     const guarded = { ...lease, acl: this.#newAcl() };
@@ -329,6 +348,8 @@ export class ApiRequests {
 
   /** Allows everything. A server keeps a table of distinct ACLs, and this one is new to it. */
   #newAcl(): readonly Acl[] {
+    // All znodes share that table, so a guest does not provoke its defects.
+    if (this.#isGuest) return openAcl;
     return [...openAcl, { permissions: read, ...digestIdentity(`${this.#unique()}:new`) }];
   }
 

@@ -15,6 +15,8 @@ import { type Workload, root, anyVersion } from "./workload.ts";
  *
  * After all faults are undone, each client waits for the *collection*: the servers must by themselves delete
  * empty containers, expired TTL znodes, and the ephemeral znodes of ended sessions.
+ *
+ * With `--connect`, the clients are *guests*. They do not know the servers' settings, and must leave no trace.
  */
 
 export interface ApiOptions {
@@ -34,6 +36,9 @@ export interface ApiOptions {
    */
   readonly lateUpgrade: number;
 }
+
+/** These provoke defects that outlast the run. */
+export const harmfulApiOptions: readonly (keyof ApiOptions)[] = ["loneCheck", "lateUpgrade"];
 
 /** The clients use these credentials in turn, so every third client has none. */
 const digests = ["alice:a", "bob:b", undefined];
@@ -63,14 +68,16 @@ export const api: Workload<ApiOptions> = {
 
   async setup(session, { nodes }) {
     for (const path of [root, apiRoot, ...Object.values(rootPaths)]) await createIfAbsent(session, path, "");
-    await createQuotas(session);
+    if (!session.isGuest) await createQuotas(session);
     await createBallast(session, nodes);
   },
 
   async work(worker, { pipeline, size, loneCheck, lateUpgrade }) {
     const { random, number, context } = worker;
     const session = worker.session({ digest: digests[number % digests.length] });
-    const requests = new ApiRequests(random, context.traits, String(number), size);
+    const requests = new ApiRequests(random, context.traits, String(number), size, {
+      isGuest: session.isGuest,
+    });
     while (await worker.pace()) {
       // Some bursts are long enough to meet the servers' throttling.
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
@@ -157,7 +164,7 @@ async function sendBurst(
     // Sometimes the old session is closed first, so that this burst is the whole life of a new one.
     if (random.chance(0.3)) await session.close();
     // With local sessions, a create after the close would hit the known defect `upgrade-after-close`.
-    const mayCreateAfterClose = upgradesLate || !context.traits.localSessions;
+    const mayCreateAfterClose = upgradesLate || !(context.traits.localSessions || session.isGuest);
     burst = withCloseSession(burst, worker, requests, { mayCreateAfterClose });
   }
 
@@ -251,6 +258,8 @@ async function createExpiringZnodes(
   // The leader's timer for these deletions follows the wall clock. If a fault has set that clock back, the
   // timer does not fire until the clock has caught up, so we cannot expect a deletion in time.
   if (!features.extendedOperations || context.tally.hasClockFaults) return [];
+  // By default, a leader looks for such znodes only once a minute.
+  if (session.isGuest) return [];
   const container = `${rootPaths.leases}/last-${number}-container`;
   const ttl = `${rootPaths.leases}/last-${number}-ttl`;
   const child = `${container}/child`;

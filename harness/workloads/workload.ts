@@ -71,7 +71,7 @@ export interface Workload<Options extends object = object> {
   };
   /**
    * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model
-   * checks its responses by these logs, and it cannot run with `--connect`.
+   * checks its responses by these logs, if the run has them.
    */
   readonly needsLogs?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */
