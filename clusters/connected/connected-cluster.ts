@@ -8,6 +8,8 @@ import {
   type FaultKind,
   type ServerName,
   compareReleases,
+  messageOf,
+  openAcl,
   serverName,
 } from "../../model/index.ts";
 import type {
@@ -62,6 +64,8 @@ const killedAfterDefaultMs = 3_600_000;
 const sessionMs = 10_000;
 const probeMs = 3000;
 const pollMs = 200;
+const removalAttemptsMax = 4;
+const removalPauseMs = 1000;
 
 /**
  * An ensemble that somebody else runs. Each run writes only to its own folder, which `stop` removes. The next
@@ -209,29 +213,38 @@ export class ConnectedCluster implements Cluster {
   async collect(): Promise<void> {}
 
   /**
-   * Removes what was written, even if a fault cannot be undone. In that case it throws OperationError
-   * "fault".
+   * Removes what was written, even if a fault cannot be undone. Throws one OperationError that names all that
+   * is left.
    */
   async stop(): Promise<void> {
     const keeper = this.#keeper;
     this.#keeper = undefined;
-    try {
-      await this.#faults?.heal();
-    } finally {
-      if (keeper !== undefined) await this.#removeFolder(keeper);
+    const problems: string[] = [];
+    await this.heal().catch((error) => problems.push(messageOf(error)));
+    if (keeper !== undefined) {
+      await this.#removeFolder(keeper).catch((error) =>
+        problems.push(`${this.folder} is left in the ensemble: ${messageOf(error)}`),
+      );
+      await keeper.close();
     }
+    if (problems.length > 0) throw new OperationError("connect", problems.join("; "), "clean up by hand");
   }
 
+  /** It tries again, because the connection may break, or a late write may add a znode. */
   async #removeFolder(keeper: Keeper): Promise<void> {
     // Otherwise the keeper could create the marker again while the folder is being emptied.
     await keeper.stopKeepingAlive();
-    try {
-      const client = await keeper.client();
-      await remove(client, this.folder);
-      // The server refuses this while the folders of other runs exist, so the response is ignored.
-      await client.request({ op: "delete", path: runsRoot, version: -1 });
-    } finally {
-      await keeper.close();
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const client = await keeper.client();
+        await remove(client, this.folder);
+        // The server refuses this while the folders of other runs exist, so the response is ignored.
+        await client.request({ op: "delete", path: runsRoot, version: -1 });
+        return;
+      } catch (error) {
+        if (attempt === removalAttemptsMax) throw error;
+        await this.clock.sleep(removalPauseMs);
+      }
     }
   }
 
@@ -294,7 +307,8 @@ export class ConnectedCluster implements Cluster {
 
 /**
  * Removes the folders of killed runs. A run that has only lost its session for a moment lacks its liveness
- * marker too, so the folder must also be old. A folder that cannot be read stays.
+ * marker too, so the folder must also be old. A folder that cannot be read or removed stays: it must not
+ * prevent every later run.
  */
 async function sweep(client: ClusterClient, ownFolder: string, killedAfterMs: number): Promise<void> {
   // Our folder is new, so its ctime is the present on the servers' clock.
@@ -306,7 +320,8 @@ async function sweep(client: ClusterClient, ownFolder: string, killedAfterMs: nu
     const createdMs = await creationTimeMs(client, folder);
     if (createdMs === undefined || nowMs - createdMs <= killedAfterMs) continue;
     const children = await childrenOf(client, folder);
-    if (children !== undefined && !children.includes(livenessMarker)) await remove(client, folder);
+    if (children === undefined || children.includes(livenessMarker)) continue;
+    await remove(client, folder).catch(() => undefined);
   }
 }
 
@@ -326,8 +341,14 @@ async function childrenOf(client: ClusterClient, path: string): Promise<readonly
 
 /** Removes a znode and everything below it. */
 async function remove(client: ClusterClient, path: string): Promise<void> {
+  const deletion = { op: "delete", path, version: -1 } as const;
+  const outcome = await client.request(deletion);
+  if (outcome.outcome === "answered" && outcome.response.error === null) return;
+
+  // Its ACL may forbid listing or deleting its children. If it also forbids this change, we still try.
+  await client.request({ op: "setACL", path, acl: openAcl, version: -1 });
   for (const name of (await childrenOf(client, path)) ?? []) await remove(client, `${path}/${name}`);
-  await requestOrThrow(client, { op: "delete", path, version: -1 }, "NoNode");
+  await requestOrThrow(client, deletion, "NoNode");
 }
 
 async function requestOrThrow(

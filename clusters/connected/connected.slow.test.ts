@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, expect, test } from "vitest";
 import { largeTest } from "../../model/testing/index.ts";
-import type { ZnodeRequest } from "../../model/index.ts";
+import { type ZnodeRequest, permission } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
 import { connectToServer } from "../protocol/index.ts";
 import { ServedCluster } from "../serving/index.ts";
@@ -91,6 +91,43 @@ test("a run removes what a killed run has left, but nothing of a run that has no
   expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs/dead" })).toBe("NoNode");
   expect(await respond(watcher, { op: "exists", path: other.folder })).toHaveProperty("stat");
   expect(await respond(watcher, { op: "exists", path: next.folder })).toHaveProperty("stat");
+  await watcher.close();
+});
+
+/** Creates a znode with a child, and leaves everybody only these permissions on it. */
+async function createGuarded(client: ClusterClient, path: string, permissions: number): Promise<void> {
+  for (const each of [path, `${path}/child`])
+    await respond(client, { op: "create", path: each, data: "", mode: "persistent" });
+  const acl = [{ permissions, scheme: "world", id: "anyone" }];
+  await respond(client, { op: "setACL", path, acl, version: -1 });
+}
+
+test("the cleanup lifts an ACL that is in its way", async () => {
+  const served = await ensemble();
+  const cluster = await connected(served);
+  const watcher = await outside(served);
+  await createGuarded(watcher, `${cluster.folder}/a`, permission.admin);
+  await cluster.stop();
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
+  await watcher.close();
+});
+
+test("a folder that cannot be removed is named, and does not prevent the next run", async () => {
+  const served = await ensemble();
+  const cluster = await connected(served);
+  const watcher = await outside(served);
+  await createGuarded(watcher, `${cluster.folder}/a`, permission.read);
+  await watcher.close();
+  await expect(cluster.stop()).rejects.toThrow(`${cluster.folder} is left in the ensemble`);
+  await connected(served, { killedAfterMs: 10 });
+});
+
+test("the cleanup continues on another server if its connection breaks", async () => {
+  const served = await ensemble();
+  const cluster = await connected(served);
+  await Promise.all([cluster.stop(), served.apply({ kind: "kill", servers: ["s1"] })]);
+  const watcher = await outside(served, "s2");
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
   await watcher.close();
 });
 
