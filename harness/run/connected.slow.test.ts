@@ -36,9 +36,16 @@ test("a file of credentials", () => {
   expect(() => read({ tls: { key: join(folder, "ca.pem") } })).toThrow(/tls: the key or the certificate/);
 });
 
-async function run(...flags: readonly string[]): Promise<{ readonly code: unknown; readonly text: string }> {
+function run(...flags: readonly string[]): ReturnType<typeof runWorkload> {
+  return runWorkload("register", ...flags);
+}
+
+async function runWorkload(
+  workload: string,
+  ...flags: readonly string[]
+): Promise<{ readonly code: unknown; readonly text: string }> {
   const [command = "", ...words] = await installedCommand();
-  const all = [...words, "run", "register", "--results", folder, "--verbose", ...flags];
+  const all = [...words, "run", workload, "--results", folder, "--verbose", ...flags];
   return new Promise((resolve) => {
     execFile(command, all, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, text: stdout + stderr }),
@@ -88,5 +95,47 @@ test("a program gets a path in the run's own folder", async () => {
 test("an ensemble on other machines is not touched without confirmation", async () => {
   const { code, text } = await run("--connect", "192.0.2.1:2181");
   expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine, .* \(.*--yes\)\n$/);
+  expect(code).toBe(64);
+});
+
+test("a fault that cannot be undone is a warning beside the verdict", async () => {
+  const served = new ServedCluster({ seed: 1, port: 0 });
+  await served.start();
+  const faults = ["--fault-command", "test apply =", "--time", "6s", "--seed", "1"];
+  const { code, text } = await run("--connect", served.addresses, ...faults);
+  await served.stop();
+  expect(text).toMatch(/^holds {5}acknowledged-writes /m);
+  expect(text).toMatch(/^warning +the cleanup failed: 'test apply = undo' ended with 1/m);
+  expect(code).toBe(2);
+});
+
+test("the workload api stays in its folder, and its ACLs do not block the cleanup", async () => {
+  const paths = new Set<string>();
+  const served = new ServedCluster({
+    seed: 1,
+    port: 0,
+    record: ({ value }) => {
+      for (const [, path] of JSON.stringify(value).matchAll(/"path":"(\/[^/"]*)/g)) paths.add(path!);
+    },
+  });
+  await served.start();
+  const { code, text } = await runWorkload(
+    "api",
+    "--connect",
+    served.addresses,
+    "--time",
+    "4s",
+    "--rate",
+    "500",
+  );
+  await served.stop();
+  expect(code, text).toBe(0);
+  expect(text).not.toContain("the cleanup failed");
+  expect([...paths]).toEqual(["/zabcheck-runs"]);
+});
+
+test.each(["loneCheck", "lateUpgrade"])("api -o %s is refused, because it harms servers", async (option) => {
+  const { code, text } = await runWorkload("api", "--connect", "127.0.0.1:1", "-o", `${option}=1`);
+  expect(text).toContain("provokes a defect of the servers");
   expect(code).toBe(64);
 });

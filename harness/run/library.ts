@@ -31,6 +31,8 @@ export interface RunReport {
   readonly directory: string;
   readonly seed: number;
   readonly evidence?: RunEvidence;
+  /** Problems that change no verdict, such as a failed cleanup. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /**
@@ -60,7 +62,7 @@ export async function run({
 
 /** Also the object that `zabcheck run --json` prints. */
 export function runOutputOf({ manifest, directory, history }: RunResult): RunReport {
-  const { outcome, verdicts, operations, seed, evidence } = manifest;
+  const { outcome, verdicts, operations, seed, evidence, warnings } = manifest;
   return {
     verdict: outcome ?? "unknown",
     checks: verdicts,
@@ -69,5 +71,6 @@ export function runOutputOf({ manifest, directory, history }: RunResult): RunRep
     directory,
     seed,
     ...(evidence === undefined ? {} : { evidence }),
+    ...(warnings === undefined ? {} : { warnings }),
   };
 }

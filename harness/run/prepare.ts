@@ -8,6 +8,7 @@ import { drawClientFaults } from "../faults/client-faults.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { copiesIn } from "../faults/program-steps.ts";
+import { tryCleanup } from "../terminal/cleanup.ts";
 import { type Progress, duration } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { PreparedWorkload } from "../workloads/prepare.ts";
@@ -100,7 +101,7 @@ export async function prepareRun(
     const recordsMessages = spec.messages && (await canRecordMessages(cluster, leaveOut));
     return { ...faults, spec: granted, workload, clients, cluster, machineLimits, recordsMessages };
   } catch (error) {
-    await cluster.stop();
+    await tryCleanup(() => cluster.stop(), progress.note);
     throw error;
   }
 }

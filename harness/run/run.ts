@@ -23,6 +23,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { type CheckingOptions, analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { pictureOfLogs, withRealNames } from "../analysis/log-picture.ts";
 import { writeReadableLogs } from "../analysis/readable-log.ts";
+import { tryCleanup } from "../terminal/cleanup.ts";
 import { shellQuote } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
@@ -71,12 +72,33 @@ export interface RunEnvironment {
 /**
  * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the cluster could
  * not start (then nothing is left behind), or if the results could not be written. The cluster is always
- * stopped.
+ * stopped. If that fails, the manifest has a warning beside the verdicts.
  */
-export async function performRun(
+export async function performRun(request: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
+  const { progress, model, search, report = true } = environment;
+  try {
+    const directory = await recordRun(request, environment);
+    await checkRun(request, directory, progress, model);
+
+    if (report) {
+      progress.stage("writing the report");
+      await renderRun(directory.path);
+    }
+    if (search === undefined) directory.link();
+    return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
+  } finally {
+    progress.done();
+  }
+}
+
+/**
+ * Does all that needs the cluster, and then stops it. No connection may stay open during the check, which
+ * blocks the event loop for longer than servers wait.
+ */
+async function recordRun(
   request: PreparedRun,
-  { results, progress, signal, origin, model, trace, search, report = true }: RunEnvironment,
-): Promise<RunResult> {
+  { results, progress, signal, origin, trace, search }: RunEnvironment,
+): Promise<RunDirectory> {
   const { cluster } = request;
   try {
     const directory = RunDirectory.create(results, {
@@ -91,19 +113,17 @@ export async function performRun(
     const context = await startCluster(request, directory, progress);
     await recordHistory(request, directory, progress, signal, context, seenMessages);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
-
-    await checkRun(request, directory, progress, model);
-
-    if (report) {
-      progress.stage("writing the report");
-      await renderRun(directory.path);
-    }
-    if (search === undefined) directory.link();
-    return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
-  } finally {
-    await cluster.stop();
-    progress.done();
+    await tryCleanup(() => cluster.stop(), warningsTo(directory));
+    return directory;
+  } catch (error) {
+    await tryCleanup(() => cluster.stop(), progress.note);
+    throw error;
   }
+}
+
+/** Returns a function that adds a warning to the run's manifest. */
+export function warningsTo(directory: RunDirectory): (warning: string) => void {
+  return (warning) => directory.update({ warnings: [...(directory.manifest.warnings ?? []), warning] });
 }
 
 /** Checks the recorded run, and stores its verdicts and the pictures of its transaction logs. */
@@ -224,7 +244,7 @@ async function recordHistory(
     throw error;
   } finally {
     interruption.removeEventListener("abort", interrupted);
-    await clients.end?.();
+    await tryCleanup(() => clients.end?.(), warningsTo(directory));
     context.close();
     // A fault may have changed the servers' release.
     const ran = { ...directory.manifest.cluster, version: cluster.version };

@@ -14,9 +14,10 @@ import {
   takeTurns,
   withOneMoreFault,
 } from "../scenarios/trials.ts";
+import { tryCleanup } from "../terminal/cleanup.ts";
 import { duration, noProgress } from "../terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
-import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
+import { type RunEnvironment, type RunResult, performRun, warningsTo } from "./run.ts";
 import { Lane, type TrialOutcome } from "./search-lane.ts";
 import { LaneLimit, SearchClock } from "./search-limits.ts";
 
@@ -80,8 +81,10 @@ export async function runOrSearch(run: PreparedRun, environment: RunEnvironment)
   if (run.spec.faults !== "systematic") return performRun(run, environment);
   try {
     return await new Search(run, environment).perform();
+  } catch (error) {
+    await tryCleanup(() => run.cluster.stop(), environment.progress.note);
+    throw error;
   } finally {
-    await run.cluster.stop();
     environment.progress.done();
   }
 }
@@ -103,6 +106,9 @@ class Search {
   readonly #passedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Lanes whose failure no fresh run has repeated. */
   readonly #unconfirmedLanes: Lane[] = [];
+  /** They wait here until the run that reports them is known. */
+  readonly #warnings: string[] = [];
+  readonly #warn = (warning: string): void => void this.#warnings.push(warning);
   /** Trials in which the targeted packet never came. */
   #missedTrials = 0;
   /** Trials that a lane has taken from the queue, and still plays or investigates. */
@@ -136,17 +142,20 @@ class Search {
     await this.#runLanes();
     // The error's message may name a file in the temporary folder, so the folder is not deleted.
     if (this.#laneError !== undefined && this.#violatingRun === undefined) throw this.#laneError.error;
-    await cluster.stop();
+    await tryCleanup(() => cluster.stop(), this.#warn);
 
     progress.stage("writing the report");
     const first = scenarios[0]!;
     const result = this.#violatingRun ?? (await this.#runAfresh(first, first.steps, this.#passedByLevel));
     for (const [i, { folder }] of this.#unconfirmedLanes.entries())
       cpSync(folder, join(result.directory, `unconfirmed-${i + 1}`), { recursive: true });
-    rmSync(this.#folder, { recursive: true });
+    await tryCleanup(() => rmSync(this.#folder, { recursive: true }), this.#warn);
+
+    const directory = RunDirectory.open(result.directory);
+    this.#warnings.forEach(warningsTo(directory));
     if (report) await renderRun(result.directory);
-    RunDirectory.open(result.directory).link();
-    return result;
+    directory.link();
+    return { ...result, manifest: directory.manifest };
   }
 
   /** True if even the running trials are abandoned: after a violation, an error or an interruption. */
@@ -199,8 +208,7 @@ class Search {
     };
     void this.#runLane(lane)
       .catch(fail)
-      .then(() => lane.close())
-      .catch(fail)
+      .then(() => tryCleanup(() => lane.close(), this.#warn))
       .finally(() => this.#activeLanes--);
   }
 

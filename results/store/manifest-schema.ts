@@ -74,6 +74,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     logsZeroMs: z.number().exactOptional(),
     messagesZeroMs: z.number().exactOptional(),
     stoppedNs: z.number().exactOptional(),
+    warnings: z.array(z.string()).exactOptional(),
     search: z
       .object({
         scenarios: share,

@@ -99,6 +99,8 @@ export interface RunManifest extends ManifestBase {
   readonly messagesZeroMs?: number;
   /** The end of the workload, in ns of the history's time. */
   readonly stoppedNs?: number;
+  /** Problems that change no verdict, such as a failed cleanup. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** The first step of the schedule that was not taken. */
   readonly stoppedAt?: string;
   /** What `--faults systematic` has tried. This run is one of its trials. */

@@ -10,6 +10,7 @@ import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../
 import { causeEvidenceIn } from "../../analysis/evidence.ts";
 import { damagedOnPurpose } from "../../analysis/analyze-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts";
+import { tryCleanup } from "../../terminal/cleanup.ts";
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { decidingOutcomes, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
@@ -125,7 +126,7 @@ async function diagnoseCommand(
     exitWith(worst(decidingOutcomes(outcomes, flags.knownDefects)));
   } finally {
     progress.done();
-    rmSync(scratch, { recursive: true, force: true });
+    await tryCleanup(() => rmSync(scratch, { recursive: true, force: true }), progress.note);
   }
 }
 

@@ -30,12 +30,13 @@ const missedBugHint =
 /** What a run prints at its end. */
 export function runTerminalSummary(result: RunResult): TerminalSummary {
   const { manifest } = result;
-  const { verdicts, seed, status, search } = manifest;
+  const { verdicts, seed, status, search, warnings = [] } = manifest;
+  const warningLines = warnings.flatMap((warning) => marked("warning", warning, { linesMax: Infinity }));
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const scope = search === undefined ? `seed ${seed}` : describeSearch(search);
   return {
-    brief: () => briefLines(manifest, outcome),
-    full: () => fullLines(manifest),
+    brief: () => [...briefLines(manifest, outcome), ...warningLines],
+    full: () => [...fullLines(manifest), ...warningLines],
     outcome,
     about: `${titleOf(manifest)}, ${scope}${status === "interrupted" ? "; ended early" : ""}`,
     next: nextLines(result, outcome),

@@ -4,6 +4,7 @@ import { machineMemory } from "../../../checkers/machine-memory.ts";
 import { InputError, plural, redact, redactData } from "../../../model/index.ts";
 import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { tryCleanup } from "../../terminal/cleanup.ts";
 import { print, printJson, printNote } from "../../terminal/command-line.ts";
 import type { GivenOptions } from "../../terminal/given-options.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
@@ -185,10 +186,10 @@ async function executePlan(
   const { plan, directory, name } = nightlyRun;
   const { results } = flags;
   const makeRoom = (): void => deleteEarlierPassingRuns(nightlyRun, results, display);
-  const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
   try {
     const earlier = earlierSummaries(results, nightlyRun, display.note);
     const budgetMs = flags.time ?? plan.time;
+    const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const outcome = await withInterruption(
@@ -204,7 +205,7 @@ async function executePlan(
           observer: display,
         }),
       display.note,
-    );
+    ).finally(() => tryCleanup(close, display.note));
     let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
@@ -222,12 +223,13 @@ async function executePlan(
       summary = { ...summary, failures };
       writeSummary(directory, summary);
     }
-    const { runs } = retain(results, name, plan.keep, Date.now());
-    if (runs > 0) display.note(`${runs} old passing runs were deleted`);
+    await tryCleanup(() => {
+      const { runs } = retain(results, name, plan.keep, Date.now());
+      if (runs > 0) display.note(`${runs} old passing runs were deleted`);
+    }, display.note);
     return summary;
   } finally {
     display.done();
-    await close();
   }
 }
 
