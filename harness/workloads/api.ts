@@ -16,7 +16,8 @@ import { type Workload, root, anyVersion } from "./workload.ts";
  * After all faults are undone, each client waits for the *collection*: the servers must by themselves delete
  * empty containers, expired TTL znodes, and the ephemeral znodes of ended sessions.
  *
- * With `--connect`, the clients are *guests*. They do not know the servers' settings, and must leave no trace.
+ * With `--connect`, the clients are *guests*. They do not know the servers' settings, and must leave no
+ * trace.
  */
 
 export interface ApiOptions {

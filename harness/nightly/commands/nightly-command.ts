@@ -192,7 +192,7 @@ async function executePlan(
     const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
     // Without a time limit, no time counts as left over, so the follow-up below shrinks nothing.
     const deadlineMs = performance.now() + (budgetMs ?? 0);
-    const outcome = await withInterruption(
+    const jobs = withInterruption(
       (interruption) =>
         runJobs({
           nightlyRun,
@@ -205,7 +205,11 @@ async function executePlan(
           observer: display,
         }),
       display.note,
-    ).finally(() => tryCleanup(close, display.note));
+    );
+    // The queue's connection must not stay open while the follow-up checks runs.
+    await Promise.allSettled([jobs]);
+    await tryCleanup(close, display.note);
+    const outcome = await jobs;
     let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
