@@ -29,7 +29,7 @@ export function splitByIndependentKey(
   const byKey = new Map<string, TimedOperation[]>();
   for (const operation of operations) {
     const [key, argument] = operation.argument;
-    const keyText = JSON.stringify(key);
+    const keyText = typeof key === "number" ? String(key) : JSON.stringify(key);
     const operationsOfKey = byKey.get(keyText) ?? [];
     operationsOfKey.push({ ...operation, argument, result: operation.result?.[1] });
     byKey.set(keyText, operationsOfKey);

@@ -50,6 +50,11 @@ export class TopForms {
     return this.#form?.text.length ?? 0;
   }
 
+  /** True if a map may come next. */
+  get isBetweenForms(): boolean {
+    return this.#form === undefined && this.#arrangement.kind !== "closed list";
+  }
+
   /** Whether one vector or list holds all forms. */
   get isList(): boolean {
     return this.#arrangement.kind === "open list" || this.#arrangement.kind === "closed list";

@@ -8,6 +8,7 @@ import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 import { Lines } from "./lines.ts";
+import { PlainLines } from "./plain-lines.ts";
 import { StringPool } from "./texts.ts";
 
 type Fields = { readonly [name: string]: Json };
@@ -30,6 +31,7 @@ export class JepsenMapsReader implements HistoryReader {
   readonly #forms: TopForms = new TopForms();
   readonly #list: EventList;
   readonly #texts: StringPool = new StringPool();
+  #plainLines: PlainLines | undefined;
 
   constructor(file: string, format: keyof typeof notation) {
     this.#file = file;
@@ -71,6 +73,7 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   #readLine(text: string): void {
+    if (this.#forms.isBetweenForms && this.#plainLines?.read(text, this.#lines.line, this.#list)) return;
     const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readForm(form));
     if (problem !== undefined) throw this.#inputError(this.#lines.line, `${problem}; ${this.#expected()}`);
     if (this.#forms.pending > textBytesMax) {
@@ -115,6 +118,9 @@ export class JepsenMapsReader implements HistoryReader {
     const { index, key, value = null } = map;
     const event = { process, type, f, value: key === undefined ? value : { key, value }, ...evidenceOf(map) };
     this.#list.add(event, { line, time, index: ifInteger(index) });
+    // The nemesis may order its fields differently from the clients.
+    if (this.#format === "jepsen-edn" && typeof process === "number")
+      this.#plainLines ??= PlainLines.like(Object.keys(map), this.#texts);
   }
 
   #readType(map: Fields, line: number): EventType {

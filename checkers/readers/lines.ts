@@ -1,4 +1,4 @@
-import { isUtf8 } from "node:buffer";
+import { isAscii, isUtf8 } from "node:buffer";
 import { InputError } from "../../model/errors.ts";
 import { textBytesMax } from "./history-reader.ts";
 
@@ -14,6 +14,8 @@ export class Lines {
   /** The beginning of the line that has not ended yet. */
   #unfinishedLine: string = "";
   #line: number = 0;
+  /** If the previous chunk was ASCII, the decoder holds no part of a character. */
+  #wasAscii = false;
 
   constructor(file: string) {
     this.#file = file;
@@ -63,6 +65,11 @@ export class Lines {
   /** `stream` is true if further chunks follow, so that this one may end within a character. */
   #decode(chunk: Uint8Array, { stream }: { stream: boolean }): string {
     if (chunk.includes(0)) throw this.#notText(chunk, "a NUL byte");
+    const followsAscii = this.#wasAscii;
+    this.#wasAscii = chunk.length > 0 && isAscii(chunk);
+    // The decoder is much slower, and its texts take two bytes for each character.
+    if (followsAscii && this.#wasAscii)
+      return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString();
     try {
       return this.#decoder.decode(chunk, { stream });
     } catch {

@@ -1,7 +1,6 @@
 import type { LinedEvent } from "../../../checkers/event-names.ts";
 import { type Verdict, storedVerdict } from "../../../checkers/verdict.ts";
 import { type FileHistory, type Format, readHistory } from "../../../checkers/readers/index.ts";
-import { attribute } from "../../../checkers/attribution/index.ts";
 import { isResponse } from "../../../model/history/index.ts";
 import { withDeepValue } from "./deep-values.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
@@ -40,7 +39,7 @@ async function checkHistory(
   const seconds = (performance.now() - start) / 1000;
   const tested = history.events.some(isResponse) ? verdicts : verdicts.map(untested);
   // A violation is explained when its verdict is first read, which happens here.
-  const checks = attribute(tested, { events: history.events }).map(storedVerdict);
+  const checks = (await attributed(tested, history)).map(storedVerdict);
   const { verdict, warnings } = outcomeOf(history.file, checks, [...history.warnings, ...noted]);
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
@@ -48,6 +47,15 @@ async function checkHistory(
     await writeHistoryPage(flags.report, history, checks, notes, observations);
   }
   return { verdict, seconds, ...(initial === undefined ? {} : { initial }), warnings, checks, observations };
+}
+
+/** Attribution loads every known defect, which takes longer than most checks. Only findings need it. */
+async function attributed(
+  verdicts: readonly Verdict[],
+  { events }: FileHistory,
+): Promise<readonly Verdict[]> {
+  if (verdicts.every(({ findings = [] }) => findings.length === 0)) return verdicts;
+  return (await import("../../../checkers/attribution/index.ts")).attribute(verdicts, { events });
 }
 
 /** Gives the events their lines, by which verdicts then name them. */
