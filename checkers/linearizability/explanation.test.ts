@@ -5,14 +5,15 @@ import { linearizable } from "./linearizable.ts";
 import { minimise } from "./minimise.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
 import { upTo, Oracle } from "./oracle.ts";
+import { calls, read } from "./testing/calls.ts";
 import { familyOf } from "./testing/families.ts";
 import { searchPlainly } from "./testing/plain-search.ts";
 import { confirmImpossible } from "./verify.ts";
 
 /** The figures add up the sizes of all explanations. After a deliberate change, copy the new ones. */
 const table = [
-  ["any register", 6, "search", { minimal: 21, from: 22, concurrent: 29, longest: 15 }],
-  ["repeated exchanges", 16, "auto", { minimal: 5, from: 11, concurrent: 23, longest: 31 }],
+  ["any register", 6, "search", { minimal: 21, from: 21, concurrent: 29, longest: 15 }],
+  ["repeated exchanges", 16, "auto", { minimal: 8, from: 8, concurrent: 23, longest: 31 }],
   ["distinct writes", 14, "auto", { minimal: 12, from: 10, concurrent: 21, longest: 36 }],
   ["distinct queue", 6, "auto", { minimal: 10, from: 9, concurrent: 20, longest: 48 }],
   ["list", 8, "auto", { minimal: 12, from: 9, concurrent: 16, longest: 79 }],
@@ -55,27 +56,38 @@ function staleRead(): HistoryBuilder {
   return history.invoke(2, "read").ok(2, 1);
 }
 
-test.each(["auto", "search"] as const)(
-  "without time, an explanation of %s claims no more than it knows",
-  (algorithm) => {
-    const [object] = linearizable(staleRead().events, casRegister(), { algorithm }).objects;
-    let nowMs = 0;
-    using _clock = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 10_000));
-    expect(object!.explanation).toMatchObject({
-      isEarliest: false,
-      isMinimal: false,
-      confirmed: "impossible",
-      earliest: { process: 2 },
-    });
-  },
-);
+test.each(["auto", "search"] as const)("without time, %s still names a stale read", (algorithm) => {
+  const [object] = linearizable(staleRead().events, casRegister(), { algorithm, timeMs: 0 }).objects;
+  expect(object!.explanation).toMatchObject({
+    isEarliest: false,
+    confirmed: "impossible",
+    minimal: [{ argument: 1 }, { argument: 2 }, { process: 2 }],
+  });
+});
+
+const wrongCount = calls(["add", 1, 1], read(5), read(1)).events;
+
+test("the time of a check limits its explanation, which then accuses nobody", () => {
+  const { verdict, violation } = linearizable(wrongCount, counter(), { timeMs: 0 });
+  expect(verdict).toBe("violated");
+  expect(violation).toEqual({ summary: expect.stringContaining("ran out of time") as string, events: [] });
+});
+
+test("an explanation that is read much later still has its time", () => {
+  const verdict = linearizable(wrongCount, counter());
+  const laterMs = performance.now() + 1e9;
+  using _clock = vi.spyOn(performance, "now").mockReturnValue(laterMs);
+  expect(verdict.violation?.earliest).toMatchObject({ value: 5 });
+});
+
+test("without time, suspects do not count as a reduced violation", () => {
+  expect(minimise(operationsOf(staleRead().events), 14, [5], new Oracle(casRegister(), 0))).toBeUndefined();
+});
 
 test.each<[string, number[], number, number[], boolean]>([
   ["the last operations that suffice", [], Infinity, [0, 13, 14], true],
   ["those that the algorithm suspects", [0, 5, 6, 14], Infinity, [0, 6, 14], true],
   ["others, if its suspects do not suffice", [5, 14], Infinity, [0, 13, 14], true],
-  ["all suspects, without time", [14, 0, 5], 0, [0, 5, 14], false],
-  ["all operations, without time and suspects", [], 0, [...Array(15).keys()], false],
 ])(
   "if the states in between are unknown, a violation is reduced to %s",
   (_, involved, deadline, kept, isMinimal) => {

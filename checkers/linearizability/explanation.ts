@@ -1,9 +1,11 @@
 import type { SequentialSpecification } from "../../model/index.ts";
+import { maxBy } from "../collections.ts";
 import type { DetailsOf, NamedCall } from "../sentences/index.ts";
-import { minimise } from "./minimise.ts";
+import { type MinimalFailure, minimise } from "./minimise.ts";
 import type { ObjectCheck, ViolatedFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
+import { findStaleRead } from "./specialised/index.ts";
 import { confirmImpossible } from "./verify.ts";
 import { placeOfEvent } from "../event-names.ts";
 
@@ -22,6 +24,9 @@ export interface Explanation {
    * Operations that fail by themselves, in call order. They fail from every state of `from`, even if every
    * other operation that changes the object, and was open then or called later, may have happened at any time
    * or never. Removing any one of them removes the failure.
+   *
+   * For a stale read, they are the last write of its value, what replaced that value, and the read. If the
+   * time ran out before any were found, this has only `earliest`.
    */
   readonly minimal: readonly TimedOperation[];
   /**
@@ -41,9 +46,22 @@ export interface Linearization {
   readonly state: string;
 }
 
-/** All searches for one explanation share this time. The violation is certain without them. */
-const timeMs = 2_000;
-const verifierStepsMax = 300_000;
+/** The time for the explanations of one check. The violations are certain without them. */
+export interface ExplanationTime {
+  readonly eachMs: number;
+  /** What is left of the check's limit. It is not a deadline, because explanations may be read much later. */
+  leftMs: number;
+}
+
+/** An explanation asks several questions, each of which can be as hard as the check was. */
+export function explanationTime(startMs: number, deadline: number, objects: number): ExplanationTime {
+  const nowMs = performance.now();
+  const checkMs = (nowMs - startMs) / objects;
+  return { eachMs: Math.max(2000, 10 * checkMs), leftMs: deadline - nowMs };
+}
+
+/** The verifier has no clock. Each of its steps looks at all operations, and this bounds the product. */
+const verifierWorkMax = { usual: 1_000_000, outOfTime: 10_000 };
 
 /**
  * Explains a violation that a check has found:
@@ -58,22 +76,36 @@ const verifierStepsMax = 300_000;
  * the read of its value as impossible. Here an operation that is left out may still have happened, at any
  * time.
  */
-export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFinding): Explanation {
-  const oracle = new Oracle(check.specification, performance.now() + timeMs);
-  const { operations, specification } = check;
-  const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
+export function explain<State>(
+  check: ObjectCheck<State>,
+  finding: ViolatedFinding,
+  time: ExplanationTime,
+): Explanation {
+  const startMs = performance.now();
+  const oracle = new Oracle(check.specification, startMs + Math.min(time.eachMs, time.leftMs));
+  const explanation = explainWith(oracle, check.operations, finding);
+  time.leftMs -= performance.now() - startMs;
+  return explanation;
+}
+
+function explainWith<State>(
+  oracle: Oracle<State>,
+  operations: readonly TimedOperation[],
+  finding: ViolatedFinding,
+): Explanation {
+  const { specification } = oracle;
+  const { earliest, isEarliest, failure, timedOut } = findCause(operations, finding, oracle);
   const unexplainedOperation = operations[earliest]!;
-  // `upTo` keeps the indexes, so those that are found in the prefix also apply to `operations`.
   const prefix = upTo(operations, unexplainedOperation.return);
   const operationsAt = (indexes: readonly number[]): TimedOperation[] =>
     indexes.map((index) => operations[index]!);
 
-  const { kept, isMinimal, from } = minimise(prefix, earliest, finding.involved ?? [], oracle);
+  const { kept, isMinimal, from } = failure ?? { kept: [earliest], isMinimal: false, from: [] };
   const minimal = operationsAt(kept);
-  const confirmed = confirmFrom(from, minimal, specification);
+  const confirmed = failure === undefined ? "undecided" : confirmFrom(from, minimal, oracle);
 
   const states = from.map((state) => describeState(state, specification));
-  const longestOrders = oracle.longest(prefix, earliest).map(operationsAt);
+  const longestOrders = oracle.isOutOfTime ? [] : oracle.longest(prefix, earliest).map(operationsAt);
   const otherOperations = minimal.filter((other) => other !== unexplainedOperation);
   const overlaps = (other: TimedOperation): boolean =>
     other.call < unexplainedOperation.return && other.return > unexplainedOperation.call;
@@ -83,6 +115,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFindi
       earliest: referToCall(unexplainedOperation, specification),
       others: otherOperations.map((other) => referToCall(other, specification)),
       states,
+      ...(timedOut === undefined ? {} : { timedOut }),
     },
     earliest: unexplainedOperation,
     isEarliest,
@@ -95,13 +128,49 @@ export function explain<State>(check: ObjectCheck<State>, finding: ViolatedFindi
   };
 }
 
+interface Cause<State> {
+  readonly earliest: number;
+  readonly isEarliest: boolean;
+  /** Present only if its operations were shown to fail. */
+  readonly failure: Omit<MinimalFailure<State>, "cut"> | undefined;
+  /** Present if some of the operations may be innocent. */
+  readonly timedOut?: "locating" | "reducing";
+}
+
+/** Takes the first two steps of `explain`. A stale read needs no search, so it is named even without time. */
+function findCause<State>(
+  operations: readonly TimedOperation[],
+  { unexplained, involved = [] }: ViolatedFinding,
+  oracle: Oracle<State>,
+): Cause<State> {
+  const stale = findStaleRead(oracle.specification, operations);
+  const staleRead = stale?.at(-1);
+  const answered = involved.filter((index) => isAnswered(operations[index]!));
+  const suspect = staleRead ?? unexplained ?? maxBy(answered, (index) => operations[index]!.return);
+  const { earliest, isEarliest } = findEarliestFailure(operations, suspect, oracle);
+
+  if (stale !== undefined && earliest === staleRead) {
+    const failure = { kept: stale, isMinimal: true, from: [oracle.specification.initial] };
+    return { earliest, isEarliest, failure };
+  }
+
+  // `upTo` keeps the indexes, so those that are found in the prefix also apply to `operations`.
+  const failure = minimise(upTo(operations, operations[earliest]!.return), earliest, involved, oracle);
+  const cause = { earliest, isEarliest, failure };
+  const isNamedByCheck = failure?.kept.every((index) => involved.includes(index)) === true;
+  if (isNamedByCheck || (isEarliest && failure?.isMinimal === true)) return cause;
+  return { ...cause, timedOut: isEarliest ? "reducing" : "locating" };
+}
+
 /** Runs the independent verifier on every order, from each state. */
 function confirmFrom<State>(
   states: readonly State[],
   minimal: readonly TimedOperation[],
-  specification: SequentialSpecification<State>,
+  { specification, isOutOfTime }: Oracle<State>,
 ): "impossible" | "undecided" {
-  const stepsMax = verifierStepsMax / states.length;
+  const workMax = isOutOfTime ? verifierWorkMax.outOfTime : verifierWorkMax.usual;
+  const stepsMax = workMax / states.length / minimal.length;
+  if (stepsMax < minimal.length) return "undecided";
   const results = states.map((state) =>
     confirmImpossible(minimal, startingAt(specification, state), stepsMax),
   );
@@ -115,29 +184,30 @@ function confirmFrom<State>(
 
 /**
  * The first completion up to which the operations can't be explained. If a prefix fails, all longer ones do,
- * so it can be found by bisection. The operation at which the check gave up is only a hint, because the check
- * may have looked ahead, or allowed too much at first.
+ * so it can be found by bisection. The suspect is only a hint, because the check may have looked
+ * ahead, or allowed too much at first.
  */
 function findEarliestFailure(
   operations: readonly TimedOperation[],
-  finding: ViolatedFinding,
+  suspect: number | undefined,
   oracle: Oracle<unknown>,
 ): { readonly earliest: number; readonly isEarliest: boolean } {
   const returnOf = (index: number): number => operations[index]!.return;
   const byReturn = [...operations.keys()].filter((index) => isAnswered(operations[index]!));
   byReturn.sort((a, b) => returnOf(a) - returnOf(b));
 
+  const hint = suspect === undefined ? byReturn.length - 1 : byReturn.indexOf(suspect);
   let isEarliest = true;
   // A *position* is a place in `byReturn`, and an *index* is one in `operations`.
   const fails = (position: number): boolean => {
-    const result = oracle.fails(upTo(operations, returnOf(byReturn[position]!)));
-    // After a timeout the prefix counts as explained, so the result may be a later completion.
+    const result = oracle.isOutOfTime
+      ? undefined
+      : oracle.fails(upTo(operations, returnOf(byReturn[position]!)));
+    // After a timeout, the hint is the best guess.
     if (result === undefined) isEarliest = false;
-    return result ?? false;
+    return result ?? position === hint;
   };
 
-  const hint =
-    finding.unexplained === undefined ? byReturn.length - 1 : byReturn.indexOf(finding.unexplained);
   const position = findFirstFailing(byReturn.length, hint, fails);
   return { earliest: byReturn[position]!, isEarliest };
 }

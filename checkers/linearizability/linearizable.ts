@@ -6,7 +6,7 @@ import { operationsOf, type Locate, type TimedOperation } from "./operations.ts"
 import { buildVerdict, type KeyedObject, type LinearizabilityVerdict } from "./verdicts.ts";
 
 export interface LinearizabilityOptions {
-  /** Time for the whole check, in ms; 5 minutes by default. */
+  /** Time for the whole check and its explanations, in ms; 5 minutes by default. */
   readonly timeMs?: number;
   /** Bytes that the search may hold, approximately; 2 GiB by default. */
   readonly memoryBytes?: number;
@@ -73,9 +73,10 @@ export function linearizableOperations<State>(
   options: LinearizabilityOptions = {},
 ): LinearizabilityVerdict {
   const objects = splitIntoObjects(operations, specification, options);
-  const deadline = performance.now() + (options.timeMs ?? timeMsDefault);
+  const startMs = performance.now();
+  const deadline = startMs + (options.timeMs ?? timeMsDefault);
   const findings = decideAll(objects, deadline, options);
-  return buildVerdict(objects, findings, specification, operations.length);
+  return buildVerdict(objects, findings, specification, operations.length, { startMs, deadline });
 }
 
 /** The default limits of a check: its time in ms, and the bytes that it may hold. */

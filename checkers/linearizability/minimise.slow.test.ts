@@ -50,7 +50,7 @@ test("a reduced violation still fails, and passes without any one of its operati
         ({ invocation }) => invocation === explanation.earliest.invocation,
       );
       const oracle = new Oracle(specification, performance.now() + 60_000);
-      const { kept, from, cut, isMinimal } = minimise(operations, earliest, [], oracle);
+      const { kept, from, cut, isMinimal } = minimise(operations, earliest, [], oracle)!;
       expect(isMinimal).toBe(true);
       const canHappen = (some: readonly number[]): boolean => {
         const part = onlyKept(operations, new Set(some), specification).filter(

@@ -44,14 +44,14 @@ export interface MinimalFailure<State> {
  * fails by itself.
  *
  * `earliest` is always kept. `involved` are the operations that the check has named as the contradiction. The
- * list is empty if the check has named none.
+ * list is empty if the check has named none. Returns undefined if no trial has shown a failure in time.
  */
 export function minimise<State>(
   operations: readonly TimedOperation[],
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): MinimalFailure<State> {
+): MinimalFailure<State> | undefined {
   return (
     minimiseRecent(operations, earliest, oracle) ?? minimiseWhole(operations, earliest, involved, oracle)
   );
@@ -63,21 +63,17 @@ function minimiseWhole<State>(
   earliest: number,
   involved: readonly number[],
   oracle: Oracle<State>,
-): MinimalFailure<State> {
+): MinimalFailure<State> | undefined {
   const candidates = [...operations.keys()].filter(
     (index) => index !== earliest && hasKnownResult(operations[index]!),
   );
-  const suspects = involved.filter((index) => index !== earliest);
+  const suspects = involved.filter((index) => index !== earliest && index < operations.length);
   const fails: Trial = (kept) => oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle));
   const from = [oracle.specification.initial];
 
   const doSuspectsSuffice = suspects.length > 0 && fails(suspects) === true;
   const sufficient = doSuspectsSuffice ? suspects : failingWindow(candidates, fails, oracle);
-  if (sufficient === undefined) {
-    // No trial has shown the failure. So we keep what the check has named, or else all candidates.
-    const unreduced = involved.length > 0 ? suspects : candidates;
-    return { kept: withEarliest(unreduced, earliest), isMinimal: false, from, cut: noCut };
-  }
+  if (sufficient === undefined) return undefined;
 
   const { kept, isMinimal } = quickXplain(sufficient, fails);
   return { kept: withEarliest(kept, earliest), isMinimal, from, cut: noCut };

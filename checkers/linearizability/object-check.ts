@@ -134,7 +134,11 @@ export class ObjectCheck<State> {
     }
     this.#phase = { kind: "trying-beginnings", unrefuted };
     // The history is violated only if every beginning is, so `unknown` takes precedence.
-    return findings.findLast(({ verdict }) => verdict === "unknown") ?? findings.at(-1)!;
+    const undecided = findings.findLast(({ verdict }) => verdict === "unknown");
+    if (undecided !== undefined) return undecided;
+    // The operations that refute one beginning may well fit another, so none is named.
+    const { algorithm, configurations } = findings.at(-1)!;
+    return { verdict: "violated", algorithm, configurations };
   }
 
   /**

@@ -4,7 +4,9 @@ import { buildProblem } from "./problem.ts";
 import { Search, type SearchResult } from "./search.ts";
 import { decideSpecialised } from "./specialised/index.ts";
 
-const oneQuestionMs = 400;
+/** One hard question must leave time for the others. */
+const questionShare = 0.2;
+const questionMsMin = 400;
 const bytesMax = 2 ** 28;
 
 /**
@@ -24,10 +26,12 @@ export function upTo(operations: readonly TimedOperation[], end: number): TimedO
 export class Oracle<State> {
   readonly specification: SequentialSpecification<State>;
   readonly #deadline: number;
+  readonly #questionMs: number;
 
   constructor(specification: SequentialSpecification<State>, deadline: number) {
     this.specification = specification;
     this.#deadline = deadline;
+    this.#questionMs = Math.max(questionMsMin, questionShare * (deadline - performance.now()));
   }
 
   get isOutOfTime(): boolean {
@@ -64,6 +68,7 @@ export class Oracle<State> {
    * completion. Undefined if time runs out.
    */
   statesByLevel(operations: readonly TimedOperation[]): ReadonlyMap<number, ReadonlySet<State>> | undefined {
+    if (this.isOutOfTime) return undefined;
     // A restricted specification has states of its own, but the caller needs those of the original.
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
       restrictedTo: { value: undefined },
@@ -94,7 +99,7 @@ export class Oracle<State> {
     { exact }: { readonly exact: boolean },
   ): OracleSearch {
     const { problem, indexes } = buildProblem(operations, specification);
-    const deadline = Math.min(this.#deadline, performance.now() + oneQuestionMs);
+    const deadline = Math.min(this.#deadline, performance.now() + this.#questionMs);
     const result = new Search(problem, { exact }).run({ deadline, bytesMax });
     return { result, indexes };
   }

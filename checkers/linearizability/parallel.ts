@@ -34,20 +34,23 @@ export async function linearizableInParallel<State>(
   named: { readonly name: string; readonly initial: Json | undefined },
   options: LinearizabilityOptions = {},
 ): Promise<LinearizabilityVerdict> {
-  const deadline = performance.now() + (options.timeMs ?? timeMsDefault);
+  const startMs = performance.now();
+  const deadline = startMs + (options.timeMs ?? timeMsDefault);
   const operations = operationsOf(events, options.locate);
   const objects = splitIntoObjects(operations, specification, options);
+  const verdictOf = (found: readonly (ObjectFinding | undefined)[]): LinearizabilityVerdict =>
+    buildVerdict(objects, found, specification, operations.length, { startMs, deadline });
   // One short round on this thread decides the easy objects.
   const roundsMax = 1;
   const findings = decideAll(objects, deadline, options, roundsMax);
   const undecided = objectsToContinue(findings, options);
-  if (undecided.length === 0) return buildVerdict(objects, findings, specification, operations.length);
+  if (undecided.length === 0) return verdictOf(findings);
 
   const file = workerFile();
   const workerCount = Math.min(undecided.length, availableParallelism());
   if (workerCount < 2 || file === undefined) {
     // Each check continues where the short round stopped, or repeats its decision.
-    return buildVerdict(objects, decideAll(objects, deadline, options), specification, operations.length);
+    return verdictOf(decideAll(objects, deadline, options));
   }
 
   const taskFor = (object: number): WorkerTask => ({
@@ -61,7 +64,7 @@ export async function linearizableInParallel<State>(
   const allKeys = options.allKeys === true;
   const fromWorkers = await decideInWorkers(undecided, { file, workerCount, taskFor, allKeys });
   const latestFindings = findings.map((finding, object) => fromWorkers.get(object) ?? finding);
-  return buildVerdict(objects, latestFindings, specification, operations.length);
+  return verdictOf(latestFindings);
 }
 
 /** The indexes of the undecided objects; none if a violation has ended the check. */

@@ -5,7 +5,7 @@ import { omitUndefined } from "../omit-undefined.ts";
 import { toFinding } from "../guarantee-check.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
-import { explain, type Explanation } from "./explanation.ts";
+import { explain, explanationTime, type Explanation, type ExplanationTime } from "./explanation.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
 import { isAnswered, type TimedOperation } from "./operations.ts";
 
@@ -57,15 +57,17 @@ export interface KeyedObject<State> {
 
 /**
  * Turns the finding of each object into the verdict on a history with this many operations. A finding is
- * undefined if the check ended before it reached that object.
+ * undefined if the check ended before it reached that object. Explanations share the time up to `deadline`.
  */
 export function buildVerdict<State>(
   objects: readonly KeyedObject<State>[],
   findings: readonly (ObjectFinding | undefined)[],
   specification: SequentialSpecification<State>,
   operations: number,
+  { startMs, deadline }: { readonly startMs: number; readonly deadline: number },
 ): LinearizabilityVerdict {
-  const verdicts = objects.map((object, index) => objectVerdict(object, findings[index]));
+  const time = explanationTime(startMs, deadline, objects.length);
+  const verdicts = objects.map((object, index) => objectVerdict(object, findings[index], time));
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
 
   // An operation with an `effect`, such as a plain write, is possible in every state.
@@ -98,6 +100,7 @@ function untestedConclusion(operations: readonly TimedOperation[]): Conclusion {
 function objectVerdict<State>(
   { key, isIndependent, check }: KeyedObject<State>,
   finding: ObjectFinding | undefined,
+  time: ExplanationTime,
 ): ObjectVerdict {
   const common = {
     key,
@@ -133,7 +136,7 @@ function objectVerdict<State>(
     algorithm,
     detail: `not linearizable: no order explains ${plural(check.operations.length, "operation")}`,
   };
-  return defineLazy(verdict, "explanation", () => explain(check, finding));
+  return defineLazy(verdict, "explanation", () => explain(check, finding, time));
 }
 
 /**
@@ -252,26 +255,33 @@ function operationsIn(objects: readonly ObjectVerdict[]): number {
 }
 
 function findingOf(explanation: Explanation): Finding {
-  const { events, earliest } = violationOf(explanation);
+  const events = accusedEvents(explanation);
   // The responses contradict each other, but any one of them may be the wrong one.
   const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
   return toFinding({
     kind: "not-linearizable",
     details: explanation.details,
-    at: earliest,
+    at: explanation.earliest.completion,
     with: events,
     blame: blameOneOf(servers),
   });
 }
 
 function violationOf(explanation: Explanation): Violation {
-  const events = explanation.minimal.flatMap(({ invocation, completion }) =>
+  const { details, earliest } = explanation;
+  const summary = describeFinding({ kind: "not-linearizable", details });
+  const events = accusedEvents(explanation);
+  if (details.timedOut === "locating") return { summary, events };
+  return { summary, events, earliest: earliest.completion ?? earliest.invocation };
+}
+
+/** Leaves out the operations that were only suspects when the time ran out. */
+function accusedEvents({ details, earliest, minimal }: Explanation): readonly Event[] {
+  if (details.timedOut === "locating") return [];
+  const operations = details.timedOut === "reducing" ? [earliest] : minimal;
+  const events = operations.flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );
-  return {
-    summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
-    // The parts of a drain share their events.
-    events: [...new Set(events)].sort((a, b) => a.index - b.index),
-    earliest: explanation.earliest.completion ?? explanation.earliest.invocation,
-  };
+  // The parts of a drain share their events.
+  return [...new Set(events)].sort((a, b) => a.index - b.index);
 }

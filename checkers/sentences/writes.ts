@@ -67,6 +67,8 @@ export interface WriteDetails {
     states: readonly string[];
     /** A later event. Until then, unanswered operations could have explained these calls. */
     proof?: EventPlace;
+    /** The time ran out while `earliest` was located, or `others` reduced. So they may be innocent. */
+    timedOut?: "locating" | "reducing";
   };
   "write-behind-read": { read: OperationReference; write: OperationReference };
 }
@@ -103,13 +105,23 @@ export const writeSentences: Sentences<WriteDetails> = {
   "lost-write": describeLosses,
   "missing-write": describeLosses,
   "lost-observed-write": describeLosses,
-  "not-linearizable": ({ earliest, others, states, proof }) =>
-    `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}` +
-    (proof === undefined ? "" : `; until ${eventName(proof)}, unanswered operations could explain that`),
+  "not-linearizable": notLinearizable,
   "write-behind-read": ({ read, write }) =>
     `${nameOf(read)} was answered at zxid ${formatZxid(read.zxid)} before ${nameOf(write)} began, ` +
     `which got zxid ${formatZxid(write.zxid)}`,
 };
+
+function notLinearizable(details: WriteDetails["not-linearizable"]): string {
+  const { earliest, others, states, proof, timedOut } = details;
+  if (timedOut === "locating")
+    return "no order explains all responses; the search for the wrong one ran out of time";
+  if (timedOut === "reducing")
+    return `${nameOfCall(earliest)} can't be explained; the search for what it contradicts ran out of time`;
+  return (
+    `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}` +
+    (proof === undefined ? "" : `; until ${eventName(proof)}, unanswered operations could explain that`)
+  );
+}
 
 function notAbove(write: OperationReference, earlier: OperationReference): string {
   return `${nameOf(write)} got zxid ${formatZxid(write.zxid)}, not above ${formatZxid(earlier.zxid)} of ${nameOf(earlier)}`;

@@ -42,7 +42,13 @@ export interface TimedCall extends Call {
   readonly return: number;
 }
 
-export type DataType = "register" | "cas-register" | "set" | "queue" | "append-list";
+export type DataType =
+  | "register"
+  | "cas-register"
+  | "register-with-unclear-start"
+  | "set"
+  | "queue"
+  | "append-list";
 
 /**
  * A sequential specification: what an object does when operations come one at a time.

@@ -8,13 +8,16 @@ import { distinctQueue } from "./queue.ts";
 import { registerByCompletions } from "./register-by-completions.ts";
 import { distinctRegister } from "./registers.ts";
 import { distinctSet } from "./set.ts";
+import { overwrittenAfterUnclearStart, overwrittenValue } from "./stale-read.ts";
 import { unwrittenValue } from "./unwritten.ts";
 
 export type { Algorithm, SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
+export { findStaleRead, observedValueOf } from "./stale-read.ts";
 
 const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[] } = {
-  register: [distinctRegister, unwrittenValue, registerByCompletions],
-  "cas-register": [distinctRegister, unwrittenValue, registerByCompletions],
+  register: [distinctRegister, unwrittenValue, registerByCompletions, overwrittenValue],
+  "cas-register": [distinctRegister, unwrittenValue, registerByCompletions, overwrittenValue],
+  "register-with-unclear-start": [overwrittenAfterUnclearStart],
   set: [growingSet, distinctSet],
   queue: [distinctQueue, queueByDequeues],
   "append-list": [growingList],

@@ -35,7 +35,7 @@ function findUnwritten(
 }
 
 /** The value that an operation may have written; undefined for a read or a failed cas. */
-function writtenValueOf({ f, argument, result }: TimedOperation): Json | undefined {
+export function writtenValueOf({ f, argument, result }: TimedOperation): Json | undefined {
   if (f === "read") return undefined;
   // Only a cas fails with the result false. The completion of `write false` may repeat its value.
   if (f !== "cas") return argument;

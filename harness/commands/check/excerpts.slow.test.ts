@@ -2,11 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import fc from "fast-check";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sized } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readHistory } from "../../../checkers/readers/index.ts";
-import type { Event } from "../../../model/index.ts";
+import { storedVerdict } from "../../../checkers/verdict.ts";
+import { type Event, InputError } from "../../../model/index.ts";
 import { Random } from "../../../model/random.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { evaluate } from "./checkers.ts";
@@ -62,6 +64,31 @@ function excerptsOf(events: readonly Event[], random: Random): { readonly [what:
   return Object.fromEntries(Object.entries(excerpts).filter(([, excerpt]) => isLong(excerpt)));
 }
 
+/** Gives some responses the value of another response of the same function. */
+function corrupted(
+  events: readonly Event[],
+  picks: readonly (readonly [number, number])[],
+): readonly Event[] {
+  const responses = events.filter(({ type }) => type === "ok");
+  const result = [...events];
+  for (const [to, from] of responses.length === 0 ? [] : picks) {
+    const target = responses[to % responses.length]!;
+    const sources = responses.filter(({ f }) => f === target.f);
+    result[target.index] = { ...target, value: sources[from % sources.length]!.value };
+  }
+  return result;
+}
+
+const wrongExcerpts = fc.record({
+  history: fc.nat(),
+  picks: fc.array(fc.tuple(fc.nat(), fc.nat()), { maxLength: 6 }),
+  from: fc.nat(50),
+  length: fc.integer({ min: 1, max: 70 }),
+  hasInitial: fc.boolean(),
+  // Each look at the clock takes this long, so the time runs out at any stage of a check or an explanation.
+  tickMs: fc.constantFrom(20, 100, 300, 1000, 5000),
+});
+
 const cases = soundTypes.flatMap(({ what, as, initial, make }) =>
   as.map((name) => ({ what, name, initial, make })),
 );
@@ -69,6 +96,29 @@ describe.each(cases)("the history of $what", ({ what, name, initial, make }) => 
   // In a short history, numbers may also be owners, and a client without a response may return to a barrier.
   const isUnclear = what === "locks by number" || what === "a barrier";
   const sound = isUnclear ? ["holds", "unknown"] : ["holds"];
+
+  test(`gets a verdict or a refusal from --as ${name}, however it is corrupted and cut`, async () => {
+    const property = fc.asyncProperty(
+      wrongExcerpts,
+      async ({ history, picks, from, length, hasInitial, tickMs }) => {
+        const events = corrupted(soundHistory(make(), 50, new Random(history)), picks);
+        let nowMs = 0;
+        using _clock = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += tickMs));
+        try {
+          const verdicts = await checked(
+            events.slice(from, from + length),
+            name,
+            hasInitial ? initial : undefined,
+          );
+          // This computes the explanations.
+          JSON.stringify(verdicts.map(storedVerdict));
+        } catch (error) {
+          if (!(error instanceof InputError)) throw error;
+        }
+      },
+    );
+    await fc.assert(property, { numRuns: sized(20, 500) });
+  });
 
   test(`is not blamed by --as ${name}, whatever is cut off`, async () => {
     for (let seed = 0; seed < seeds; seed++) {

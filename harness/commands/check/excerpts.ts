@@ -49,7 +49,8 @@ export function decideRegister<State>(
   options: LinearizabilityOptions,
 ): Verdict {
   const verdict = linearizable(events, specification, options);
-  if (verdict.verdict !== "violated" || isHandPicked(events)) return verdict;
+  // Reading `violation` computes the explanation, before the second check can use up the time.
+  if (verdict.violation === undefined || isHandPicked(events)) return verdict;
   const withLate = linearizable([...lateWrites(events), ...events], specification, options);
   // Report the first verdict, because the second one may mention the invented writes.
   if (withLate.verdict === "violated") return verdict;

@@ -115,6 +115,7 @@ function beginningWith<Early extends Unknown | Unwritten>(
   const { readOnly, effect, refuse, describeCall, describeState = register.key } = register;
   const specification: SequentialSpecification<Known | Early> = {
     name: register.name,
+    dataType: "register-with-unclear-start",
     initial: beginning.initial,
     key: (state) => (isKnown(state) ? `=${register.key(state.value)}` : beginning.key(state)),
     step: (state, call) => {
