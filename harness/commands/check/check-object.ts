@@ -1,8 +1,10 @@
 import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
 import {
   type LinearizabilityOptions,
+  type LinearizabilityVerdict,
   linearizable,
   linearizableInParallel,
+  observedValueOf,
 } from "../../../checkers/linearizability/index.ts";
 import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
@@ -57,8 +59,12 @@ export async function checkObject(
   const isRefused = ({ f, value }: Event): boolean =>
     specification.refuse?.({ f, argument: value, result: undefined }) !== undefined;
   const { history, warnings } = withoutUnclear(whole, isRefused);
+  const deadline = performance.now() + flags.time;
   const options = {
-    timeMs: flags.time,
+    // Some histories are checked several times, and `--time` is for all of those checks together.
+    get timeMs(): number {
+      return Math.max(0, deadline - performance.now());
+    },
     memoryBytes: flags.memory,
     allKeys: flags.allKeys === true,
     // With `true`, the checker splits the history by keys only if its values look like [key value].
@@ -76,11 +82,38 @@ export async function checkObject(
       ? linearizable(history.events, specification, options)
       : await linearizableInParallel(history.events, specification, { name, initial: givenInitial }, options);
   const verdict = withFailedWrite(plainVerdict, history.events);
+  const initial = initialValueOf(name, givenInitial);
+  const fitting =
+    givenInitial === undefined ? fittingInitial(plainVerdict, history, name, options) : undefined;
   return {
     verdicts: [downgradeIfUncertain(verdict, history, name, givenInitial)],
     warnings,
-    ...omitUndefined({ initial: initialValueOf(name, givenInitial) }),
+    ...omitUndefined({ initial: initial && { ...initial, ...omitUndefined({ fitting }) } }),
   };
+}
+
+/** The second check only leads to a suggestion, so it must not delay the verdict for long. */
+const fittingMsMax = 2000;
+
+/**
+ * The value that a register's first wrong response has seen, if no violation is found from that initial
+ * value. The verdict stays, because the value may just as well have come from nowhere.
+ */
+function fittingInitial(
+  { objects }: LinearizabilityVerdict,
+  { events }: FileHistory,
+  name: string,
+  options: LinearizabilityOptions & { readonly timeMs: number },
+): Json | undefined {
+  const makeRegister = registers[name];
+  const explanation = objects.find(({ verdict }) => verdict === "violated")?.explanation;
+  if (makeRegister === undefined || explanation?.minimal.length !== 1 || !explanation.isMinimal)
+    return undefined;
+  const value = observedValueOf(explanation.earliest);
+  if (value === undefined) return undefined;
+  const timeMs = Math.min(options.timeMs, fittingMsMax);
+  const { verdict } = linearizable(events, makeRegister(value), { ...options, timeMs });
+  return verdict === "violated" ? undefined : value;
 }
 
 /** Checks a register whose first reads may return more than one value. Undefined for any other history. */

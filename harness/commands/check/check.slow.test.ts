@@ -40,6 +40,16 @@ test("exits 0 for a history that holds, and 1 with the operations for one that d
   expect(stdout).toContain("read -> null (process 1, lines 3-4) can't be explained together with write 1");
 });
 
+test("suggests the initial value with which a violation disappears, and no other", async () => {
+  const firstRead = "INFO  jepsen.util - 2\t:invoke\t:read\tnil\nINFO  jepsen.util - 2\t:ok\t:read\t0\n";
+  expect(await main(["check", file("late.log", log("0")), "--as", "register"])).toBe(1);
+  expect(stdout).not.toMatch(/--initial\W+0/);
+  const words = ["check", file("first.log", firstRead + log("1")), "--as", "register"];
+  expect(await main(words)).toBe(1);
+  expect(stdout).toMatch(/^next: [^]*--initial\W+0$/m);
+  expect(await main([...words, "--initial", "0"])).toBe(0);
+});
+
 test("quotes a value that looks like the name of an event unchanged", async () => {
   expect(await main(["check", file("named.log", log('"event 2"')), "--as", "register"])).toBe(1);
   expect(stdout).toContain('read -> "event 2" (process 1, lines 3-4)');

@@ -10,6 +10,8 @@ export interface InitialValue {
   readonly isAssumed: boolean;
   /** True if reads may return null until something is written. */
   readonly isNullAtFirst?: boolean;
+  /** The history contradicts the assumed value, but no violation was found from this one. */
+  readonly fitting?: Json;
 }
 
 /** Parses a value in JSON, or `nil` in EDN. Throws InputError for anything else. */
@@ -28,7 +30,7 @@ export async function parseInitial(text: string): Promise<Json> {
 
 /** "initial value: nil, assumed; set it with --initial" */
 export function initialLine(
-  { value, isAssumed, isNullAtFirst }: InitialValue,
+  { value, isAssumed, isNullAtFirst, fitting }: InitialValue,
   format: Format | "pcap",
 ): string {
   if (value === undefined)
@@ -37,5 +39,7 @@ export function initialLine(
   const shown = value === null && isClojure ? "nil" : JSON.stringify(value);
   if (isNullAtFirst === true)
     return `initial value: ${shown}; until the first write, reads that answer nil count as "not known", as in Jepsen`;
+  if (fitting !== undefined)
+    return `initial value: ${shown}, assumed; the violation below disappears if it was ${JSON.stringify(fitting)}`;
   return `initial value: ${shown}${isAssumed ? ", assumed; set it with --initial" : ""}`;
 }

@@ -99,6 +99,8 @@ function nextSteps(
 
 /** The options with which the same command would show more. */
 function suggestOptions(onlyFile: FileOutcome | undefined, flags: CheckFlags): readonly string[] {
+  const fitting = onlyFile?.initial?.fitting;
+  if (fitting !== undefined) return ["--initial", JSON.stringify(fitting)];
   if (onlyFile?.verdict === "violated" && flags.report === undefined) return ["--report", "report.html"];
 
   const conflictingFlags = [flags.election, flags.hashPaths, flags.save];

@@ -86,6 +86,7 @@ const checkOutput: z.ZodType = z.object({
             value: z.json().optional().describe("absent if unknown"),
             isAssumed: z.boolean(),
             isNullAtFirst: z.boolean().optional(),
+            fitting: z.json().optional().describe("another initial value, from which no violation was found"),
           })
           .optional()
           .describe("the object's initial value"),
@@ -104,6 +105,10 @@ const runFields = {
   directory: z.string(),
   seed: z.int(),
   evidence: runEvidenceSchema.optional().describe("what the run has exercised"),
+  warnings: z
+    .array(z.string())
+    .optional()
+    .describe("problems that change no verdict, such as a failed cleanup"),
 };
 
 /** `zabcheck run --json`. */
