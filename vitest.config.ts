@@ -56,7 +56,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
         },
       },
     ],
-    exclude: ["**/node_modules/**", "dist/**", "**/*.large.test.ts"],
+    exclude: ["**/node_modules/**", "dist/**", "**/*.{large,soak}.test.ts"],
     server: { deps: { external: [/\/dist\//] } },
     setupFiles: ["harness/testing/property-seed.ts"],
     testTimeout: 120_000,

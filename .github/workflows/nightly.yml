@@ -7,17 +7,42 @@ jobs:
   nightly:
     runs-on: ubuntu-latest
     timeout-minutes: 350
+    continue-on-error: ${{ startsWith(matrix.series, 'soak') }}
     strategy:
       fail-fast: false
       matrix:
+        node: [20]
+        series:
+          - release published-zab
+          - release zookeeper-model-large
+          - release zookeeper-model
+          - release models-large
+          - release models
+          - release walks
+          - release exploration-large
+          - release exploration
+          - release linearizability
+          - release recipes
+          - release checkers
+          - release clusters-large
+          - release clusters
+          - release results
+          - release check
+          - release diagnose
+          - release commands
+          - release defects
+          - release documents
+          - release nightly
+          - release faults
+          - release runs-large
+          - release runs
+          - release workloads-large
+          - release workloads
+          - release harness-large
+          - release harness
         include:
-          # In one job, the large tests may exceed the time limit.
-          - { series: large --shard=1/4, node: 20 }
-          - { series: large --shard=2/4, node: 20 }
-          - { series: large --shard=3/4, node: 20 }
-          - { series: large --shard=4/4, node: 20 }
           - { series: defects, node: 22 }
-          - { series: seeds, node: 24 }
+          - { series: soak --minutes 240, node: 24 }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
     env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
     steps:
@@ -31,3 +56,6 @@ jobs:
       - if: failure() && matrix.series == 'defects'
         uses: actions/upload-artifact@v4
         with: { name: defects, path: zabcheck-results/nightly-defects/latest/ }
+      - if: failure() && startsWith(matrix.series, 'soak')
+        uses: actions/upload-artifact@v4
+        with: { name: soak, path: zabcheck-soak/ }

@@ -1,17 +1,20 @@
 import { test } from "vitest";
 
 /*
- * The gate runs a sample of each long series. `npm run test:large` runs the same files again, at full size.
+ * The gate runs a sample of each long series. `npm run test:release` runs the same files again, at full size.
  */
 
 const isFullSize = process.env["ZABCHECK_TEST_SIZE"] === "full";
 
-/** A bound or a number of cases: the first for the gate, the second for `test:large`. */
+/** For series that draw their own cases. Only the soak changes it. */
+export const testSeed: number = Number(process.env["ZABCHECK_TEST_SEED"] ?? 1);
+
+/** A bound or a number of cases: the first for the gate, the second for `test:release`. */
 export function sized<T>(inGate: T, full: T): T {
   return isFullSize ? full : inGate;
 }
 
-/** The rows of a table that the gate runs; all of them in `test:large`. Throws if the gate would run none. */
+/** The rows of a table that the gate runs; all of them in `test:release`. Throws if the gate has none. */
 export function sampled<Row>(
   rows: readonly Row[],
   isInGate: (row: Row, at: number) => boolean,
@@ -21,7 +24,7 @@ export function sampled<Row>(
   return sized(sample, rows);
 }
 
-/** Declares a test that only `test:large` has, beside the smaller ones whose helpers it shares. */
+/** Declares a test that only `test:release` has, beside the smaller ones whose helpers it shares. */
 export function largeTest(name: string, body: () => void | Promise<void>, timeoutMs?: number): void {
   if (isFullSize) test(name, body, timeoutMs);
 }

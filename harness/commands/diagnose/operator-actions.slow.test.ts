@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { defaultRelease } from "../../../model/index.ts";
-import { sized } from "../../../model/testing/index.ts";
+import { sized, testSeed } from "../../../model/testing/index.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { gather } from "./given-files.ts";
 import { OperatedEnsemble, actions } from "./testing/operated-ensemble.ts";
@@ -14,7 +14,7 @@ import { type OperatedServers, type StockTree, operatedServers } from "./testing
 /* Stock servers are the oracle: they say what each disk has, before the advice is followed and after. */
 
 const root = mkdtempSync(join(tmpdir(), "zabcheck-operators-"));
-const seed = Number(process.env["ZABCHECK_SEED"] ?? 1);
+const seed = testSeed;
 const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? sized(1, 200));
 const timeout = 240_000;
 let stock: OperatedServers;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { testSeed } from "../../../model/testing/index.ts";
 import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/index.ts";
 import {
@@ -20,7 +21,7 @@ const [older, newer] = ["3.8.7", "3.9.6"] as const;
 const root = mkdtempSync(join(tmpdir(), "zabcheck-stock-servers-"));
 const stock: { [release: string]: StockServers } = {};
 const soundOf = (release: string): string => join(root, `sound-${release}`);
-const seed = Number(process.env["ZABCHECK_SEED"] ?? 1);
+const seed = testSeed;
 
 beforeAll(async () => {
   for (const release of [older, newer]) {

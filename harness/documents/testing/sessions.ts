@@ -15,7 +15,7 @@ import { installed } from "../../testing/index.ts";
  *
  *   console         the words of the output must stay the same; its numbers may change
  *   console varies  the command runs in real time, so only its verdict must stay the same
- *   console large   the same, but it needs Docker or minutes, and runs only in `npm run test:large`
+ *   console large   the same, but it needs Docker or minutes, and runs only in `npm run test:release`
  *
  * A command without output below it must only succeed. One that ends with "&" runs until the document ends. A
  * picture from docs/pictures shows the report that was last printed above it; ZABCHECK_PICTURES=1 takes it

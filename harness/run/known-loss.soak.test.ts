@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
+import { testSeed } from "../../model/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
@@ -42,7 +43,8 @@ async function under(release: string, workload: string): Promise<EndedRun> {
   const file = join(results, "schedule.json");
   writeFileSync(file, JSON.stringify(schedule));
   const cluster = ["--cluster", "docker", "--release", release, "--schedule", file, ...preallocation];
-  const words = ["run", workload, ...cluster, "--time", "34s", "--rate", "150", "--results", results];
+  const load = ["--time", "34s", "--rate", "150", "--seed", String(testSeed)];
+  const words = ["run", workload, ...cluster, ...load, "--results", results];
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [...words, "--json"]).ended;
   expect(stdout, stderr).not.toBe("");
   const { directory } = JSON.parse(stdout) as { directory: string };

@@ -2,6 +2,8 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import type { Fault, FaultKind } from "../../model/fault.ts";
+import { Random } from "../../model/random.ts";
+import { testSeed } from "../../model/testing/index.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import { startOtherRun } from "../testing/killed-run.ts";
@@ -43,7 +45,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run that is killed"
           midway,
         });
         // A random moment during a fault that takes seconds.
-        if (midway) await sleep(Math.random() * 1_500);
+        if (midway) await sleep(new Random(testSeed).fork(fault.kind).below(1_500));
         const containers = await containersOf(run);
         child.kill("SIGKILL");
         await once(child, "exit");

@@ -1,28 +1,27 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { connectEngine, livenessOf } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { Random } from "../../../model/random.ts";
+import { testSeed } from "../../../model/testing/index.ts";
+import { resultsFolder } from "../../testing/results-folder.ts";
 import { checkNightlyRun, killRepeatedly } from "../testing/kills.ts";
 
 const execute = promisify(execFile);
 const docker = await dockerForTests();
-let results = "";
-beforeEach(() => (results = mkdtempSync(join(tmpdir(), "zabcheck-kills-"))));
-afterEach(() => rmSync(results, { recursive: true, force: true }));
 
 /** Every second nightly run runs to its end. Each has new seeds. */
 async function killed(run: object, kills: number, withinMs: number, afterEachKill: () => Promise<void>) {
   const command = await installedCommand();
+  const results = resultsFolder();
   const plan = join(results, "small.json");
   writeFileSync(plan, JSON.stringify({ runs: [run] }));
-  const random = new Random(Date.now());
+  const random = new Random(testSeed);
   const options = { command, plan, results, kills, random, withinMs, afterEach: afterEachKill };
   const report = await killRepeatedly(options);
   console.log(report);

@@ -1,0 +1,42 @@
+import { expect } from "vitest";
+import type { Verdict } from "../../checkers/index.ts";
+import { readManifest } from "../../results/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
+import { installed } from "./index.ts";
+import { resultsFolder } from "./results-folder.ts";
+
+/** Calls the installed `zabcheck run`, and expects exit code 0. Returns the verdicts. */
+export async function passingRun(seed: number, ...words: readonly string[]): Promise<readonly Verdict[]> {
+  const { zabcheck } = await installed();
+  const command = ["run", ...words, "--seed", String(seed), "--results", resultsFolder(), "--json"];
+  const { code, stdout, stderr } = await startProcess(zabcheck, command).ended;
+  expect(stdout, stderr).toContain('"directory"');
+  const { directory } = JSON.parse(stdout) as { directory: string };
+  const { verdicts } = readManifest(directory);
+  const problems = verdicts.filter(({ verdict }) => verdict !== "holds");
+  expect(code, `${command.join(" ")}\n${directory}\n${JSON.stringify(problems)}`).toBe(0);
+  return verdicts;
+}
+
+/** Verdicts of all workloads. Not every workload has to exercise them. */
+const common = [
+  "recovery",
+  "live-sessions",
+  "single-system-image",
+  "staleness",
+  "synced-reads",
+  "multi",
+  "ephemerals",
+  "sequential-nodes",
+  "watches",
+  "watch-events",
+  "session-end",
+  "final-agreement",
+];
+
+/** The names of a workload's own verdicts that nothing has exercised. */
+export function unexercised(verdicts: readonly Verdict[]): readonly string[] {
+  return verdicts
+    .filter(({ name, vacuous }) => vacuous === true && !common.includes(name))
+    .map(({ name }) => name);
+}
