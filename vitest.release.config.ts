@@ -7,8 +7,8 @@ const slow = (folders: string): string => `${folders}/**/*.{slow,docker}.test.ts
 const all = (folders: string): string => `${folders}/**/*.{large,slow,docker}.test.ts`;
 
 /**
- * The parts of `npm run test:release`. A file belongs to the first part whose pattern it matches. Split a part
- * that takes more than 30 minutes on two cores.
+ * The parts of `npm run test:release`. A file belongs to the first part whose pattern it matches. Split a
+ * part that takes more than 30 minutes on two cores.
  */
 const parts: readonly (readonly [name: string, pattern: string])[] = [
   ["published-zab", all("model/zab-published")],

@@ -76,9 +76,9 @@ export class GuaranteeCheck {
 
   /**
    * The verdict. `what` names what was checked, for example "reads show the tree at their zxid", and `unit`
-   * names the cases, for example "reads".
+   * names the cases, for example "reads". `extent` follows their count.
    */
-  verdict(what: string, unit: string, evidence?: Json): Verdict {
+  verdict(what: string, unit: string, evidence?: Json, extent: string = ""): Verdict {
     const observations = this.#observations.toSorted((a, b) => positionOf(a) - positionOf(b));
     const violations = observations.filter(({ doubt }) => doubt === undefined);
     const doubtfulObservations = observations.filter(({ doubt }) => doubt !== undefined);
@@ -95,7 +95,7 @@ export class GuaranteeCheck {
     const conclusion =
       conclusionFrom(violations) ??
       conclusionFrom(doubtfulObservations) ??
-      this.#withoutFindings(what, unit, skipped);
+      this.#withoutFindings(what, unit, extent, skipped);
     const verdict = {
       name: this.name,
       meaning: this.meaning,
@@ -107,10 +107,10 @@ export class GuaranteeCheck {
     return evidence === undefined ? verdict : { ...verdict, evidence };
   }
 
-  #withoutFindings(what: string, unit: string, skipped: number): Conclusion {
+  #withoutFindings(what: string, unit: string, extent: string, skipped: number): Conclusion {
     const leftOut = `${formatCount(skipped)} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
     if (this.#checkedCount > 0) {
-      const detail = `${what}: ${formatCount(this.#checkedCount)} ${unit}`;
+      const detail = `${what}: ${formatCount(this.#checkedCount)} ${unit}${extent}`;
       return { verdict: "holds", detail: skipped > 0 ? `${detail}; ${leftOut}` : detail };
     }
     if (skipped > 0) return { verdict: "unknown", detail: leftOut };

@@ -16,9 +16,7 @@ const testedElsewhere = [
 ];
 
 test("each of ZooKeeper's rules has a row in which a check finds nothing else", () => {
-  const rows = ["zookeeper", "responses"].flatMap((folder) =>
-    readRules(join(import.meta.dirname, folder, "testing/rules")),
-  );
+  const rows = readRules(join(import.meta.dirname, "zookeeper/testing/rules"));
   const alone = rows.flatMap(({ findings }) => {
     const found = findings.map((line) => line.split(" "));
     return found

@@ -18,7 +18,6 @@ export { checkSessionPasswords } from "./zookeeper/session-passwords.ts";
 export { checkReadOnlyMode } from "./zookeeper/read-only-mode.ts";
 export { checkWatchLeaks, leakedSessions } from "./zookeeper/watch-leaks.ts";
 export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";
-export * from "./responses/index.ts";
 
 export { checkAvailability } from "./zookeeper/availability.ts";
 

@@ -70,7 +70,7 @@ test("a small check loads only what it needs", async () => {
   for (const heavy of [
     "model/zab",
     "checkers/exploration/search",
-    "checkers/zookeeper/replay",
+    "checkers/zookeeper/walk",
     "clusters",
     "results",
     "harness/commands/explore",

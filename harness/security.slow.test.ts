@@ -173,7 +173,7 @@ test.each(["kafka", "recipes"] as const)("hashed paths keep the verdicts of the 
   const history = join(newFolder(), "history.jsonl");
   const checks = async (...words: readonly string[]): Promise<unknown> => {
     await zabcheck("check", file, "--json", ...words);
-    return (JSON.parse(stdout) as { checks: unknown }).checks;
+    return (JSON.parse(stdout.replaceAll(/such as \/[^,]*/g, "")) as { checks: unknown }).checks;
   };
   expect(await checks("--hash-paths", "--history", history)).toEqual(await checks());
   expect(

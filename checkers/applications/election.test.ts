@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { tenuresIn } from "../../model/recipes/index.ts";
-import { checkPartial, readEvents } from "../zookeeper/index.ts";
+import { checkZookeeper, readEvents } from "../zookeeper/index.ts";
 import { ScriptedHistory } from "../zookeeper/testing/scripts/scripted-history.ts";
 import { assertWellFormed } from "../zookeeper/testing/scripts/test-rules.ts";
 import { type ElectionOptions, checkElection, withImpliedClaims } from "./index.ts";
@@ -106,14 +106,14 @@ test.each([
   ["a frozen server", "holds", split(1, 60_000, 1)],
   ["a split ensemble", "unknown", split(1, 5000, 5000, 5000)],
 ])("one-epoch: %s: %s", (_, expected, script) => {
-  const verdicts = checkPartial(eventsOf(script), { hasOneClock: true });
+  const verdicts = checkZookeeper(eventsOf(script), { partial: { hasOneClock: true } });
   expect(verdicts.find(({ name }) => name === "one-epoch")?.verdict).toBe(expected);
 });
 
 test("a split ensemble and a stranger's write have one finding each", () => {
-  const epochs = checkPartial(eventsOf(split(1, 5000, 5000, 5000)), { hasOneClock: true }).find(
-    ({ name }) => name === "one-epoch",
-  );
+  const epochs = checkZookeeper(eventsOf(split(1, 5000, 5000, 5000)), {
+    partial: { hasOneClock: true },
+  }).find(({ name }) => name === "one-epoch");
   expect(epochs?.findings).toMatchObject([{ kind: "two-epochs", details: { epochs: [1, 2] } }]);
   const [, writes] = evaluate(`${take(1)}; ${write(2)}`, { guards: ["/s"] });
   expect(writes?.findings).toMatchObject([{ kind: "unguarded-write", session: "0x2", path: "/l" }]);

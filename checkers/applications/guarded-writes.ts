@@ -4,8 +4,8 @@ import type { Verdict } from "../verdict.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { HistoryFacts } from "../zookeeper/partial/facts.ts";
-import { referTo } from "../zookeeper/guarantees/describe.ts";
+import { buildTimeline } from "../zookeeper/walk/timeline.ts";
+import { referTo } from "../zookeeper/history/describe.ts";
 import { candidatesKnown, isSessionId } from "./known-sessions.ts";
 import {
   type SeenCandidacy,
@@ -157,7 +157,7 @@ function existenceTest(
   history: ZookeeperHistory,
   { hasAllRequests }: ElectionOptions,
 ): (candidacy: SeenCandidacy, write: Step) => boolean {
-  const facts = new HistoryFacts(history, []);
+  const { gaps } = buildTimeline(history, false);
   const writes = history.writesWithZxid.filter(
     ({ outcome, op }) => outcome === "ok" && op !== "closeSession",
   );
@@ -166,7 +166,7 @@ function existenceTest(
   const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));
   return ({ znode, lastSighting, sessions }, { zxid }) => {
     // It was seen later, or no unknown transaction can have deleted it since it was last seen.
-    if (lastSighting.zxid >= zxid || facts.knowsAll(lastSighting.zxid, zxid)) return true;
+    if (lastSighting.zxid >= zxid || gaps.eraAt(lastSighting.zxid) === gaps.eraAt(zxid)) return true;
     // A missing or unanswered request may have deleted it.
     if (hasAllRequests !== true || maybeDeleted.has(znode)) return false;
     // That leaves the end of its session, which a later success of that session rules out.

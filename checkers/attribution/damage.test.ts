@@ -31,7 +31,7 @@ const lostByQuorum = (zxids: string): Finding => found("write-not-on-quorum", "s
 const answers = (server: string, at: number): Scene => ({
   history: { [at]: { process: 1, type: "ok", f: "getData", value: null, server } },
 });
-const contradicted = (on: string): Finding => found("missing-znode", on, { at: 5, events: [0] });
+const contradicted = (on: string): Finding => found("wrong-read", on, { at: 5, events: [0] });
 const wrongWrite = found("wrong-write-result", "", { at: 20, events: [0] });
 const holdsAfter = (server: string, session: string): Scene => ({
   history: {
@@ -44,7 +44,11 @@ const noStat =
   "Unexpected\njava.lang.NullPointerException\n\tat org.apache.zookeeper.proto.Create2Response.serialize(X.java:1)";
 const skipped = (on: string, at: number): Finding => found("skipped-response", on, { at });
 const wrongEvent = found("unexpected-watch-event", "s3", { at: 20 });
-const unwatched = { case: "unwatched-event", event: { index: 0 }, type: "NodeDeleted", path: "/a" };
+const unwatched = {
+  case: "unwatched-event",
+  session: "0x1",
+  event: { type: "NodeDeleted", path: "/a", zxid: 1 },
+};
 
 test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["s3 later contradicts an early read", "4882", answers("s3", 20), contradicted("s1 or s3")],

@@ -1,30 +1,40 @@
 import { countFrom, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { groupBy } from "../group-by.ts";
-import type { ZnodeChange } from "../zookeeper/replay/state.ts";
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { countCauses } from "../zookeeper/walk/gaps.ts";
+import { buildTimeline, effectsOf } from "../zookeeper/walk/timeline.ts";
 
 /** The creation of one znode of a candidate. */
-export interface Candidacy {
+interface Candidacy {
   readonly path: string;
   readonly sequence: number;
   readonly createdAt: Zxid;
-  /** True if that is its exact zxid. Otherwise only its order among the answered operations is known. */
-  readonly isZxidExact: boolean;
 }
 
-/** Every candidate below `parent` that the history created. */
+/**
+ * The candidates below `parent` whose creation has a known zxid, and the zxids at which `parent` was created.
+ */
 export function candidaciesBelow(
   parent: string,
-  changes: ReadonlyMap<string, readonly ZnodeChange[]>,
-): Candidacy[] {
+  history: ZookeeperHistory,
+): { candidacies: Candidacy[]; parentCreatedAt: Zxid[] } {
+  const { commits, gaps } = buildTimeline(history, true);
   const candidacies: Candidacy[] = [];
-  for (const [path, list] of changes) {
-    const sequence = sequenceNumber(nodeName(path));
-    if (sequence === undefined || parentPath(path) !== parent) continue;
-    for (const { type, zxid, isZxidExact } of list)
-      if (type === "created") candidacies.push({ path, sequence, createdAt: zxid, isZxidExact });
+  const parentCreatedAt: Zxid[] = [];
+  for (const commit of commits) {
+    for (const { path } of effectsOf(commit).filter(({ op }) => op === "create")) {
+      const sequence = sequenceNumber(nodeName(path));
+      if (path === parent) parentCreatedAt.push(commit.zxid);
+      else if (sequence !== undefined && parentPath(path) === parent)
+        candidacies.push({ path, sequence, createdAt: commit.zxid });
+    }
   }
-  return candidacies;
+  // An unanswered request may have created it in a gap.
+  gaps.all.forEach(({ upTo }, era) => {
+    if (countCauses(gaps.causes("create", parent, era, era + 1)) > 0) parentCreatedAt.push(upTo);
+  });
+  return { candidacies, parentCreatedAt: parentCreatedAt.sort((a, b) => a - b) };
 }
 
 /** A candidate whose sequence number is not above that of an earlier one. */
@@ -35,16 +45,17 @@ interface SequenceDecrease {
 }
 
 /**
- * Finds the decreases among the candidates with an exact zxid. The numbers start again when the parent is
- * deleted, so only the candidates of one life of the parent are compared. `parentDeletedAt` is ascending.
+ * Finds the decreases. The numbers start again when the parent is created again, so only the candidates of
+ * one life of the parent are compared. `parentCreatedAt` is ascending.
  */
 export function findDecreasingNumbers(
   candidacies: readonly Candidacy[],
-  parentDeletedAt: readonly Zxid[],
+  parentCreatedAt: readonly Zxid[],
 ): SequenceDecrease[] {
-  const exactCandidacies = sortByCreation(candidacies.filter(({ isZxidExact }) => isZxidExact));
-  // The number of earlier deletions identifies a life of the parent.
-  const lives = groupBy(exactCandidacies, ({ createdAt }) => firstAtLeast(parentDeletedAt, createdAt));
+  // The number of its creations identifies a life of the parent.
+  const lives = groupBy(sortByCreation(candidacies), ({ createdAt }) =>
+    firstAtLeast(parentCreatedAt, createdAt + 1),
+  );
   return [...lives.values()].flatMap(findDecreasesInOneLife);
 }
 

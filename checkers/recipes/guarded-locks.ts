@@ -3,7 +3,7 @@ import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { groupBy } from "../group-by.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
-import { referTo } from "../zookeeper/guarantees/describe.ts";
+import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { certainHolds } from "./lock-holds.ts";

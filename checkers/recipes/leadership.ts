@@ -1,4 +1,4 @@
-import { type Event, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
+import type { Event, Zxid } from "../../model/index.ts";
 import { candidatesPath, fencing, guardPath, oneLeader, parseTokens } from "../../model/recipes/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { blameFor, unknownBlame } from "../blame.ts";
@@ -7,9 +7,8 @@ import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { referTo } from "../zookeeper/guarantees/describe.ts";
-import { replayHistory } from "../zookeeper/replay/replay.ts";
-import { candidaciesBelow, type Candidacy, findDecreasingNumbers } from "./candidates.ts";
+import { referTo } from "../zookeeper/history/describe.ts";
+import { candidaciesBelow, findDecreasingNumbers } from "./candidates.ts";
 import { checkHolders } from "./holders.ts";
 
 export interface LeadershipOptions {
@@ -34,22 +33,13 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
 
 /** One candidate is the lowest, as long as each new one gets a greater number than all before it. */
 function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistory, parent: string): Verdict {
-  const { changes } = replayHistory(history, {
-    keepsChange: (path) => path === parent || parentPath(path) === parent,
-  });
-  const candidacies = candidaciesBelow(parent, changes);
-
+  const { candidacies, parentCreatedAt } = candidaciesBelow(parent, history);
   const lowest = new GuaranteeCheck(
     "one-lowest-candidate",
     "At any time one candidate has the lowest number.",
   );
-  const createdCandidacies = withAcknowledgedCreates(candidacies, history, parent);
-  lowest.checked(createdCandidacies.length);
-  // Sequence numbers start again if the parent is deleted and created again. Such a decrease is legal.
-  const parentDeletedAt = (changes.get(parent) ?? [])
-    .filter(({ type }) => type === "deleted")
-    .map(({ zxid }) => zxid);
-  const decreases = findDecreasingNumbers(createdCandidacies, parentDeletedAt);
+  lowest.checked(candidacies.length);
+  const decreases = findDecreasingNumbers(candidacies, parentCreatedAt);
 
   // A create may have no response, so a finding points to the first event that has reached its zxid.
   const advancing = decreases.length === 0 ? [] : eventsWithNewZxid(events);
@@ -71,30 +61,6 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
     });
   }
   return lowest.verdict("at each zxid one candidate is the lowest", "candidates");
-}
-
-/**
- * Adds the acknowledged creates that the replay has left out as impossible. A create with a wrong sequence
- * number can be among them, and that is just what this check looks for.
- */
-function withAcknowledgedCreates(
-  candidacies: readonly Candidacy[],
-  history: ZookeeperHistory,
-  parent: string,
-): readonly Candidacy[] {
-  const keyOf = ({ path, createdAt }: Candidacy): string => `${path} ${createdAt}`;
-  const byKey = new Map(candidacies.map((candidacy) => [keyOf(candidacy), candidacy]));
-
-  for (const step of history.answered) {
-    if (step.op !== "create" || !hasSucceededWithZxid(step)) continue;
-    const path = step.createdPath;
-    const sequence = sequenceNumber(nodeName(path));
-    if (sequence === undefined || parentPath(path) !== parent) continue;
-
-    const candidacy: Candidacy = { path, sequence, createdAt: step.zxid, isZxidExact: true };
-    if (!byKey.has(keyOf(candidacy))) byKey.set(keyOf(candidacy), candidacy);
-  }
-  return [...byKey.values()];
 }
 
 function hasSucceededWithZxid({ outcome, zxid }: Step): boolean {

@@ -34,10 +34,10 @@ test("a doubt follows the sentence", () => {
 });
 
 test("long data are cut", () => {
-  const answered = { f: "getData", path: "/a", index: 1, server: "s1", zxid: 1 };
+  const logged = { cause: "setData", zxid: 1 };
   const difference = { place: "data", expected: "", found: "x".repeat(1000) };
   const { summary, details } = storedFinding(
-    toFinding({ kind: "wrong-read", details: { answered, difference } }),
+    toFinding({ kind: "wrong-transaction", details: { logged, difference } }),
   );
   expect(summary).toMatch(/"x{119}…/);
   expect(details).toMatchObject({ difference: { found: `${"x".repeat(300)}…` } });

@@ -4,7 +4,6 @@ import { responseSentences } from "./responses.ts";
 import { collectionSentences } from "./collections.ts";
 import { coordinationSentences } from "./coordination.ts";
 import { diskSentences } from "./disks.ts";
-import { factSentences } from "./facts.ts";
 import { messageSentences } from "./messages.ts";
 import { readSentences } from "./reads.ts";
 import { type Remarks, describeDoubt, describeExample } from "./remarks.ts";
@@ -21,7 +20,6 @@ const sentences: Sentences<AllDetails> = {
   ...readSentences,
   ...sessionSentences,
   ...watchSentences,
-  ...factSentences,
   ...responseSentences,
   ...coordinationSentences,
   ...collectionSentences,

@@ -2,7 +2,6 @@ export { describeTreeDifference, type MissingEffect, type TreeDifference } from 
 export { type ValueDifference } from "./responses.ts";
 export { type NamedOverlap, type OwedResponse, type OwnedZnode } from "./coordination.ts";
 export { describeBriefly, describeFinding, storedFinding } from "./describe.ts";
-export { type ChangeReference } from "./facts.ts";
 export { type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";
 export {
   describeDoubt,
@@ -15,12 +14,17 @@ export {
   asKind,
   completeReport,
   type DetailsOf,
-  type KindWith,
   type ReportWithout,
   type RuleReport,
   withRemarks,
 } from "./report.ts";
 export { complaintsMax, describeClaim, reasonOf } from "./servers.ts";
-export { type WrongNotice } from "./watches.ts";
-export { fileName, noticeOf, shortSeconds, type OperationReference, type RecordReference } from "./words.ts";
+export {
+  fileName,
+  type KindOfChange,
+  noticeOf,
+  shortSeconds,
+  type OperationReference,
+  type RecordReference,
+} from "./words.ts";
 export { describeLosses, describeWrite, type WriteLoss, type NamedCall } from "./writes.ts";

@@ -23,14 +23,21 @@ export type StatMisfit =
 export type ResponsePart =
   /** "ok" or an error code, with what was read. */
   | { outcome: string; data?: string | null | undefined; version?: number | undefined }
-  /** A field of the Stat. With `isBound`, the value is an upper limit. */
-  | { field: string; value: number | string; isBound?: boolean | undefined }
-  | { isSessionOver: true }
+  /** A field of the Stat, or of a rarer result. */
+  | { field: string; value: number | string; bound?: "at least" | "at most" | undefined }
+  | { exists: boolean }
+  /** The response lacks a znode that only the end of this session can have deleted. */
+  | { endedSession: string }
+  /** The transaction with the zxid that was found has done something else. */
+  | { isOtherTransaction: true }
+  /** The response shows a part of this unanswered multi, which also has the `otherPart`. */
+  | { partOf: OperationReference }
+  | { otherPart: string; path: string }
+  | { hasTransaction: true }
+  | { hasStat: boolean }
   /** The path that a create returns. */
   | { created: string }
   | { data: string | null }
-  /** The znode exists, in this version. */
-  | { nodeVersion: number }
   | { child: string; isListed: boolean }
   /** A list of children; "distinct" stands for any list without duplicates. */
   | { children: "distinct" | readonly string[] }
@@ -47,29 +54,45 @@ export type Divergence =
   | { lacksStat: true }
   | { stats: readonly { field: string; values: Pair<number> }[] };
 
+type ContradictionDetails = {
+  operation: OperationReference;
+  path: string;
+  expected: ResponsePart;
+  found: ResponsePart;
+  /** The operations from which `expected` follows. */
+  given: readonly OperationReference[];
+  /** The later read among them that may be the wrong one instead. */
+  rival?: OperationReference | undefined;
+  /** The transaction from which it follows, if only a log has that. */
+  logged?: Zxid | undefined;
+  /** The event that shows a write without a response. */
+  shownBy?: EventPlace | undefined;
+};
+
+const contradictionKinds = [
+  "contradiction",
+  "wrong-read",
+  "wrong-write-result",
+  "times-differ",
+  "ignored-quota",
+  "unlogged-write",
+  "multi-without-stat",
+  "exists-without-permission",
+  "foreign-watch",
+  "half-removed-watch",
+] as const;
+
+type Contradictions = Record<(typeof contradictionKinds)[number], ContradictionDetails>;
+
 /** The details of findings about responses that do not fit the tree. */
-export interface ReadDetails {
+export interface ReadDetails extends Contradictions {
   "stat-from-the-future": { operation: OperationReference; path: string; shown: Zxid };
   "inconsistent-stat": { operation: OperationReference; path: string; wrong: StatMisfit };
-  "times-differ": {
-    operation: OperationReference;
-    path: string;
-    times: { field: "ctime" | "mtime"; now: number; before: number };
-  };
   "stale-read": { read: OperationReference; missed: OperationReference; ageMs: number; boundMs: number };
   "stale-sync-in-epoch": { read: OperationReference; missed: OperationReference; otherServer: string };
   "stale-sync": { read: OperationReference; missed: OperationReference };
   "unwritten-data": { read: OperationReference; path: string; data?: string | null | undefined };
   "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: KindOfChange };
-  contradiction: {
-    operation: OperationReference;
-    path: string;
-    expected: ResponsePart;
-    found: ResponsePart;
-    given?: OperationReference | undefined;
-    /** A later read that rules out the deletion which would explain the response. */
-    rival?: OperationReference | undefined;
-  };
   "replicas-diverge": { first: OperationReference; second: OperationReference; difference: Divergence };
 }
 
@@ -79,9 +102,6 @@ export const readSentences: Sentences<ReadDetails> = {
     `${nameOf(operation)} was answered at zxid ${formatZxid(operation.zxid)} and shows zxid ${formatZxid(shown)} on ${path}`,
   "inconsistent-stat": ({ operation, path, wrong }) =>
     `${nameOf(operation)} shows ${misfit(wrong)} of ${path}`,
-  "times-differ": ({ operation, path, times }) =>
-    `${nameOf(operation)} shows ${times.field} ${times.now} after ${times.field} ${times.before} ` +
-    `of the same transaction of ${path}`,
   "stale-read": ({ read, missed, ageMs, boundMs }) =>
     `${nameOf(read)} misses ${nameOf(missed)}, acknowledged ${ageMs.toFixed(1)} ms before it began; ` +
     `the bound is ${boundMs} ms`,
@@ -97,15 +117,29 @@ export const readSentences: Sentences<ReadDetails> = {
   "unrequested-change": ({ shownBy, zxid, path, type }) =>
     `${eventName(shownBy)} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, ` +
     "which no client requested",
-  contradiction: ({ operation, path, expected, found, given, rival }) =>
-    `${nameOf(operation)} at zxid ${formatZxid(operation.zxid)} answered ${showPart(found)}` +
-    `${path === operation.path || "child" in found ? "" : ` on ${path}`}; expected ${showPart(expected)}` +
-    (given === undefined ? "" : `, given ${nameOf(given)}`) +
-    (rival === undefined ? "" : `; the later ${nameOf(rival)} rules out an unseen deletion`),
+  ...(Object.fromEntries(
+    contradictionKinds.map((kind) => [kind, describeContradiction]),
+  ) as Sentences<Contradictions>),
   "replicas-diverge": ({ first, second, difference }) =>
     `in the end ${first.server} answers ${nameOf(first)} and ${second.server} answers ${nameOf(second)}: ` +
     showDivergence(difference),
 };
+
+function describeContradiction(details: ContradictionDetails): string {
+  const { operation, path, expected, found, given, logged, shownBy } = details;
+  const reasons = given.map(nameOf);
+  if (logged !== undefined) reasons.unshift(`the log at ${formatZxid(logged)}`);
+  if (shownBy !== undefined) reasons.push(eventName(shownBy));
+  const why = reasons.length === 0 ? "" : `, given ${reasons.join(" and ")}`;
+  const subject = `${nameOf(operation)} ${operation.zxid > 0 ? `at zxid ${formatZxid(operation.zxid)} answered` : "got no response, but implies"}`;
+  if ("hasTransaction" in expected) return `${subject} ${showPart(found)}, but it has no such transaction`;
+  // The path of a wrong outcome is that of its cause, such as the parent.
+  const isPlaceClear =
+    ["child", "op", "created", "partOf"].some((name) => name in found) ||
+    ("outcome" in found && operation.path !== "");
+  const place = path === operation.path || isPlaceClear ? "" : ` on ${path}`;
+  return `${subject} ${showPart(found)}${place}; expected ${showPart("op" in expected ? expected.result : expected)}${why}`;
+}
 
 /** The caller continues with "of /path", so a phrase that ends in a clause also ends in a comma. */
 function misfit(wrong: StatMisfit): string {
@@ -127,17 +161,23 @@ const changeNames = {
 function showPart(part: ResponsePart): string {
   // This test must come before that for `data`, because an outcome can have data, too.
   if ("outcome" in part) {
-    const data = part.data === undefined ? "" : ` ${JSON.stringify(part.data)}`;
+    const data = part.data === undefined ? "" : ` ${brief(part.data)}`;
     return `${part.outcome}${data}${part.version === undefined ? "" : ` in version ${part.version}`}`;
   }
-  if ("field" in part) return showField(part.field, part.value) + (part.isBound === true ? " at most" : "");
-  if ("isSessionOver" in part) return "SessionExpired, as the session has ended";
+  if ("field" in part) return showField(part.field, part.value) + (part.bound ? ` ${part.bound}` : "");
+  if ("exists" in part) return part.exists ? "that the znode exists" : "that there is no such znode";
+  if ("endedSession" in part)
+    return `as if session ${part.endedSession} had ended, which also owns the znode`;
+  if ("isOtherTransaction" in part) return "another zxid, as that transaction made no such change";
+  if ("hasTransaction" in part) return "a transaction";
+  if ("partOf" in part) return `as if ${nameOf(part.partOf)} had succeeded`;
+  if ("otherPart" in part) return `the effect of its ${part.otherPart} ${part.path} too`;
+  if ("hasStat" in part) return part.hasStat ? "a Stat" : "without a Stat";
   if ("created" in part) return part.created;
-  if ("data" in part) return JSON.stringify(part.data);
-  if ("nodeVersion" in part) return `a node in version ${part.nodeVersion}`;
+  if ("data" in part) return brief(part.data);
   if ("child" in part) return part.isListed ? `${part.child} among the children` : `no ${part.child}`;
   if ("children" in part) return part.children === "distinct" ? "each child once" : part.children.join(" ");
-  return `${part.op} ${part.path} in the multi: ${showPart(part.result)}`;
+  return `${showPart(part.result)} for its ${part.op} ${part.path}`;
 }
 
 /** "mzxid 1:3". A zxid below 2^32 has no epoch, and is shown as a plain number. */

@@ -11,6 +11,8 @@ type PlainDoubt =
   | "unknown-settings"
   | "unseen-partition"
   | "unseen-deletions"
+  | "unseen-acl"
+  | "older-watch"
   | "unknown-clocks"
   | "unseen-requests"
   | "unclear-values"
@@ -19,11 +21,7 @@ type PlainDoubt =
   | "still-busy";
 
 /** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
-export type Doubt =
-  | PlainDoubt
-  | { attempts: number }
-  | { hindrance: string }
-  | { withoutSession: OperationReference };
+export type Doubt = PlainDoubt | { hindrance: string } | { withoutSession: OperationReference };
 
 /** The first of `count` transactions in a row, and where the blamed server has it behind the end of a log. */
 export type RangeExample = {
@@ -38,6 +36,8 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unseen-partition":
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
   "unseen-deletions": "writes were lost, unless its parent was deleted unseen; --logs can tell",
+  "unseen-acl": "the event was lost, unless an ACL that the history lacks has hidden it; --logs can tell",
+  "older-watch": "the history lacks the beginning of that connection, which may have set the watch",
   "unknown-clocks": "the captures' clocks may differ; --clock-error says by how much",
   "unknown-settings":
     "the ensemble is split, unless a long syncLimit, read-only mode or wrong clocks explain it",
@@ -57,9 +57,7 @@ export function doubtFromHindrance(hindrance: string | undefined): Doubt | undef
 export function describeDoubt(doubt: Doubt): string {
   if (typeof doubt === "string") return doubts[doubt];
   if ("hindrance" in doubt) return doubt.hindrance;
-  if ("withoutSession" in doubt)
-    return `the history does not record the session of ${nameOf(doubt.withoutSession)}, which may have changed what is watched`;
-  return `none of ${doubt.attempts} placements of the indeterminate writes explains it; the search did not try all`;
+  return `the history does not record the session of ${nameOf(doubt.withoutSession)}, which may have changed what is watched`;
 }
 
 /** "; it is setData /a ...", or nothing if the details have no example. */

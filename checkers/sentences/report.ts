@@ -4,7 +4,6 @@ import type { ResponseDetails } from "./responses.ts";
 import type { CollectionDetails } from "./collections.ts";
 import type { CoordinationDetails } from "./coordination.ts";
 import type { DiskDetails } from "./disks.ts";
-import type { FactDetails } from "./facts.ts";
 import type { MessageDetails } from "./messages.ts";
 import type { ReadDetails } from "./reads.ts";
 import type { Remarks } from "./remarks.ts";
@@ -19,7 +18,7 @@ import type { WriteDetails } from "./writes.ts";
  * two ways:
  *
  *     { kind: "herd", details: { path, sessions } }                        by its kind
- *     { kind: "late-write", details: { case: "overtaken-write", ... } }    by a *case*, which overrides that
+ *     { kind: "wrong-read", details: { case: "contradiction", ... } }      by a *case*, which overrides that
  *
  * A new sentence needs no change here. A new family of sentences needs a line in `AllDetails`.
  */
@@ -29,7 +28,6 @@ export type AllDetails = WriteDetails &
   ReadDetails &
   SessionDetails &
   WatchDetails &
-  FactDetails &
   ResponseDetails &
   CoordinationDetails &
   CollectionDetails &
@@ -49,7 +47,7 @@ export type DetailsOf<Of extends Name> = Readonly<AllDetails[Of]>;
  * The kinds whose sentences take exactly these details. The pairs test that each type is assignable to the
  * other. Indexing with `FindingKind` then collects the kinds that have passed.
  */
-export type KindWith<Details> = {
+type KindWith<Details> = {
   [kind in FindingKind]: [Details, AllDetails[kind]] extends [AllDetails[kind], Details] ? kind : never;
 }[FindingKind];
 

@@ -1,6 +1,6 @@
 import type { Json } from "../../model/index.ts";
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
-import { type Sentences, type OperationReference, nameOf, type Notice } from "./words.ts";
+import { type Sentences, type OperationReference, nameOf } from "./words.ts";
 
 /** The first place, such as "stat.mzxid", at which a value is not the expected one. */
 export type ValueDifference =
@@ -13,31 +13,18 @@ export type ValueDifference =
 /** A transaction and its request, or its type if no request is known. */
 type Logged = { cause: OperationReference | string; zxid: Zxid };
 
-type WrongResult = { answered: OperationReference; difference: ValueDifference };
-
-type WrongEvents = { before: OperationReference; missed?: Notice | undefined; sent?: Notice | undefined };
-
 /** The details of findings about a history beside the servers' transaction logs. */
 export interface ResponseDetails {
   "wrong-transaction": { logged: Logged; difference: ValueDifference };
   "session-not-upgraded": { logged: Logged; error: string };
   "logged-after-session-end": { logged: Logged };
-  "ignored-quota": { logged: Logged };
+  "logged-without-request": { logged: Logged; op: string; path: string };
   "wrong-collection": {
     logged: Logged;
     path: string;
     why: "absent" | "parent" | "unused" | "persistent" | { ageMs: number; ttlMs: number };
   };
-  "wrong-read": WrongResult;
-  "wrong-write-result": WrongResult;
-  "foreign-watch": WrongResult;
-  "multi-without-stat": WrongResult;
-  "exists-without-permission": { answered: OperationReference };
-  "half-removed-watch": { answered: OperationReference; removed: string };
   "uncommitted-zxid": { answered: OperationReference };
-  "unlogged-refusal": { answered: OperationReference; error: string };
-  "events-differ": WrongEvents;
-  "wrong-child-watch": WrongEvents;
 }
 
 /** Their sentences. */
@@ -47,25 +34,15 @@ export const responseSentences: Sentences<ResponseDetails> = {
     `${loggedWith(logged)} ${error}, because its server had not made the local session global`,
   "logged-after-session-end": ({ logged }) =>
     `${loggedWith(logged)} a change, although its session had ended`,
-  "ignored-quota": ({ logged }) => `${loggedWith(logged)} a change; expected QuotaExceeded`,
+  "logged-without-request": ({ logged, op, path }) =>
+    `${loggedWith(logged)} ${op} ${path}, which no client had requested`,
   "wrong-collection": ({ logged, path, why }) =>
     `${loggedWith(logged)} the deletion of ${path}, which ` +
     (typeof why === "string"
       ? reasonsToKeep[why]
       : `is ${why.ageMs} ms old and has a TTL of ${why.ttlMs} ms`),
-  "wrong-read": wrongResult,
-  "wrong-write-result": wrongResult,
-  "foreign-watch": wrongResult,
-  "multi-without-stat": wrongResult,
-  "exists-without-permission": ({ answered }) =>
-    `${answeredWith(answered)} a Stat, although the client may not read the znode`,
-  "half-removed-watch": ({ answered, removed }) =>
-    `${answeredWith(answered)} "ok" for the kind "${removed}", although its watch was persistent`,
   "uncommitted-zxid": ({ answered }) =>
     `${answeredWith(answered)} a zxid that the ensemble has not committed`,
-  "unlogged-refusal": ({ answered, error }) => `${answeredWith(answered)} ${error}, which is not in the log`,
-  "events-differ": wrongEvents,
-  "wrong-child-watch": wrongEvents,
 };
 
 const shownCharactersMax = 120;
@@ -103,18 +80,3 @@ const reasonsToKeep = {
   unused: "never had a child",
   persistent: "is neither a container nor has a TTL",
 };
-
-function describeEvent({ type, path, zxid }: Notice): string {
-  return `${type} ${path}${zxid < 0 ? "" : ` of ${formatZxid(zxid)}`}`;
-}
-
-function wrongResult({ answered, difference }: WrongResult): string {
-  return `${answeredWith(answered)} ${showDifference(difference)}`;
-}
-
-function wrongEvents({ before, missed, sent }: WrongEvents): string {
-  const who = `Before it answered ${nameOf(before)}, ${before.server}`;
-  if (missed === undefined) return `${who} sent ${describeEvent(sent!)}, which no watch explains`;
-  const instead = sent === undefined ? "" : `; it sent ${describeEvent(sent)} in its place`;
-  return `${who} did not send ${describeEvent(missed)}${instead}`;
-}

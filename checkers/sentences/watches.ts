@@ -3,7 +3,7 @@ import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type OperationReference, nameOf, type Notice, firstOf } from "./words.ts";
 
 /** An event that a session should not have got. */
-export type WrongNotice = { session: string; event: Notice };
+type WrongNotice = { session: string; event: Notice };
 
 /** The details of findings about watches. */
 export interface WatchDetails {
@@ -13,6 +13,8 @@ export interface WatchDetails {
     watch: { kind: string; path: string; zxid: Zxid };
     setBy: OperationReference;
     event: Notice;
+    /** Set if the change lies somewhere between this zxid and that of the event. */
+    after?: Zxid | undefined;
     shownBy: EventPlace;
   };
   "late-watch-event": { event: Notice; reply: OperationReference };
@@ -22,6 +24,9 @@ export interface WatchDetails {
   "unexpected-watch-event": WrongNotice;
   "watch-event-without-change": WrongNotice;
   "repeated-watch-event": WrongNotice;
+  "early-watch-event": WrongNotice;
+  "unwatched-event": WrongNotice;
+  "wrong-child-watch": WrongNotice;
   "watch-event-without-zxid": WrongNotice;
 }
 
@@ -31,9 +36,10 @@ export const watchSentences: Sentences<WatchDetails> = {
     `${server} keeps the watches of ended connections: session ${firstOf(sessions, 1)}`,
   "watch-after-close": ({ server, sessions }) =>
     `${server} keeps the watch of a read whose connection ended before the response: session ${firstOf(sessions, 1)}`,
-  "missed-watch-event": ({ watch, setBy, event, shownBy }) =>
+  "missed-watch-event": ({ watch, setBy, event, after, shownBy }) =>
     `the ${watch.kind} watch on ${watch.path}, set by ${nameOf(setBy)} at zxid ${formatZxid(watch.zxid)}, ` +
-    `did not fire for the change at zxid ${formatZxid(event.zxid)}${event.path === watch.path ? "" : ` of ${event.path}`} ` +
+    `did not fire for the change ${after === undefined ? "at zxid" : `between ${formatZxid(after)} and`} ` +
+    `${formatZxid(event.zxid)}${event.path === watch.path ? "" : ` of ${event.path}`} ` +
     `before ${eventName(shownBy)} showed it: ${event.type} is missing`,
   "late-watch-event": ({ event, reply }) =>
     `the event ${nameOfEvent(event)} came after the reply to ${nameOf(reply)}, ` +
@@ -50,7 +56,10 @@ export const watchSentences: Sentences<WatchDetails> = {
     "for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ),
   "watch-event-without-change": describeWrongEvent("but that transaction made no such change"),
-  "repeated-watch-event": describeWrongEvent("which duplicates an earlier event"),
+  "repeated-watch-event": describeWrongEvent("which duplicates an earlier event, or had to come before one"),
+  "early-watch-event": describeWrongEvent("before anybody had asked for that change"),
+  "unwatched-event": describeWrongEvent("although its connection never asked for such a watch"),
+  "wrong-child-watch": describeWrongEvent("which its data watch had reported already"),
   "watch-event-without-zxid": describeWrongEvent(
     "although its server sends zxids, and no setWatches explains the event",
   ),

@@ -36,8 +36,8 @@ export interface WriteDetails {
   "write-across-clocks": { write: OperationReference; earlier: OperationReference };
   "write-against-real-time": { write: OperationReference; earlier: OperationReference };
   "repeated-zxid": { write: OperationReference; other: OperationReference };
-  "reordered-writes": { session: string; first: OperationReference; second: OperationReference };
-  "overtaken-write": { session: string; write: OperationReference; zxid: Zxid; by: OperationReference };
+  "name-given-again": { path: string; later: OperationReference; earlier: OperationReference };
+  "reordered-writes": LateWrite;
   "late-write": LateWrite;
   "late-write-after-return": LateWrite;
   "late-write-after-end": LateWrite;
@@ -81,12 +81,9 @@ export const writeSentences: Sentences<WriteDetails> = {
     `${notAbove(write, earlier)}, which was acknowledged before it began`,
   "repeated-zxid": ({ write, other }) =>
     `${nameOf(write)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(write.zxid)}`,
-  "reordered-writes": ({ session, first, second }) =>
-    `session ${session} sent ${nameOf(first)} before ${nameOf(second)}, ` +
-    `and got zxid ${formatZxid(first.zxid)} before ${formatZxid(second.zxid)}`,
-  "overtaken-write": ({ session, write, zxid, by }) =>
-    `${nameOf(write)} was sent before ${nameOf(by)} by session ${session} ` +
-    `and took effect at ${formatZxid(zxid)}, after it (${formatZxid(by.zxid)})`,
+  "name-given-again": ({ path, later, earlier }) =>
+    `${nameOf(later)} got the name ${path}, which ${nameOf(earlier)} had got in another epoch`,
+  "reordered-writes": lateWrite,
   "late-write": lateWrite,
   "late-write-after-return": lateWrite,
   "late-write-after-end": (details) => `${lateWrite(details)}, and after the end of that session`,

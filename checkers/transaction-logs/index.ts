@@ -7,3 +7,4 @@ export { fileName } from "../sentences/index.ts";
 export { runsOf, type LogRuns } from "./skimmed.ts";
 export { treeDifferences } from "./tree-difference.ts";
 export { checkRepairs } from "./repairs.ts";
+export { LogStream } from "./log-stream.ts";

@@ -48,7 +48,7 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
   const snapshots = disk.snapshots.filter(
     ({ invalid, zxid }) => invalid === undefined && zxid + 1 >= firstDecoded,
   );
-  const purgedTo = Math.max(firstDecoded, purgedUpTo(disk, snapshots));
+  const purgedTo = Math.max(firstDecoded, purgedUpTo(disk.logs, snapshots));
 
   // Snapshots and epoch files are in one folder, so either shows that it was given.
   const hasEpochFile = disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
@@ -91,9 +91,12 @@ const keptSnapshotsMin = 3;
  *     snapshot 1:4            0     too few for a purge, and the snapshot precedes the log
  *     snapshot 1:8, or none   1:5   the files before the log may have been deleted in another way
  */
-function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
+export function purgedUpTo(
+  logs: readonly { readonly firstZxid: Zxid }[],
+  snapshots: readonly SnapshotFile[],
+): Zxid {
   const [oldest] = snapshots;
-  const firstLogged = disk.logs[0]?.firstZxid ?? initialZxid;
+  const firstLogged = logs[0]?.firstZxid ?? initialZxid;
   // A purge deletes the snapshots before the oldest remaining one.
   const mayBePurged = oldest !== undefined && snapshots.length >= keptSnapshotsMin;
   if (mayBePurged) return oldest.zxid;
@@ -152,7 +155,7 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
 }
 
 /** The server's newest record before that zxid; `initialZxid` if there is none. */
-export function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
+function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
   return zxids[firstAtLeast(zxids, zxid) - 1] ?? initialZxid;
 }
 

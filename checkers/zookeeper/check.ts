@@ -1,29 +1,32 @@
-import type { Event } from "../../model/index.ts";
-import { GuaranteeCheck } from "../guarantee-check.ts";
+import type { Event, Partiality, ServerTraits } from "../../model/index.ts";
+import { groupBy } from "../group-by.ts";
+import type { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
-import { unknownOperation } from "./history/operation-kinds.ts";
-import { readEvents } from "./history/read-events.ts";
-import { visitSteps } from "./history/show-steps.ts";
-import type { Step } from "./history/steps.ts";
-import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
-import { type AppliedWrite, checkClientOrder } from "./guarantees/client-order.ts";
+import { checkClientOrder } from "./guarantees/client-order.ts";
 import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
 import { FutureCheck } from "./guarantees/never-from-the-future.ts";
-import { countCases, reportReplay, type TreeGuarantees } from "./guarantees/replayed-tree.ts";
 import { checkSequentialNodes } from "./guarantees/sequential-nodes.ts";
 import { SessionEndCheck, type Expiry } from "./guarantees/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./guarantees/session-order.ts";
 import { StalenessCheck } from "./guarantees/staleness.ts";
-import { StatFieldsCheck } from "./guarantees/stat-fields.ts";
 import { checkSyncedReads } from "./guarantees/synced-reads.ts";
+import { TreeGuarantees } from "./guarantees/tree.ts";
 import { writeOrderVisitor } from "./guarantees/write-order.ts";
-import { KnownWrites } from "./replay/known-writes.ts";
-import { replayHistory, type ReplayResult } from "./replay/replay.ts";
-import { WritesByZxid } from "./replay/writes-by-zxid.ts";
-import { type MissedChange, missedChanges } from "./watches/changes-while-disconnected.ts";
-import { watchedChanges } from "./watches/watched-changes.ts";
+import { unknownOperation } from "./history/operation-kinds.ts";
+import { readEvents } from "./history/read-events.ts";
+import { visitSteps } from "./history/show-steps.ts";
+import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
+import { checkResumedSessions, checkWritesAcrossClocks } from "./partial/across-servers.ts";
+import { mergeVerdicts, splitByServer } from "./partial/clocks.ts";
+import { coverageVerdict } from "./partial/coverage.ts";
+import { checkEpochs } from "./partial/epochs.ts";
+import { checkBusyExpiries, checkRollback } from "./partial/suspicions.ts";
+import { KnownServers } from "./walk/servers.ts";
+import type { TransactionLog } from "./walk/timeline.ts";
+import { Walk } from "./walk/walk.ts";
+import { WatchedChanges } from "./watches/changes.ts";
 import { checkWatches } from "./watches/watches.ts";
 
 export interface ZookeeperOptions {
@@ -34,6 +37,23 @@ export interface ZookeeperOptions {
   readonly staleMsMax?: number;
   /** How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. */
   readonly expirySlackMs?: number;
+  /** Present if the history may lack writes, as a packet capture does. */
+  readonly partial?: PartialOptions | undefined;
+  /** The servers' transaction log. It says what the transactions did that the history does not show. */
+  readonly log?: TransactionLog | undefined;
+  /** The settings, and each release in the ensemble. By default, what any release does is right. */
+  readonly traits?: readonly ServerTraits[] | undefined;
+  /** True if clients may have logins that the history lacks, or the servers may skip ACLs. */
+  readonly hasUnknownRights?: boolean;
+  /** True if responses and watch events were recorded in exactly the order in which they arrived. */
+  readonly isInWireOrder?: boolean;
+}
+
+interface PartialOptions extends Partiality {
+  /** How far the clocks of two servers differ at most, in ms. By default, only zxids order their events. */
+  readonly clockErrorMs?: number | undefined;
+  /** Adds the checks of suspicions.ts. A run knows its faults and has the logs, so it does not need them. */
+  readonly reportsSuspicions?: boolean;
 }
 
 /**
@@ -57,156 +77,118 @@ export function checkZookeeper(events: readonly Event[], options: ZookeeperOptio
 /** Like `checkZookeeper`, for a history that was read before. */
 export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
-  const lacksZxids =
-    history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0);
-  if (lacksZxids) return withoutZxids(history);
+  const { partial, log, traits } = options;
+  const isWhole = partial === undefined;
+  const lacksZxids = history.answered.length > 0 && history.answered.every((step) => step.zxid <= 0);
+  if (lacksZxids && isWhole) return withoutZxids(history);
 
-  // A client that reconnects sends setWatches. Which changes it has missed depends on the tree at that
-  // moment, and that tree exists only during the replay. So they are collected here for `checkWatches`.
-  const missed = new Map<Step, readonly MissedChange[]>();
-  const replay = replayHistory(history, {
-    afterStep: (step, tree) => {
-      if (step.op === "setWatches") missed.set(step, missedChanges(step, tree));
-    },
-    keepsChange: watchedChanges(history),
+  const changes = new WatchedChanges(history);
+  const { isWatched, onSetWatches } = changes;
+  const walk = new Walk(history, {
+    isWhole,
+    servers: new KnownServers(traits, isWhole, options.hasUnknownRights === true),
+    log,
+    isWatched,
+    onSetWatches,
   });
-  const { acknowledged, writes, reads, multi, ephemerals } = checkTree(history, replay);
+  const hasOneClock = partial?.hasOneClock ?? true;
+  const tree = new TreeGuarantees();
+  const order = (hasOneClock ? [history] : splitByServer(history)).flatMap((view) =>
+    checkOrder(view, walk, tree.writes, options),
+  );
+  const { writes, reads, multi, ephemerals } = tree.verdicts(history, walk);
+  const transactions = walk.transactions?.verdict(
+    "the znode model prepares the same transactions",
+    "transactions",
+  );
+  const lostWrites = findLostWrites(history, walk);
+  const verdicts = [
+    // A partial history can show that a write was lost, but not that none was.
+    ...(isWhole || lostWrites.length > 0 ? [checkAcknowledgedWrites(history, lostWrites)] : []),
+    writes,
+    reads,
+    ...[...groupBy(order, ({ name }) => name).values()].map(mergeVerdicts),
+    checkClientOrder(history, walk, hasOneClock),
+    multi,
+    ephemerals,
+    checkWatches(history, walk, changes, {
+      hasOneClock,
+      isInWireOrder: options.isInWireOrder === true,
+    }).verdict("watches report each change once and in order", "events"),
+    ...(transactions === undefined ? [] : [transactions]),
+  ];
+  if (isWhole) return [...verdicts, ...checkWithoutZxids(history)];
+  return [...checkTraffic(history, walk, partial), ...verdicts];
+}
 
-  // These checks need no tree. They share one pass over the steps.
+/** The guarantees about real time and sessions. The history must have one clock. */
+function checkOrder(
+  history: ZookeeperHistory,
+  walk: Walk,
+  writes: GuaranteeCheck,
+  options: ZookeeperOptions,
+): Verdict[] {
+  visitSteps(history.writesWithZxid, [writeOrderVisitor(history, walk.timeline.acknowledged, writes)]);
   const sessionOrder = new SessionOrderCheck();
-  const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history, options);
   const sessionEnds = new SessionEndCheck(history);
-  visitSteps(history.steps, [
-    sessionOrder.visit,
-    versionOrder.visit,
-    future.visit,
-    staleness.visit,
-    sessionEnds.visit,
-  ]);
-
-  return [
-    acknowledged,
-    writes,
-    reads,
-    ...sessionOrderVerdicts(sessionOrder),
-    checkClientOrder(history.writesWithZxid, certainWrites(replay)),
-    versionOrder.verdict(),
-    future.verdict(),
-    checkSyncedReads(history),
-    staleness.verdict(),
-    multi,
-    ephemerals,
-    sessionEnds.finish(certainExpiries(replay), options),
-    checkSequentialNodes(history),
-    checkWatches(history, { ...replay, missed }).verdict(
-      "watches report each change once and in order",
-      "events",
-    ),
-    checkFinalReads(history),
-  ];
-}
-
-/** The verdicts on what responses show of the tree. */
-function checkTree(
-  history: ZookeeperHistory,
-  replay: ReplayResult,
-): Readonly<Record<"acknowledged" | keyof TreeGuarantees, Verdict>> {
-  const { writes, reads } = createReplayChecks();
-  const multi = new GuaranteeCheck("multi", "The operations of a multi take effect together or not at all.");
-  const ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
-  const guarantees = { writes, reads, multi, ephemerals };
-  const { contradictions, inferredWrites } = replay;
-  // The index of writes only serves to analyze contradictions. Without any, the acknowledged writes are not
-  // indexed.
-  const isExplained = contradictions.length === 0;
-  const knownWrites = new KnownWrites(isExplained ? [] : history.writesWithZxid, inferredWrites);
-  reportReplay(history, replay, knownWrites, guarantees);
-
-  if (inferredWrites.length > 0)
-    writes.count("unanswered writes found to have happened", inferredWrites.length);
-  visitSteps(history.writesWithZxid, [writeOrderVisitor(history, replay.acknowledged, writes)]);
-  visitSteps(history.steps, [
-    (step) => countCases(step, history.floor, guarantees),
-    new StatFieldsCheck(reads, writes).visit,
-  ]);
-
-  return {
-    acknowledged: checkAcknowledgedWrites(
-      history,
-      isExplained ? [] : findLostWrites(history, replay, knownWrites),
-    ),
-    writes: writes.verdict(
-      "acknowledged writes have one order that fits real time and explains every response",
-      "writes",
-    ),
-    reads: reads.verdict("reads show the tree at their zxid", "reads"),
-    multi: multi.verdict("a multi takes effect as a whole", "multis"),
-    ephemerals: ephemerals.verdict(
-      "ephemeral nodes live as long as their session, and disappear in one step",
-      "ephemeral nodes",
-    ),
-  };
-}
-
-/** An unanswered write can prove a wrong order only if its zxid is exact, and not a guess of the replay. */
-function certainWrites({ inferredWrites }: ReplayResult): readonly AppliedWrite[] {
-  return inferredWrites
-    .filter(({ position }) => position.precision === "observed")
-    .map(({ candidate, position }) => ({ candidate, zxid: position.zxid }));
-}
-
-/** If the replay had to choose between explanations, the ends of sessions are only guesses. */
-function certainExpiries({ choices, inferredExpiries }: ReplayResult): readonly Expiry[] {
-  return choices.points.length > 0
-    ? []
-    : inferredExpiries.map(({ session, position }) => ({
-        session,
-        zxid: position.zxid,
-        seenAt: position.seenAt,
-      }));
-}
-
-/** The guarantees that need no tree, so that it does not matter what unanswered writes did. */
-export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
-  return analyzeOrderOfReplies(readEvents(events));
-}
-
-/** Like `checkOrderOfReplies`, for a history that was read before. */
-export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
-  const { writes } = createReplayChecks();
-  visitSteps(history.writesWithZxid, [
-    writeOrderVisitor(history, new WritesByZxid(history.writesWithZxid), writes),
-  ]);
-  const sessionOrder = new SessionOrderCheck();
-  const future = new FutureCheck(history);
-  const staleness = new StalenessCheck(history);
-  const sessionEnds = new SessionEndCheck(history);
   visitSteps(history.steps, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
   return [
-    writes.verdict("acknowledged writes have one order that fits real time", "writes"),
-    ...sessionOrderVerdicts(sessionOrder),
+    sessionOrder.sameServer.verdict("a session never sees older data than before", "pairs of replies"),
+    sessionOrder.acrossServers.verdict("a session that moves never sees older data than before", "moves"),
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.finish(),
+    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options),
   ];
 }
 
-function sessionOrderVerdicts({ sameServer, acrossServers }: SessionOrderCheck): Verdict[] {
-  return [
-    sameServer.verdict("a session never sees older data than before", "pairs of replies"),
-    acrossServers.verdict("a session that moves never sees older data than before", "moves"),
+/** The sessions that have ended without a response, each with the first response from after its end. */
+function expiriesIn({ newestReplies }: ZookeeperHistory, { tree }: Walk): readonly Expiry[] {
+  return [...tree.endedSessions].flatMap(([session, { write, witness }]) => {
+    const isOnlyLogged = write !== undefined && write.step === undefined;
+    const seenBy = isOnlyLogged ? newestReplies.reads.firstAbove(write.zxid - 1) : witness;
+    return seenBy?.isAnswered === true ? [{ session, seenAt: seenBy.completedAt }] : [];
+  });
+}
+
+/** These need all writes, but do not believe the servers' zxids. */
+function checkWithoutZxids(history: ZookeeperHistory): Verdict[] {
+  const versionOrder = new VersionOrderCheck(history);
+  visitSteps(history.steps, [versionOrder.visit]);
+  return [versionOrder.verdict(), checkSequentialNodes(history), checkFinalReads(history)];
+}
+
+/** How much a partial history shows, and what it shows about the servers themselves. */
+function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOptions): Verdict[] {
+  const { timeline, options } = walk;
+  const { hasOneClock, clockErrorMs, reportsSuspicions = false } = partial;
+  const verdicts = [
+    coverageVerdict(history, {
+      knownTransactions: timeline.commits.length,
+      loggedTransactions: options.log?.transactions.length ?? 0,
+      canCompareClocks: hasOneClock || clockErrorMs !== undefined,
+    }),
+    checkResumedSessions(history).verdict(
+      "each server is at least as recent as the clients that it accepts",
+      "resumed sessions",
+    ),
+    checkEpochs(history, clockErrorMs),
   ];
+  if (reportsSuspicions) verdicts.push(checkBusyExpiries(history));
+  // With a log, the walk decides what this only suspects.
+  if (reportsSuspicions && options.log === undefined) verdicts.push(checkRollback(history, walk));
+  if (!hasOneClock && clockErrorMs !== undefined)
+    verdicts.push(checkWritesAcrossClocks(history, clockErrorMs));
+  return verdicts;
 }
 
 /** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
-  const versionOrder = new VersionOrderCheck(history);
   const sessionEnds = new SessionEndCheck(history);
-  visitSteps(history.steps, [versionOrder.visit, sessionEnds.visit]);
-  const { writes, reads } = createReplayChecks();
+  visitSteps(history.steps, [sessionEnds.visit]);
+  const { writes, reads } = new TreeGuarantees();
   const { sameServer, acrossServers } = new SessionOrderCheck();
   const unknown = ({ name, meaning }: GuaranteeCheck): Verdict => ({
     name,
@@ -218,22 +200,7 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   });
   return [
     ...[writes, reads, sameServer, acrossServers].map(unknown),
-    versionOrder.verdict(),
-    checkSequentialNodes(history),
     sessionEnds.finish(),
-    checkFinalReads(history),
+    ...checkWithoutZxids(history),
   ];
-}
-
-function createReplayChecks(): { readonly writes: GuaranteeCheck; readonly reads: GuaranteeCheck } {
-  return {
-    writes: new GuaranteeCheck(
-      "writes-linearizable",
-      "Writes are linearizable: each takes effect at one point between its request and its response.",
-    ),
-    reads: new GuaranteeCheck(
-      "reads-from-snapshot",
-      "A response shows all znodes as they were after the last transaction that its server had applied.",
-    ),
-  };
 }

@@ -1,27 +1,24 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, InputError, missingPackets, sessionEventDraft } from "../../model/index.ts";
-import { checkPartial, checkZookeeper, checksRequest, readEvents } from "./index.ts";
+import { checkZookeeper, checksRequest, readEvents } from "./index.ts";
 
 const invoking = (process: number | string, f: string) => new HistoryBuilder().invoke(process, f, {}).events;
 
 test("an unknown request is bad input, because it may have written something", () => {
   expect(() => checkZookeeper(invoking(0, "rename"))).toThrow(InputError);
-  expect(() => checkPartial(invoking(0, "rename"), { hasOneClock: true })).toThrow(
+  expect(() => checkZookeeper(invoking(0, "rename"), { partial: { hasOneClock: true } })).toThrow(
     /^event 0: .*"rename".*getData/,
   );
 });
 
-test.each(["getEphemerals", "getAllChildrenNumber", "getConfig", "multiRead", "checkWatches", "whoAmI"])(
-  "%s is counted, but not checked",
-  (f) => {
-    expect(readEvents(invoking(0, f))).toMatchObject({
-      steps: [],
-      otherOperationCounts: new Map([[f, 1]]),
-      unknown: undefined,
-    });
-    expect([checksRequest(f), checksRequest("getData")]).toEqual([false, true]);
-  },
-);
+test.each(["getConfig"])("%s is counted, but not checked", (f) => {
+  expect(readEvents(invoking(0, f))).toMatchObject({
+    steps: [],
+    otherOperationCounts: new Map([[f, 1]]),
+    unknown: undefined,
+  });
+  expect([checksRequest(f), checksRequest("getData")]).toEqual([false, true]);
+});
 
 test("so is whatever a named process does", () => {
   expect(readEvents(invoking("client-1", "acquire"))).toMatchObject({
@@ -57,5 +54,7 @@ test("gaps in a capture are counted", () => {
   const history = new HistoryBuilder();
   for (const reason of [missingPackets, "closed", missingPackets])
     history.add(sessionEventDraft({ f: "disconnect", session: "0x1", server: "s1", process: 0, reason }));
-  expect(checkPartial(history.events, { hasOneClock: true })[0]?.counts).toMatchObject({ gaps: 2 });
+  expect(checkZookeeper(history.events, { partial: { hasOneClock: true } })[0]?.counts).toMatchObject({
+    gaps: 2,
+  });
 });

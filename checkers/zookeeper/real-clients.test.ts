@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readHistory } from "../readers/index.ts";
 import { checkZookeeper } from "./check.ts";
-import { checkPartial } from "./partial/check.ts";
 
 /**
  * Apache's client on stock servers. An event was removed from those whose name begins with "missed-watch".
@@ -14,7 +13,7 @@ test.each(readdirSync(folder))("%s", async (name) => {
   const { events, partial } = await readHistory(join(folder, name));
   const expected = name.startsWith("missed-watch") ? ["watches"] : [];
   for (const verdicts of [
-    checkPartial(events, { hasOneClock: true }),
+    checkZookeeper(events, { partial: { hasOneClock: true } }),
     ...(partial === undefined ? [checkZookeeper(events)] : []),
   ])
     expect(verdicts.filter(({ verdict }) => verdict === "violated").map((each) => each.name)).toEqual(

@@ -1,5 +1,5 @@
 import { hash, randomBytes } from "node:crypto";
-import { type Acl, digestIdentity } from "../../model/sequential/znodes/index.ts";
+import { type Acl, byteLength, digestIdentity } from "../../model/sequential/znodes/index.ts";
 
 /** Replaces a text by its hash. The empty text stays. */
 export type Disguise = (text: string) => string;
@@ -8,6 +8,12 @@ export type Disguise = (text: string) => string;
 export function newDisguise(): Disguise {
   const key = randomBytes(16).toString("hex");
   return (text) => (text === "" ? "" : `#${hash("sha256", key + text, "base64url").slice(0, 16)}`);
+}
+
+/** A disguise for the data of znodes. It keeps their length, which every Stat shows anyway: "#HASH:17". */
+export function newDataDisguise(): Disguise {
+  const disguise = newDisguise();
+  return (data) => (data === "" ? "" : `${disguise(data)}:${byteLength(data)}`);
 }
 
 /**

@@ -6,13 +6,13 @@ import { type Verdict, attribute } from "../../checkers/index.ts";
 import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
-import { type Event, type Transaction, ensembleTraits } from "../../model/index.ts";
+import { type Event, type Transaction } from "../../model/index.ts";
 import {
   type DiskInput,
   compareDisks,
   damagedOnPurpose,
   summarizeDisks,
-  withCommonLog,
+  commonLogOf,
 } from "./analyze-disks.ts";
 import { Missing, present } from "./missing.ts";
 import { writeReadableLogs } from "./readable-log.ts";
@@ -85,8 +85,7 @@ test("reports missing transactions with their consequences", () => {
   expect(verdicts[1]?.findings).toMatchObject([
     { blame: { all: ["s1"] }, zxid: 0x1_0000_0002, lastZxid: 0x1_0000_0003 },
   ]);
-  const traits = ensembleTraits("zookeeper 3.9.6");
-  expect(withCommonLog(compareDisks({ folder, events, voters }), { traits })).toBeInstanceOf(Missing);
+  expect(commonLogOf(present(compareDisks({ folder, events, voters })))).toBeUndefined();
 });
 
 test("does not blame a server for a log that a fault has damaged", () => {

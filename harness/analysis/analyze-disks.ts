@@ -1,11 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import {
-  checkTransactionLogs,
-  type Verdict,
-  type ResponsesInput,
-  committedLog,
-} from "../../checkers/index.ts";
+import { checkTransactionLogs, type Verdict, type CommittedLog, committedLog } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import {
   type Event,
@@ -62,18 +57,15 @@ export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Ver
   return failedVerdicts.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failedVerdicts;
 }
 
-/** What `checkResponses` needs, if the disks agree on one log. */
-export function withCommonLog(
-  compared: ComparedDisks | Missing,
-  rest: Pick<ResponsesInput, "traits" | "foreign">,
-): Omit<ResponsesInput, "events"> | Missing {
-  if (compared instanceof Missing) return compared;
+/** The log on which the disks agree, if they do. */
+export function commonLogOf(compared: ComparedDisks | undefined): CommittedLog | undefined {
+  if (compared === undefined) return undefined;
   const { disks, verdicts } = compared;
-  if (verdicts.some(({ findings = [] }) => findings.some(({ severity }) => severity === "violation")))
-    return new Missing("The disks disagree.");
-  if (committedLog(disks) === undefined)
-    return new Missing("The disks do not have an unbroken log that begins at a snapshot.");
-  return { disks, ...rest };
+  const disagree = verdicts.some(({ findings = [] }) =>
+    findings.some(({ severity }) => severity === "violation"),
+  );
+  const log = disagree ? undefined : committedLog(disks);
+  return log?.transactions.length === 0 ? undefined : log;
 }
 
 /** The servers whose logs an injected fault has corrupted. Their unreadable records are not violations. */

@@ -230,12 +230,8 @@ function allVerdicts(byCheck: VerdictsByCheck): readonly Verdict[] {
 
 /** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
 function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck): readonly Verdict[] {
-  // An application has no checks of its own. Neither has a workload with opaque writes, whose effect only a
-  // transaction log shows. Both test ZooKeeper's responses, by the servers' log if there is one.
-  if (evidence.opaqueWrites !== undefined || evidence.application !== undefined) {
-    const name = present(evidence.commonLog) === undefined ? "zookeeper" : "responses";
-    return [...byCheck].filter(([check]) => check.name === name).flatMap(([, verdicts]) => verdicts);
-  }
+  if (evidence.testsResponses !== undefined)
+    return [...byCheck].filter(([check]) => check.name === "zookeeper").flatMap(([, verdicts]) => verdicts);
   const firstCheck = present(evidence.workload)?.[0];
   return (firstCheck && byCheck.get(firstCheck)) ?? [];
 }

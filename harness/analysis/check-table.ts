@@ -1,17 +1,13 @@
 import {
   type Verdict,
-  checkResponses,
   checkAvailability,
   checkElection,
   checkLiveSessions,
-  checkOrderOfReplies,
-  checkPartial,
   checkReadOnlyMode,
   checkRepairs,
   checkSessionPasswords,
   checkRestores,
   checkWireProtocol,
-  checkWrittenData,
   checkZookeeper,
   analyzeServerLogs,
   readEvents,
@@ -37,8 +33,6 @@ interface Row {
   readonly name: string;
   readonly needs: readonly Kind[];
   readonly evaluate: Checker<Kind>;
-  /** Takes over if some of the evidence is missing. Without it, the verdict is `unknown`. */
-  readonly otherwise?: (events: readonly Event[], missing: Missing) => Verdict | readonly Verdict[];
 }
 
 /** The compiler lets a check use only the evidence that its row names. */
@@ -49,19 +43,10 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
 /** What a busy machine may add to an election. */
 const busyMachineMs = 10_000;
 
-/**
- * Every check of a run besides its workload's own, with the evidence that it needs. Three rows are named
- * `zookeeper`. At most one applies, depending on how much the history shows of the writes.
- */
+/** Every check of a run besides its workload's own, with the evidence that it needs. */
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
-  row("zookeeper", ["inferableWrites"], (events) => checkZookeeper(events)),
-  {
-    ...row("zookeeper", ["opaqueWrites", "commonLog"], (events) => checkOrderOfReplies(events)),
-    otherwise: (events) => [...checkPartialHistory(events), checkWrittenData(readEvents(events))],
-  },
-  // An application that learns the servers' own addresses can bypass the recording.
-  row("zookeeper", ["application"], checkPartialHistory),
+  row("zookeeper", ["requests"], (events, { requests }) => checkZookeeper(events, requests)),
   row("application", ["application"], checkApplication),
   row("live-sessions", ["allFaults"], checkLiveSessions),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
@@ -75,12 +60,6 @@ const table: readonly Row[] = [
     checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),
   ),
   row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
-  {
-    ...row("responses", ["requests", "commonLog"], (events, { commonLog }) =>
-      checkResponses({ events, ...commonLog }),
-    ),
-    otherwise: responsesWithoutLog,
-  },
   row("watch-leaks", ["watchLists"], (events, { watchLists: { folder, servers } }) =>
     checkWatchLists(folder, servers, events),
   ),
@@ -104,16 +83,16 @@ export function checksFor(evidence: AvailableEvidence): readonly Check[] {
 }
 
 /**
- * The row's check, or its fallback if evidence is `Missing`. Empty if this kind of run never has the
+ * The row's check, or `unknown` if evidence is `Missing`. Empty if this kind of run never has the
  * evidence.
  */
-function asCheck({ name, needs, evaluate, otherwise }: Row, evidence: AvailableEvidence): readonly Check[] {
+function asCheck({ name, needs, evaluate }: Row, evidence: AvailableEvidence): readonly Check[] {
   if (hasAll(evidence, needs)) return [{ name, run: (events) => evaluate(events, evidence) }];
   const needed = needs.map((kind) => evidence[kind]);
   const missing = needed.find((each) => each instanceof Missing);
   if (missing === undefined || needed.includes(undefined)) return [];
   const unknown: Verdict = { name, verdict: "unknown", detail: missing.reason };
-  return [{ name, run: (events) => otherwise?.(events, missing) ?? unknown }];
+  return [{ name, run: () => unknown }];
 }
 
 function hasAll<Needed extends Kind>(
@@ -121,26 +100,6 @@ function hasAll<Needed extends Kind>(
   needs: readonly Needed[],
 ): evidence is AvailableEvidence & Pick<EvidenceKinds, Needed> {
   return needs.every((kind) => present<unknown>(evidence[kind]) !== undefined);
-}
-
-/** Checks only what any part of a history can show, so writes may be missing from it. */
-function checkPartialHistory(events: readonly Event[]): readonly Verdict[] {
-  return checkPartial(events, { hasOneClock: true });
-}
-
-/**
- * The verdict `responses` without a common log. It need not be `unknown`, because one of the `zookeeper` rows
- * checks every history with requests.
- */
-function responsesWithoutLog(events: readonly Event[], { reason }: Missing): Verdict {
-  return {
-    name: "responses",
-    meaning: "Transactions, responses and watch events are those of the znode model.",
-    verdict: "holds",
-    vacuous: true,
-    detail: `${reason} So the responses were checked by the history alone.`,
-    coverage: { examined: 0, skipped: events.filter(({ zxid }) => zxid !== undefined).length },
-  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type {
-  ResponsesInput,
+  ZookeeperOptions,
   CauseEvidence,
   ElectionOptions,
   ReadServerLog,
@@ -22,7 +22,7 @@ import { type RunManifest, runFiles } from "../../results/index.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { findCheckers } from "../workloads/checks.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
-import { type ComparedDisks, compareDisks, withCommonLog } from "./analyze-disks.ts";
+import { type ComparedDisks, compareDisks, commonLogOf } from "./analyze-disks.ts";
 import type { MessageInput } from "./analyze-messages.ts";
 import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
 import { Missing, present } from "./missing.ts";
@@ -41,12 +41,13 @@ import { readServerLogs } from "./server-logs.ts";
 export interface EvidenceKinds {
   /** The workload's own checks. */
   readonly workload: readonly Check[];
-  /** The history has the requests that clients sent to ZooKeeper. Programs do not reveal theirs. */
-  readonly requests: true;
-  /** The history has all writes, and later responses show whether the unanswered ones took effect. */
-  readonly inferableWrites: true;
-  /** The history has all writes, but only a transaction log shows whether the unanswered ones took effect. */
-  readonly opaqueWrites: true;
+  /**
+   * The history has the requests that clients sent to ZooKeeper, and this is known besides. Programs do not
+   * reveal their requests.
+   */
+  readonly requests: ZookeeperOptions;
+  /** The workload has no checks of its own, and exists to test ZooKeeper's responses. */
+  readonly testsResponses: true;
   /** The history records every fault that the servers suffered. */
   readonly allFaults: true;
   /** The clients used ZooKeeper's wire protocol. */
@@ -67,8 +68,6 @@ export interface EvidenceKinds {
   readonly disks: ComparedDisks;
   /** The folder with the trees that the build has restored from the servers' snapshots. */
   readonly restores: string;
-  /** Disks that agree on one unbroken log. */
-  readonly commonLog: Omit<ResponsesInput, "events">;
   readonly watchLists: { readonly folder: string; readonly servers: readonly ServerName[] };
   readonly messages: MessageInput;
   /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */
@@ -93,12 +92,10 @@ export function evidenceInHistory(
   const base = { events, workload: workload && findCheckers(workload, events).checks };
   const isOfPrograms = programOf(events) !== undefined;
   if (isOfPrograms) return base;
-  if (workload?.needsLogs !== true) return { ...base, requests: true, inferableWrites: true };
-
-  // This workload needs a transaction log, which a history lacks. For a run, `commonLogOf` may find one.
-  const commonLog = new Missing("The servers' transaction logs were not given.");
-  if (workload.isForeign === true) return { ...base, requests: true, application: true, commonLog };
-  return { ...base, requests: true, opaqueWrites: true, commonLog };
+  if (workload?.isForeign !== true)
+    return { ...base, requests: {}, testsResponses: workload?.testsResponses };
+  // An application that learns the servers' own addresses can bypass the recording.
+  return { ...base, requests: { partial: { hasOneClock: true } }, testsResponses: true, application: true };
 }
 
 /** What a kind of cluster lets a run collect. Flags are `true` or absent, like the evidence itself. */
@@ -165,31 +162,24 @@ export function evidenceInRun(
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
-    commonLog: commonLogOf(manifest, workload, history, disks),
+    requests: history.requests && {
+      ...present(history.requests),
+      ...(hasDisks ? serversOf(manifest, present(disks)) : { hasUnknownRights: true }),
+    },
     watchLists: isControlled ? { folder, servers: cluster.servers } : undefined,
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
 }
 
-/** The transaction log by which responses are checked. `history` is the result of `evidenceInHistory`. */
-function commonLogOf(
-  { cluster, build }: RunManifest,
-  workload: Workload | undefined,
-  history: AvailableEvidence,
-  disks: AvailableEvidence["disks"],
-): AvailableEvidence["commonLog"] {
-  // Without disks or requests, there is nothing to compare. The log stays `Missing` or undefined.
-  if (disks === undefined || history.requests === undefined) return history.commonLog;
-
-  // Real servers are always compared with the znode model. Embedded servers are built from that model, so
-  // they are compared only if the workload needs the log.
-  const hasRealServers = evidenceByCluster[cluster.kind].isControlled;
-  if (!hasRealServers && workload?.needsLogs !== true) return undefined;
-  return withCommonLog(disks, {
+/** What a run knows about servers that it has started itself. */
+function serversOf({ cluster, build }: RunManifest, disks: ComparedDisks | undefined): ZookeeperOptions {
+  const log = commonLogOf(disks);
+  return {
+    isInWireOrder: true,
     traits: ensembleTraits(cluster.version, build),
-    foreign: history.application === undefined ? undefined : { isRelayed: true },
-  });
+    log: log && { ...log, isFinal: true, hasRequestOrder: true },
+  };
 }
 
 /** Undefined if the schedule directs the clients or programs, because they then do not write all the time. */

@@ -25,7 +25,7 @@ test("an application is recorded and checked under faults, and check checks its 
       "4s",
     ),
   ).toBe(0);
-  expect(stdout).toMatch(/holds +responses +the znode model gives the same responses: [\d,]{2}/);
+  expect(stdout).toMatch(/holds +transactions +the znode model prepares the same transactions: [\d,]{2}/);
   expect(readFileSync(join(results, "app/latest/manifest.json"), "utf8")).toContain(
     "The busiest path is /counter",
   );

@@ -29,7 +29,6 @@ const common = [
   "ephemerals",
   "sequential-nodes",
   "watches",
-  "watch-events",
   "session-end",
   "final-agreement",
 ];

@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { checkResponses, readHistory, type ResponsesInput, type Verdict } from "../../checkers/index.ts";
+import { checkZookeeper, committedLog, readHistory, type Verdict } from "../../checkers/index.ts";
+import { describeFinding } from "../../checkers/sentences/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
 import {
   defaultRelease,
@@ -12,6 +13,7 @@ import {
   type JsonObject,
   type LoggedTransaction,
   type ServerDisk,
+  type ServerTraits,
 } from "../../model/index.ts";
 import { performIn } from "../testing/trial.ts";
 
@@ -30,8 +32,15 @@ const servers = join(run.directory, "servers");
 const disks = readServerDisks(readdirSync(servers).map((name) => join(servers, name)));
 const traits = serverTraits(defaultRelease);
 
-function violations(change: Partial<ResponsesInput>): readonly Verdict[] {
-  return checkResponses({ events, disks, traits: [traits], ...change }).filter(
+interface Input {
+  readonly events: readonly Event[];
+  readonly disks: readonly ServerDisk[];
+  readonly traits: readonly ServerTraits[];
+}
+
+function violations(change: Partial<Input>): readonly Verdict[] {
+  const log = { ...committedLog(change.disks ?? disks), isFinal: true, hasRequestOrder: true };
+  return checkZookeeper(change.events ?? events, { log, traits: change.traits ?? [traits] }).filter(
     ({ verdict }) => verdict !== "holds",
   );
 }
@@ -40,7 +49,7 @@ function violations(change: Partial<ResponsesInput>): readonly Verdict[] {
 function planted(
   matches: (event: Event) => boolean,
   change: (event: Event, value: JsonObject) => readonly Event[],
-): Partial<ResponsesInput> {
+): Partial<Input> {
   const at = events.findIndex(matches);
   expect(at).not.toBe(-1);
   const changed = events.toSpliced(at, 1, ...change(events[at]!, fieldsOf(events[at]!.value)));
@@ -64,7 +73,7 @@ function withRecords(change: (record: LoggedTransaction) => LoggedTransaction): 
 
 test("pipelined requests of every kind hold on the embedded ensemble, under faults", () => {
   expect(run.manifest.outcome).toBe("holds");
-  for (const name of ["transactions", "responses", "watch-events", "request-order"])
+  for (const name of ["transactions", "reads-from-snapshot", "watches", "client-order"])
     expect(
       run.manifest.verdicts.find((each) => each.name === name)?.counts?.["checked"],
       name,
@@ -87,18 +96,20 @@ test("pipelined requests of every kind hold on the embedded ensemble, under faul
 
 describe("the log shows", () => {
   test.for([
-    ["getData", { data: "other" }, /getData .* with data "other"/],
-    ["getChildren", { children: ["stranger"] }, /children with/],
-    ["getACL", { acl: [] }, /with 0 acl; expected/],
-    ["create", { stat: undefined }, /with no stat/],
-    ["multiRead", { reads: [] }, /with 0 reads/],
+    ["getData", { data: "other" }, /getData .* "other"/],
+    ["getChildren", { children: ["stranger"] }, /getChildren /],
+    ["getACL", { acl: [] }, /acl ; expected acl/],
+    ["create", { stat: undefined }, /without a Stat/],
+    ["multiRead", { reads: [] }, /results of 0/],
     ["getAllChildrenNumber", { count: 99 }, /count 99/],
-    ["getEphemerals", { ephemerals: ["/x"] }, /ephemerals with/],
+    ["getEphemerals", { ephemerals: ["/x"] }, /ephemeral znode \/x/],
   ] as const)("a wrong response to %s", ([f, wrong, text]) => {
     const change = planted(respond(f), (event, value) => [
       { ...event, value: { ...value, ...wrong } as JsonObject },
     ]);
-    expect(violations(change)).toMatchObject([{ name: "responses", detail: expect.stringMatching(text) }]);
+    expect(violations(change).flatMap(({ findings = [] }) => findings.map(describeFinding))).toContainEqual(
+      expect.stringMatching(text),
+    );
   });
 
   test("a read that an ACL forbids", () => {
@@ -106,12 +117,12 @@ describe("the log shows", () => {
       const { error: _, ...event } = refused;
       return [{ ...event, type: "ok" }];
     });
-    expect(violations(change)[0]?.detail).toContain('outcome "ok"; expected "NoAuth"');
+    expect(violations(change)[0]?.detail).toContain("ok; expected NoAuth");
   });
 
   test("a response at a zxid that was never committed", () => {
     const change = planted(respond("exists"), (event) => [{ ...event, zxid: event.zxid! + 1_000_000 }]);
-    expect(violations(change).find(({ name }) => name === "responses")?.detail).toContain(
+    expect(violations(change).find(({ name }) => name === "reads-from-snapshot")?.detail).toContain(
       "has not committed",
     );
   });
@@ -119,9 +130,9 @@ describe("the log shows", () => {
   test("a missing and a repeated event", () => {
     const isEvent = ({ f }: Event): boolean => f === "NodeDataChanged";
     expect(violations(planted(isEvent, () => []))).toMatchObject([
-      { detail: expect.stringContaining("did not send NodeDataChanged") },
+      { detail: expect.stringContaining("NodeDataChanged is missing") },
     ]);
-    expect(violations(planted(isEvent, (event) => [event, event]))).toMatchObject([{ name: "watch-events" }]);
+    expect(violations(planted(isEvent, (event) => [event, event]))).toMatchObject([{ name: "watches" }]);
   });
 
   test("a write that was accepted against its version, also if nobody heard the response", () => {
@@ -143,8 +154,8 @@ describe("the log shows", () => {
       return isRequest ? { ...event, value: { ...fieldsOf(event.value), version: 77 } } : event;
     });
     expect(violations({ events: changed })[0]).toMatchObject({
-      name: "transactions",
-      detail: expect.stringContaining('expected "BadVersion"'),
+      name: "writes-linearizable",
+      detail: expect.stringContaining("expected BadVersion"),
     });
   });
 
@@ -176,9 +187,7 @@ describe("the symptom of a known defect", () => {
     expect(violations({ ...change, traits: optimized })[0]?.findings).toMatchObject([
       { kind: "wrong-child-watch" },
     ]);
-    expect(violations(change)[0]?.findings).toMatchObject([
-      { kind: expect.stringMatching(/^(missed|unexpected)-watch-event$/) },
-    ]);
+    expect(violations(change)[0]?.findings).toMatchObject([{ kind: "repeated-watch-event" }]);
   });
 
   test("does not hide another finding", () => {

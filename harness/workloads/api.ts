@@ -54,7 +54,7 @@ const lastTtlMs = 200;
 
 /**
  * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing.
- * The znode model checks every response by the servers' logs (checkers/responses).
+ * checkers/zookeeper compares every response with the znode model.
  */
 export const api: Workload<ApiOptions> = {
   name: "api",
@@ -107,7 +107,7 @@ export const api: Workload<ApiOptions> = {
 
   functions: ["await-collection"],
   checks: [progress],
-  needsLogs: true,
+  testsResponses: true,
 };
 
 /** ZooKeeper keeps the quota of a path in two znodes below /zookeeper/quota/PATH. */

@@ -7,6 +7,5 @@ export const application: Workload = {
   work() {
     throw new InputError("the workload app needs a command", "give it with --app");
   },
-  needsLogs: true,
   isForeign: true,
 };

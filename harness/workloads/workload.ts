@@ -69,11 +69,8 @@ export interface Workload<Options extends object = object> {
     /** Replaces the check `progress`. */
     readonly progress?: Check;
   };
-  /**
-   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model
-   * checks its responses by these logs, if the run has them.
-   */
-  readonly needsLogs?: true;
+  /** True if it expects nothing itself. A run must then have exercised ZooKeeper's own guarantees. */
+  readonly testsResponses?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */
   readonly isForeign?: true;
   /** True if it decides every request itself. The run then adds no writes of its own. */

@@ -28,7 +28,7 @@ export const guaranteeKinds = {
   "repeated-zxid": "conduct",
   /** Two acknowledged writes of a session took effect in the wrong order. */
   "reordered-writes": "conduct",
-  /** A write took effect after one that its session sent later. */
+  /** An unanswered write took effect after one that its session sent later. */
   "late-write": "conduct",
   /** A late write that was unanswered, and took effect after its session had ended. */
   "late-write-after-end": "conduct",
@@ -108,6 +108,8 @@ export const guaranteeKinds = {
   "repeated-watch-event": "conduct",
   /** An event has no zxid, although its server sends them. */
   "watch-event-without-zxid": "conduct",
+  /** An event came before the request of its change. */
+  "early-watch-event": "conduct",
   /** An event came after a response that shows its change. */
   "late-watch-event": "conduct",
   /** Events came against the order of their zxids. */
@@ -125,22 +127,6 @@ export const guaranteeKinds = {
   /** The same, but each of those watches belongs to a read that was unanswered when its connection ended. */
   "watch-after-close": "conduct",
 
-  // Facts in a history that lacks writes.
-  /** A response shows a change at a zxid whose transaction did something else. */
-  "change-not-made": "data",
-  /** A Stat lacks a change that is known to be older than its response. */
-  "stat-lacks-change": "data",
-  /** The versions in two Stats of a znode do not fit their zxids. */
-  "wrong-version": "data",
-  /** Two responses show different data in one version. */
-  "data-differ": "data",
-  /** Two lists differ, although no child was created or deleted in between. */
-  "children-differ": "data",
-  /** A znode is missing between its creation and a response that shows it. */
-  "missing-znode": "data",
-  /** A znode appears or disappears where no transaction can have done that. */
-  "unexplained-presence": "data",
-
   // A history beside the servers' transaction logs.
   /** The leader logged another transaction than the request demands. */
   "wrong-transaction": "data",
@@ -150,8 +136,8 @@ export const guaranteeKinds = {
   "ignored-quota": "data",
   /** A response has a zxid that the ensemble has not committed. */
   "uncommitted-zxid": "data",
-  /** A write was refused, and the log does not have the refusal. */
-  "unlogged-refusal": "data",
+  /** The response to a write does not come from a transaction. */
+  "unlogged-write": "data",
   /** The result of a create in a multi lacks its Stat. */
   "multi-without-stat": "conduct",
   /** exists showed a Stat to a client that may not read the znode. */

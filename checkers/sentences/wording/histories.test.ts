@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "vitest";
-import { checkPartial, checkZookeeper } from "../../zookeeper/index.ts";
+import { checkZookeeper } from "../../zookeeper/index.ts";
 import { ScriptedHistory } from "../../zookeeper/testing/scripts/scripted-history.ts";
 
 /*
@@ -36,7 +36,7 @@ const table = [
   [
     "reads-from-snapshot",
     "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2",
-    "getData /a (event 6) at zxid 1:2 answered mzxid 1:1; expected mzxid 1:2, given setData /a (event 3)",
+    'getData /a (event 6) at zxid 1:2 answered "x"; expected "y", given setData /a (event 3)',
   ],
   [
     "reads-from-snapshot",
@@ -46,17 +46,17 @@ const table = [
   [
     "reads-from-snapshot",
     "c1 create /d; c2 getChildren /d -> stat=none children=ghost",
-    "getChildren /d (event 4) at zxid 1:1 answered /d/ghost among the children; expected no /d/ghost",
+    "getChildren /d (event 4) at zxid 1:1 answered /d/ghost among the children; expected no /d/ghost, given create /d (event 1)",
   ],
   [
     "writes-linearizable",
     "c1 create /a; c1 delete /a; c2 delete /a -> without=2",
-    "delete /a (event 6) at zxid 1:3 answered ok; expected NoNode",
+    "delete /a (event 6) at zxid 1:3 answered ok; expected NoNode, given delete /a (event 3)",
   ],
   [
     "writes-linearizable",
     "c1 create /a; c1 delete /a -> lost; c2 delete /a; c3 exists /a -> without=2",
-    "delete /a (event 6) at zxid 1:3 answered NoNode; expected ok, given create /a (event 1); the later exists /a (event 9) rules out an unseen deletion",
+    "delete /a (event 6) at zxid 1:3 answered NoNode; expected ok, given create /a (event 1) and exists /a (event 9)",
   ],
   [
     "final-agreement",
@@ -76,7 +76,7 @@ const table = [
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a",
-    "session 0x2 got the watch event NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
+    "session 0x2 got the watch event NodeCreated /a of zxid 1:1, although its connection never asked for such a watch",
   ],
   [
     "session-end",
@@ -96,12 +96,12 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history may lack other clients' requests. It has 2 responses from 2 servers. The zxids span 2 transactions; the history has the requests of 50 % of them. Not checked: 1 operation. The servers' clocks may differ, so real-time order between servers is not checked.",
+    "The history may lack other clients' requests. It has 3 responses from 2 servers. The zxids span 2 transactions; the history has the requests of 50 % of them. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
   [
-    "consistent-facts",
+    "reads-from-snapshot",
     "c1 create /a; c1 setData /a x; c2 exists /a -> without=2",
-    "exists /a (event 6) at zxid 1:2 shows /a without a write at 1:2 (event 4)",
+    "exists /a (event 6) at zxid 1:2 answered mzxid 1:1; expected mzxid 1:2, given setData /a (event 3)",
   ],
   ["acknowledged-writes", "c1 exists /a", "no write was acknowledged"],
   [
@@ -121,7 +121,7 @@ const table = [
   ],
   [
     "reads-from-snapshot",
-    "c1 create /a; c2 exists /a -> stat.version=1; c3 exists /a",
+    "c1 create /a; c2 exists /a -> stat.version=1; c3 exists /a -> stat.version=1",
     "exists /a (event 4) at zxid 1:1 answered version 1; expected version 0, given create /a (event 1) (and 1 more like it)",
   ],
   [
@@ -157,7 +157,7 @@ const table = [
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a zxid=none",
-    "session 0x2 got the watch event NodeCreated /a without a zxid, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
+    "session 0x2 got the watch event NodeCreated /a without a zxid, although its connection never asked for such a watch",
   ],
   ["synced-reads", "c1 create /a", "no read followed a sync"],
   [
@@ -179,7 +179,10 @@ const table = [
 
 test.each(table)("%s: %s", (check, script, expected) => {
   const { events } = new ScriptedHistory(script.split("; "));
-  const verdicts = [...checkZookeeper(events), ...checkPartial(events, { hasOneClock: false })];
+  const verdicts = [
+    ...checkZookeeper(events),
+    ...checkZookeeper(events, { partial: { hasOneClock: false } }),
+  ];
   const detail = verdicts.find(({ name }) => name === check)?.detail;
   assert.equal(detail, expected);
 });

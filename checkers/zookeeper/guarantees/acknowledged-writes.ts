@@ -49,7 +49,7 @@ export function checkAcknowledgedWrites(
   const detail = describeLosses(lossDetails(first, history), others, lostWrites.length - gravest.length);
   const evidence: Json = lostWrites.slice(0, evidenceMax).map((loss) => ({
     write: describeWrite(loss.write),
-    zxid: loss.write.isZxidExact ? hexZxid(loss.write.zxid) : null,
+    zxid: hexZxid(loss.write.zxid),
     events: [loss.write.step.invokedAt, loss.write.knownAt],
     missingFrom: loss.firstMiss.completedAt,
     missingOn: [...loss.stillMissingOn.keys()],
@@ -118,7 +118,7 @@ function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuar
     at: firstMiss.reply,
     with: [write.step.invocation, write.step.completion, known, ...responses],
     path: write.path,
-    zxid: write.isZxidExact ? write.zxid : undefined,
+    zxid: write.zxid,
   };
   if (!write.step.isAnswered) {
     // Nobody acknowledged this write, so the server that showed it may be as wrong as those that lack it.

@@ -1,97 +1,79 @@
+import { refusalIn } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { blameAll, unknownBlame } from "../../blame.ts";
-import { getOrCreate } from "../../collections.ts";
+import { blameAll } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
-import { LaterWrites } from "../history/later-writes.ts";
-import { isUnknownSession, type Step } from "../history/steps.ts";
-import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
-import { referTo } from "./describe.ts";
-
-/** An unanswered write that took effect, with its zxid. */
-export interface AppliedWrite {
-  readonly candidate: UnansweredWrite;
-  readonly zxid: Zxid;
-}
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { Walk } from "../walk/walk.ts";
+import { referTo } from "../history/describe.ts";
 
 /**
- * The writes of one client take effect in the order in which it sent them. That includes unanswered writes:
- * if one took effect, it did so before every later write of its session.
- *
- * `answeredWrites` have their own zxids, and are in the order of their invocations.
+ * The writes of a session take effect in the order in which it sent them, and at most once. That includes the
+ * unanswered writes that a log or a Stat has placed: a client sends A, loses its connection, and sends B
+ * through another server. A may be lost, but it must not follow B. O(n).
  */
 export function checkClientOrder(
-  answeredWrites: readonly Step[],
-  appliedWrites: readonly AppliedWrite[],
+  history: ZookeeperHistory,
+  { timeline, options }: Walk,
+  hasOneClock: boolean,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
     "client-order",
     "The writes of one client take effect in the order in which it sent them.",
   );
-  checkAnswered(answeredWrites, guarantee);
-  checkUnanswered(appliedWrites, answeredWrites, guarantee);
-  return guarantee.verdict("a client's writes apply in the order in which it sent them", "pairs of writes");
-}
-
-/** Each answered write has a greater zxid than the previous one of its session. */
-function checkAnswered(answeredWrites: readonly Step[], guarantee: GuaranteeCheck): void {
-  const lastBySession = new Map<string, Step>();
-  for (const step of answeredWrites) {
-    if (isUnknownSession(step.session)) continue;
-    const before = lastBySession.get(step.session);
-    lastBySession.set(step.session, step);
-    if (before === undefined) continue;
-
-    guarantee.checked();
-    if (before.zxid >= step.zxid) {
-      guarantee.broken({
-        kind: "reordered-writes",
-        details: { session: step.session, first: referTo(before), second: referTo(step) },
-        at: step.reply,
-        with: [before.invocation, before.completion, step.invocation],
-        blame: unknownBlame,
-      });
+  // By session: of its writes so far, the one that it sent last.
+  const newest = new Map<string, Step>();
+  const ended = new Set<string>();
+  const nameless = timeline.placed
+    .filter(({ paths }) => paths === undefined)
+    .map((write) => ({ ...write, logged: undefined }));
+  for (const { step, zxid, logged } of [...timeline.commits, ...nameless].sort((a, b) => a.zxid - b.zxid)) {
+    if (logged?.body.type === "closeSession") ended.add(logged.header.session);
+    if (step === undefined) continue;
+    // A late write may be refused, and a late close may succeed.
+    if (step.zxid !== zxid && (step.op === "closeSession" || (logged && refusalIn(logged.body)))) continue;
+    if (step.outcome === "rejected" && !step.hasOwnZxid) continue;
+    const { session } = step;
+    const after = newest.get(session);
+    if (after !== undefined) guarantee.checked();
+    if (
+      after === undefined ||
+      after.invokedAt < step.invokedAt ||
+      (!hasOneClock && after.server !== step.server)
+    ) {
+      newest.set(session, step);
+      continue;
     }
-  }
-}
-
-/** No unanswered write is overtaken by an answered one that its session has sent later. */
-function checkUnanswered(
-  appliedWrites: readonly AppliedWrite[],
-  answeredWrites: readonly Step[],
-  guarantee: GuaranteeCheck,
-): void {
-  // Only the sessions that have an applied write are indexed.
-  const answeredBySession = new Map<string, Step[]>();
-  for (const { candidate } of appliedWrites) answeredBySession.set(candidate.step.session, []);
-  for (const step of answeredWrites) {
-    if (!isUnknownSession(step.session)) answeredBySession.get(step.session)?.push(step);
-  }
-
-  const laterBySession = new Map<string, LaterWrites>();
-  for (const { candidate, zxid } of appliedWrites) {
-    const { session, invokedAt } = candidate.step;
-    guarantee.checked();
-    const laterWrites = getOrCreate(
-      laterBySession,
-      session,
-      () => new LaterWrites(answeredBySession.get(session) ?? []),
-    );
-    const overtaking = laterWrites.findOvertaking(invokedAt, zxid);
-    if (overtaking === undefined) continue;
+    const passesForLocal = options.servers.settings?.localSessions === true && ended.has(session);
     guarantee.broken({
-      kind: "late-write",
-      details: {
-        case: "overtaken-write",
-        session,
-        write: referTo(candidate.step),
-        zxid,
-        by: referTo(overtaking),
-      },
-      at: overtaking.reply,
-      with: [candidate.step.invocation, overtaking.invocation],
-      blame: blameAll([candidate.step.server]),
+      kind: step === after ? "repeated-write" : kindOfLateWrite(step, zxid, passesForLocal, history),
+      details: { write: referTo(step), zxid, after: referTo(after) },
+      at: after.completion,
+      with: [step.invocation, step.completion, after.invocation],
+      blame: blameAll([step.server]),
+      path: step.path,
       zxid,
     });
   }
+  return guarantee.verdict("a client's writes apply in the order in which it sent them", "pairs of writes");
+}
+
+/**
+ * A leader should refuse a write that comes through a server which the session has left. The kind says how
+ * the write may have got past that:
+ * - after its end, the leader no longer knows the session, and takes it for a local one;
+ * - after its return, the session belongs to the old server again.
+ */
+function kindOfLateWrite(write: Step, zxid: Zxid, passesForLocal: boolean, history: ZookeeperHistory) {
+  if (write.isAnswered) return "reordered-writes";
+  if (passesForLocal) return "late-write-after-end";
+  const { session, server, completedAt } = write;
+  const seenAt = history.answered.find((step) => step.session === session && step.zxid >= zxid)?.completedAt;
+  const hasReturned = [...history.sessions, ...history.attempts].some(({ index, event }) => {
+    const isConnect = event.f === "connect" || event.f === "connect-failed";
+    const isInTime = completedAt < index && index < (seenAt ?? Infinity);
+    return isConnect && isInTime && event.session === session && event.server === server;
+  });
+  return hasReturned ? "late-write-after-return" : "late-write";
 }

@@ -5,7 +5,7 @@ import type { Divergence } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 
 /**

@@ -1,15 +1,15 @@
 import type { Stat } from "../../../model/history/index.ts";
 import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { getOrCreate } from "../../collections.ts";
+import { appendTo, getOrCreate } from "../../collections.ts";
 import { hasZxid } from "../../zxids.ts";
 import { forEachStat } from "../history/for-each-stat.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { beforeInferred } from "../replay/fractional-zxids.ts";
-import type { KnownWrite, KnownWrites } from "../replay/known-writes.ts";
-import type { ReplayResult } from "../replay/replay.ts";
-import type { CandidateKind } from "../replay/unanswered-writes.ts";
+import { countCauses } from "../walk/gaps.ts";
+import { effectsOf } from "../walk/timeline.ts";
+import type { Walk } from "../walk/walk.ts";
+import { type KnownWrite, KnownWrites } from "./known-writes.ts";
 
 /** An acknowledged write that is missing from answers that should show it. */
 export interface LostWrite {
@@ -30,7 +30,7 @@ export interface LostWrite {
 const lookupsMax = 50_000_000;
 
 /**
- * The lost writes, by zxid. The search starts from answers that the replay cannot explain. A response at a
+ * The lost writes, by zxid. The search starts from the walk's contradictions. A response at a
  * zxid has to show every write up to that zxid. A write is missing from it if
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
@@ -39,12 +39,8 @@ const lookupsMax = 50_000_000;
  * For example, a setData of /a is acknowledged at 1:5. A read at 1:7 that shows /a with mzxid 1:3 lacks it. A
  * read at 1:4 with the same Stat is only stale.
  */
-export function findLostWrites(
-  history: ZookeeperHistory,
-  replay: ReplayResult,
-  writes: KnownWrites,
-): readonly LostWrite[] {
-  return new LostWritesSearch(history, replay, writes).run();
+export function findLostWrites(history: ZookeeperHistory, walk: Walk): readonly LostWrite[] {
+  return walk.contradictions.length === 0 ? [] : new LostWritesSearch(history, walk).run();
 }
 
 /**
@@ -86,11 +82,13 @@ interface LossEvidence {
   readonly stillMissingOn: Map<string, Step>;
   readonly everMissingOn: Set<string>;
   readonly visibleOn: Set<string>;
+  /** The servers that have lacked its whole znode. */
+  readonly absentOn: Set<string>;
   isReplaced: boolean;
 }
 
 /**
- * A path is *suspect* if the replay could not explain a response about it. Only the writes of such paths are
+ * A path is *suspect* if a response about it is contradicted. Only the writes of such paths are
  * examined. The search goes through the responses in order, and each can show a suspect znode in three ways:
  *
  *     with a Stat    `#visitStat`
@@ -101,10 +99,10 @@ interface LossEvidence {
  */
 class LostWritesSearch {
   readonly #history: ZookeeperHistory;
-  readonly #replay: ReplayResult;
+  readonly #walk: Walk;
   readonly #writes: KnownWrites;
-  /** The unanswered writes that the replay has placed. They cannot explain anything else. */
-  readonly #placedSteps: ReadonlySet<Step>;
+  /** By operation and path: the zxids at which the log has it. */
+  readonly #logged = new Map<string, Zxid[]>();
   readonly #suspectPaths = new Set<string>();
   /** The znodes with an unexplained list of children. All their children are suspect. */
   readonly #suspectParents = new Set<string>();
@@ -113,12 +111,15 @@ class LostWritesSearch {
   readonly #seriesStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
-  constructor(history: ZookeeperHistory, replay: ReplayResult, writes: KnownWrites) {
+  constructor(history: ZookeeperHistory, walk: Walk) {
+    const { commits } = walk.timeline;
+    const writes = new KnownWrites(commits);
     this.#history = history;
-    this.#replay = replay;
+    this.#walk = walk;
     this.#writes = writes;
-    this.#placedSteps = new Set(replay.inferredWrites.map(({ candidate }) => candidate.step));
-    for (const { step, path } of replay.contradictions) {
+    for (const commit of commits.filter(({ logged }) => logged !== undefined))
+      for (const { op, path } of effectsOf(commit)) appendTo(this.#logged, `${op} ${path}`, commit.zxid);
+    for (const { step, path } of walk.contradictions) {
       this.#suspectPaths.add(path);
       // The contradiction is about one child in a list. Its siblings may be lost as well.
       if (path !== step.path && step.op === "getChildren") this.#suspectParents.add(step.path);
@@ -151,7 +152,7 @@ class LostWritesSearch {
     // The NoNode of a create is about the parent, and that of a multi about one of its parts.
     const isAboutPath = op !== "create" && op !== "multi";
     if (error === "NoNode" && isAboutPath) this.#visitAbsent(path, step);
-    if (error === "NodeExists") this.#visitPresent(path, step);
+    if (error === "NodeExists" && !step.createsSequential) this.#visitPresent(path, step);
   }
 
   #visitChildren(step: Step): void {
@@ -170,18 +171,20 @@ class LostWritesSearch {
     if (!this.#suspectPaths.has(path)) return;
     const { czxid, mzxid } = stat;
     // A Stat also proves that the path was free just before its czxid. If an older znode should still have
-    // been there, the writes of that one are lost. `beforeInferred` is a position between two real zxids.
-    this.#visitAbsent(path, step, beforeInferred(czxid));
+    // been there, the writes of that one are lost. But a multi can replace a znode at once.
+    const first = this.#writes.forPath(path)[this.#writes.countUpTo(path, czxid - 1)];
+    if (czxid <= step.zxid && (first?.zxid !== czxid || first.kind === "create"))
+      this.#visitAbsent(path, step, czxid - 1);
 
     // Walk back from the response's zxid to the creation of this znode.
     const writes = this.#writes.forPath(path);
-    let position = this.#writes.countUpTo(path, step.zxid) - 1;
+    // A write is not missing from its own response, even if the Stat is wrong or from the middle of a multi.
+    let position = this.#writes.countUpTo(path, step.isWrite ? step.zxid - 1 : step.zxid) - 1;
     while (position >= 0) {
       const write = writes[position]!;
       const isOfOlderZnode = write.zxid < czxid && write.zxid < mzxid;
       if (isOfOlderZnode) break;
-      // An inferred write whose zxid is only estimated cannot be compared with the zxids in a Stat.
-      const effect = write.isZxidExact ? effectIn(stat, write) : "unknown";
+      const effect = effectIn(stat, write);
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
       if (effect === "replaced") this.#markReplaced(write, step);
@@ -234,19 +237,25 @@ class LostWritesSearch {
     if (creation === undefined || creation.canExpire) return;
     if (this.#mayHaveUnseenWrite("delete", path, step, creation.zxid)) return;
 
-    for (const write of writes.slice(creationIndex, count)) this.#markMissing(write, step);
+    // Earlier responses of this server may have lacked most of them already.
+    const lastMarked = writes.findLastIndex((write, index) => {
+      const evidence = index < count ? this.#evidenceByWrite.get(write) : undefined;
+      return (
+        index < creationIndex ||
+        (evidence?.absentOn.has(step.server) === true && evidence.stillMissingOn.has(step.server))
+      );
+    });
+    for (const write of writes.slice(lastMarked + 1, count)) {
+      const { absentOn } = this.#markMissing(write, step);
+      if (!step.isWrite) absentOn.add(step.server);
+    }
   }
 
-  /**
-   * True if an unanswered write may have made this kind of change since a zxid, and was not found to have
-   * taken effect elsewhere.
-   */
-  #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, afterZxid: Zxid): boolean {
-    const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
-    // `nextWriteZxid` is an upper bound for a candidate, because a session's writes apply in order.
-    return candidates.some(
-      (candidate) => !this.#placedSteps.has(candidate.step) && candidate.nextWriteZxid > afterZxid,
-    );
+  /** True if a write that nobody acknowledged may have made this kind of change since a zxid. */
+  #mayHaveUnseenWrite(kind: "create" | "delete", path: string, { zxid }: Step, after: Zxid): boolean {
+    const { gaps } = this.#walk.timeline;
+    if (countCauses(gaps.causes(kind, path, gaps.eraAt(after), gaps.eraAt(zxid))) > 0) return true;
+    return this.#logged.get(`${kind} ${path}`)?.some((logged) => after < logged && logged <= zxid) === true;
   }
 
   #markMissing(write: KnownWrite, step: Step): LossEvidence {
@@ -255,6 +264,7 @@ class LostWritesSearch {
       stillMissingOn: new Map(),
       everMissingOn: new Set<string>(),
       visibleOn: new Set<string>(),
+      absentOn: new Set<string>(),
       isReplaced: false,
     }));
     if (!evidence.stillMissingOn.has(step.server)) evidence.stillMissingOn.set(step.server, step);

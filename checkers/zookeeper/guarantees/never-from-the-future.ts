@@ -5,7 +5,7 @@ import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 /**
  * Nothing is read before it is written: no reply shows a zxid above its own, and no write gets a zxid that a

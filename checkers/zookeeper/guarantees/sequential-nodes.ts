@@ -12,7 +12,7 @@ import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 /** A sequential node with its number. */
 interface NumberedZnode {

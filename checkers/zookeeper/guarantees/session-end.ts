@@ -1,19 +1,17 @@
-import type { Zxid } from "../../../model/index.ts";
 import { blameFor, unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { placeOfEvent } from "../../event-names.ts";
 import { nsPerMs } from "../../time-units.ts";
 
-/** A session that expired, according to the replay. */
+/** A session that expired, according to the walk. */
 export interface Expiry {
   readonly session: string;
-  readonly zxid: Zxid;
   /** The index of the reply or event that showed it. */
   readonly seenAt: number;
 }
@@ -110,7 +108,7 @@ export class SessionEndCheck {
 
   /**
    * Checks that no session expired too early, and returns the verdict. It checks the sessions that were
-   * reported as expired, and the `expiries` that the replay found.
+   * reported as expired, and the `expiries` that the walk found.
    */
   finish(expiries: readonly Expiry[] = [], options: ExpiryOptions = {}): Verdict {
     this.guarantee.checked(this.#endedAt.size + expiries.length);

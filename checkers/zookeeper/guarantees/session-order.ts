@@ -5,7 +5,7 @@ import type { Verdict } from "../../verdict.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 /**
  * A session never sees older data than before: the zxids of its replies never decrease, and each of its

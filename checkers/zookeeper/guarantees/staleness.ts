@@ -7,7 +7,7 @@ import type { NewestReplies } from "../history/newest-replies.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../time-units.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 export interface StalenessOptions {
   /** The staleness in ms above which a read is a violation. By default, staleness is only reported. */

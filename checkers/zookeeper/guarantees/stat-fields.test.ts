@@ -27,12 +27,13 @@ function shown(
   op: string,
   fields: Partial<Stat>,
   response: { readonly [name: string]: string | string[] } = {},
+  zxid = epoch + 3,
 ): string[] {
   const history = family();
   const stat = statAt(epoch + 1, { ...right, ...fields });
   return Object.keys(
     brokenIn(
-      checkZookeeper(history.ok(client(1), op, { path: "/a" }, epoch + 3, { ...response, ...stat }).events),
+      checkZookeeper(history.ok(client(1), op, { path: "/a" }, zxid, { ...response, ...stat }).events),
     ),
   );
 }
@@ -64,7 +65,7 @@ describe("every field of a Stat is compared", () => {
   });
 
   test("allows for an ephemeral child whose session has ended", () => {
-    expect(shown("exists", { numChildren: 1, cversion: 3, pzxid: epoch + 3 })).toEqual([]);
+    expect(shown("exists", { numChildren: 1, cversion: 3, pzxid: epoch + 4 }, {}, epoch + 4)).toEqual([]);
   });
 
   test("also in the results of a multi", () => {

@@ -9,7 +9,7 @@ import { hasZxid } from "../../zxids.ts";
 import type { NewestReplies } from "../history/newest-replies.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 /**
  * Checks whether a read after a sync shows all writes that were acknowledged before the sync began. A read

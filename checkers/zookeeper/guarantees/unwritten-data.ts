@@ -1,16 +1,9 @@
-import {
-  childPath,
-  isSequential,
-  requestedNames,
-  type SubRequest,
-} from "../../../model/sequential/znodes/index.ts";
+import { childPath, isSequential, requestedNames } from "../../../model/sequential/znodes/index.ts";
 import { groupBy } from "../../group-by.ts";
-import { type BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
-import type { Verdict } from "../../verdict.ts";
-import type { Step } from "../history/steps.ts";
+import type { BrokenGuarantee } from "../../guarantee-check.ts";
+import type { Step, WritePart } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { requestsOf } from "../replay/unanswered-writes.ts";
-import { referTo } from "./describe.ts";
+import { referTo } from "../history/describe.ts";
 
 /** A read that shows what no client tried to write. */
 export interface UnwrittenData {
@@ -30,7 +23,7 @@ export function findUnwrittenData({
   writesWithZxid,
   floor,
 }: ZookeeperHistory): readonly UnwrittenData[] {
-  const written = new WrittenData(steps.flatMap(requestsOf));
+  const written = new WrittenData(steps.flatMap(({ parts }) => parts));
   const createdAt = new Map(creates.map(({ createdPath, zxid }) => [createdPath, zxid]));
   const acknowledged = groupBy(
     writesWithZxid.filter(({ outcome }) => outcome === "ok"),
@@ -49,7 +42,7 @@ export function findUnwrittenData({
   /** A server sets data and mzxid together. So if the write with that zxid is known, only its data count. */
   const hasWrittenData = ({ path, stat, dataRead }: Step): boolean => {
     const writesAtMzxid = (stat && acknowledged.get(stat.mzxid)) ?? [];
-    const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(requestsOf)).forPath(path);
+    const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(({ parts }) => parts)).forPath(path);
     // Otherwise the data of any request for this path will do, even those of a refused or unanswered one.
     const candidates = dataAtMzxid.length > 0 ? dataAtMzxid : written.forPath(path);
     return candidates.some((data) => data.has(dataRead ?? ""));
@@ -64,22 +57,6 @@ export function findUnwrittenData({
       .map((name) => ({ step, path: childPath(path, name) }))
       .filter((child) => written.forPath(child.path).length === 0);
   });
-}
-
-/**
- * The reads of `findUnwrittenData` as a verdict of their own. It is for a history that has all writes, but
- * that neither the replay nor a transaction log can check.
- */
-export function checkWrittenData(history: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck(
-    "written-data",
-    "A read shows only what some client has tried to write.",
-  );
-  guarantee.checked(
-    history.steps.filter(({ dataRead, children }) => dataRead !== undefined || children !== undefined).length,
-  );
-  for (const read of findUnwrittenData(history)) guarantee.broken(describeUnwritten(read));
-  return guarantee.verdict("reads show only what clients have sent", "reads");
 }
 
 export function describeUnwritten({ step, path }: UnwrittenData): BrokenGuarantee {
@@ -98,7 +75,7 @@ class WrittenData {
   /** For sequential creates: by the path without its number. */
   readonly #byPrefix = new Map<string, Set<string>>();
 
-  constructor(requests: readonly SubRequest[]) {
+  constructor(requests: readonly WritePart[]) {
     for (const request of requests) {
       if (request.op !== "create" && request.op !== "setData") continue;
       const index = request.op === "create" && isSequential(request.mode) ? this.#byPrefix : this.#byPath;

@@ -2,8 +2,8 @@ import { unknownBlame } from "../../blame.ts";
 import type { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
-import { referTo } from "./describe.ts";
+import type { WritesByZxid } from "../history/writes-by-zxid.ts";
+import { referTo } from "../history/describe.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater
@@ -17,7 +17,6 @@ export function writeOrderVisitor(
 ): StepVisitor {
   const newestBefore = newestReplies.writes.cursor();
   return (step) => {
-    guarantee.checked();
     const before = newestBefore(step.invokedAt);
     if (before !== undefined && before.zxid >= step.zxid) {
       guarantee.broken({

@@ -1,6 +1,6 @@
 import { type AuthId, authenticate } from "../../../model/sequential/znodes/index.ts";
 import { SortedCursor } from "../../collections.ts";
-import { Step, isUnknownSession, noIdentities, superUser, unknownServer } from "./steps.ts";
+import { Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
 import type { SessionStep } from "./zookeeper-history.ts";
 
 /*
@@ -10,25 +10,59 @@ import type { SessionStep } from "./zookeeper-history.ts";
 
 /** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
 export function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
-  // An addAuth cannot be matched with the requests of an unknown session, so everything is permitted.
+  // An addAuth cannot be matched with the requests of an unknown session.
   if (steps.some((step) => isUnknownSession(step.session))) {
-    for (const step of steps) step.identities = superUser;
+    for (const step of steps) step.mayHaveMoreIdentities = true;
     return;
   }
 
-  const identities = new Map<string, readonly AuthId[]>();
+  const logins = new Map<string, Login>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const step of steps) {
-    // Catches up with the reconnects before this request. Each new connection starts without identities.
     while (sessionEvents.nextKey <= step.invokedAt) {
-      const { event } = sessionEvents.take();
-      if (event.f === "connect") identities.delete(event.session);
+      const { event, index } = sessionEvents.take();
+      const before = logins.get(event.session);
+      // A client may send its addAuth before the handshake is answered.
+      const isOpen = (before?.lastAddAuth?.completedAt ?? 0) > index;
+      if (event.f === "connect") logins.set(event.session, newLogin(event.server, isOpen));
+      else if (event.f === "disconnect" && event.server === before?.server) logins.delete(event.session);
     }
-
-    step.identities = identities.get(step.session) ?? noIdentities;
-    const newIdentity = identityAddedBy(step);
-    if (newIdentity !== undefined) identities.set(step.session, [...step.identities, newIdentity]);
+    let login = logins.get(step.session);
+    // Without its handshake, a connection may have any logins.
+    if (login === undefined || (step.server !== login.server && step.server !== unknownServer)) {
+      login = newLogin(step.server, true);
+      logins.set(step.session, login);
+    }
+    step.identities = login.identities;
+    step.mayHaveMoreIdentities = login.isOpen;
+    login.sent.push(step);
+    if (step.op === "addAuth") addAuth(login, step);
   }
+}
+
+/** The authentication of a session's current connection. */
+interface Login {
+  identities: readonly AuthId[];
+  /** True if it may have more identities. */
+  isOpen: boolean;
+  readonly server: string;
+  lastAddAuth?: Step;
+  /** The requests since then. */
+  readonly sent: Step[];
+}
+
+function newLogin(server: string, isOpen: boolean): Login {
+  return { identities: noIdentities, isOpen, server, sent: [] };
+}
+
+function addAuth(login: Login, step: Step): void {
+  login.lastAddAuth = step;
+  // An addAuth overtakes the requests that still wait in the server.
+  for (const earlier of login.sent.splice(0))
+    if (earlier.completedAt > step.invokedAt) earlier.mayHaveMoreIdentities = true;
+  const identity = identityAddedBy(step);
+  if (identity !== undefined) login.identities = [...login.identities, identity];
+  else if (step.outcome === "unknown" || step.outcome === "ok") login.isOpen = true;
 }
 
 function identityAddedBy(step: Step): AuthId | undefined {

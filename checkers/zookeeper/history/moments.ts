@@ -34,6 +34,6 @@ export function* inOrderOfEvents(
 }
 
 /** The fields that an answered step shares with the response to an unchecked read. */
-export function responseOf({ completedAt, invokedAt, op, session, server, zxid }: Step): OtherResponse {
-  return { index: completedAt, invokedAt, f: op, session, server, zxid };
+export function responseOf({ completedAt, invokedAt, op, path, session, server, zxid }: Step): OtherResponse {
+  return { index: completedAt, invokedAt, f: op, path, session, server, zxid };
 }

@@ -1,9 +1,7 @@
 import { EventError } from "../../../model/errors.ts";
-import type { Event } from "../../../model/history/index.ts";
-import type { ZnodeRequest } from "../../../model/sequential/znodes/index.ts";
-import type { ServerResponse } from "../../blame.ts";
+import type { ClientRequest } from "../../../model/sequential/znodes/index.ts";
 
-type Op = ZnodeRequest["op"];
+type Op = ClientRequest["op"];
 
 /** The properties that all operations of one name share. */
 export interface OperationKind {
@@ -41,6 +39,11 @@ const checkedOperations: readonly Omit<OperationKind, "f" | "isComposite">[] = [
   { op: "addAuth", isWrite: false, readsTree: false, isPlain: false },
   { op: "reconfig", isWrite: true, readsTree: false, isPlain: false },
   { op: "closeSession", isWrite: true, readsTree: false, isPlain: false },
+  { op: "multiRead", isWrite: false, readsTree: false, isPlain: false },
+  { op: "getEphemerals", isWrite: false, readsTree: false, isPlain: false },
+  { op: "getAllChildrenNumber", isWrite: false, readsTree: false, isPlain: false },
+  { op: "checkWatches", isWrite: false, readsTree: false, isPlain: false },
+  { op: "whoAmI", isWrite: false, readsTree: false, isPlain: false },
 ];
 
 /** Each operation has two entries, such as "getData" and "sync+getData". */
@@ -51,15 +54,7 @@ for (const operation of checkedOperations) {
   byName.set(`sync+${op}`, { ...operation, f: `sync+${op}`, isComposite: true });
 }
 
-const uncheckedReads: ReadonlySet<string> = new Set([
-  "getEphemerals",
-  "getAllChildrenNumber",
-  "getConfig",
-  "multiRead",
-  "checkWatches",
-  "whoAmI",
-  "ping",
-]);
+const uncheckedReads: ReadonlySet<string> = new Set(["getConfig", "ping"]);
 
 /** True for operations of ZooKeeper that change nothing and whose responses no check uses. */
 export function isUncheckedRead(f: string): boolean {
@@ -96,9 +91,4 @@ export function checksRequest(f: string): boolean {
 /** Undefined for names that are not operations of ZooKeeper. */
 export function findOperationKind(f: string): OperationKind | undefined {
   return byName.get(f);
-}
-
-/** Who sent a response or a watch event, and whether it is the result of a write. */
-export function responseIn({ f, server }: Event): ServerResponse {
-  return { server, isWrite: findOperationKind(f)?.isWrite === true };
 }

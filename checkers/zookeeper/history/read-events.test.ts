@@ -85,9 +85,7 @@ describe("a step", () => {
       ...created,
       acl,
     });
-    expect(build("create", { ...created, acl }).hasAcl).toBe(true);
     expect(build("create", { ...created, ttlMs: 5 }).writeRequest).toMatchObject({ ...created, ttlMs: 5 });
-    expect(build("create", created).hasAcl).toBe(false);
     expect(build("setData", request).writeRequest).toEqual({ op: "setData", ...request });
     expect(build("delete", { path: "/a", version: 3 }).writeRequest).toEqual({
       op: "delete",

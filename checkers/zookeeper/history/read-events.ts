@@ -9,7 +9,7 @@ import {
   checkedOperation,
   parseSessionEvent,
   parseWatchEvent,
-  type ZnodeRequest,
+  type ClientRequest,
 } from "../../../model/sequential/znodes/index.ts";
 import { initialZxid } from "../../zxids.ts";
 import { assignIdentities, markSyncedReads } from "./connection-state.ts";
@@ -41,6 +41,7 @@ export class StepReader {
   readonly #steps: Step[] = [];
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
+  readonly #attempts: SessionStep[] = [];
   /** The operations that do not become steps: how often each name occurs. */
   readonly #otherOperationCounts = new Map<string, number>();
   /** Responses to reads whose results are not checked, but which show a zxid. */
@@ -50,7 +51,7 @@ export class StepReader {
   /** The first request that is neither a step nor a known read. */
   #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
-  readonly #ops = new Set<ZnodeRequest["op"]>();
+  readonly #ops = new Set<ClientRequest["op"]>();
   /** The number of invocations, including operations that are not ZooKeeper's. */
   operations = 0;
 
@@ -81,13 +82,14 @@ export class StepReader {
 
     const sessionEvent = parseSessionEvent(event);
     const isOnlyAttempt = sessionEvent?.f === "connect-failed" || sessionEvent?.f === "wrong-password";
-    if (sessionEvent !== undefined && !isOnlyAttempt) this.#sessions.push({ index, event: sessionEvent });
+    if (sessionEvent !== undefined)
+      (isOnlyAttempt ? this.#attempts : this.#sessions).push({ index, event: sessionEvent });
 
     if (!isUncheckedRead(f)) return;
     if (event.type === "invoke") this.#otherRequests.set(event.process, index);
     if (zxid > initialZxid && isResponse(event)) {
       const invokedAt = this.#otherRequests.get(event.process)!;
-      this.#otherResponses.push({ index, invokedAt, f, session, server, zxid });
+      this.#otherResponses.push({ index, invokedAt, f, path: "", session, server, zxid });
     }
   }
 
@@ -96,14 +98,18 @@ export class StepReader {
     const sessions = this.#sessions;
     // `listByInvocation` reads `syncedSince`, so the reads must be marked first.
     if (this.#ops.has("sync")) markSyncedReads(steps);
-    if (this.#ops.has("addAuth")) assignIdentities(steps, sessions);
+    assignIdentities(steps, sessions);
+    const completions = this.#completions.build();
     return {
-      ...this.#completions.build(),
+      ...completions,
+      // Without any write, all that the reads show is older than the history.
+      floor: steps.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
       ...listByInvocation(steps),
       events: this.#events,
       steps,
       watches: this.#watches,
       sessions,
+      attempts: this.#attempts,
       otherOperationCounts: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,
       unknown: this.#firstUnknownRequest,

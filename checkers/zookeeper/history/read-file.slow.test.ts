@@ -33,7 +33,7 @@ function told(step: Step): unknown {
   const { outcome, zxid, session, server, error, createdPath, stat, children, results } = step;
   const { setsWatches, isFinal, hasOwnZxid, isAnswered } = step;
   const [invocation, completion] = [step.invocation.read(), step.completion?.read()];
-  const request = kind.isPlain && !step.hasAcl ? undefined : step.writeRequest;
+  const request = kind.isPlain && !step.isWrite ? undefined : step.writeRequest;
   return [
     [kind, process, path, data, version, mode, syncedSince, identities, invokedAt, completedAt],
     [outcome, zxid, session, server, error, createdPath, stat, children, results],
@@ -44,12 +44,11 @@ function told(step: Step): unknown {
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
   const { steps, watches, sessions, floor, lastAlive, deletedPaths, deletablePaths } = history;
-  const { completed, answered, replayable, writesWithZxid, open, creates, closings, watching, syncedReads } =
-    history;
+  const { completed, answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
   const lists = [
     completed,
     answered,
-    replayable,
+
     writesWithZxid,
     open,
     creates,

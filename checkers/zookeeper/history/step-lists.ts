@@ -1,8 +1,7 @@
-import { type SubRequest, type Acl, isSequential } from "../../../model/sequential/znodes/index.ts";
+import { type SubRequest } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { NewestReplies } from "./newest-replies.ts";
 import { isUnknownSession, type Step } from "./steps.ts";
-import { UnreadablePaths } from "./unreadable-paths.ts";
 
 /** The operations of a history, grouped by what checks need, so that each check visits only those. */
 export type StepLists = CompletionLists & InvocationLists;
@@ -13,11 +12,6 @@ interface CompletionLists {
   readonly completed: readonly Step[];
   /** Those among `completed` that a server has accepted or rejected, unlike those that timed out. */
   readonly answered: readonly Step[];
-  /**
-   * Operations whose response the tree determines, answered at a known zxid. In the order of their
-   * completions.
-   */
-  readonly replayable: readonly Step[];
   /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
   readonly newestReplies: NewestReplies;
@@ -33,7 +27,7 @@ interface InvocationLists {
   readonly open: readonly Step[];
   readonly creates: readonly Step[];
   readonly closings: readonly Step[];
-  /** Operations that set or remove watches. */
+  /** Operations that set, check or remove watches. */
   readonly watching: readonly Step[];
   /** Reads that follow a sync on their session. */
   readonly syncedReads: readonly Step[];
@@ -41,14 +35,12 @@ interface InvocationLists {
   readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
   readonly deletablePaths: ReadonlySet<string>;
-  readonly unreadable: UnreadablePaths;
 }
 
 /** Takes each step as soon as its completion is read. */
 export class CompletionListsBuilder {
   readonly #completed: Step[] = [];
   readonly #answered: Step[] = [];
-  readonly #replayable: Step[] = [];
   /** The least zxid among the `writesWithZxid` writes, and among all other responses. */
   #firstWrite: Zxid = Infinity;
   #firstRead: Zxid = Infinity;
@@ -65,7 +57,6 @@ export class CompletionListsBuilder {
     if (step.hasOwnZxid) this.#firstWrite = Math.min(this.#firstWrite, zxid);
     else this.#firstRead = Math.min(this.#firstRead, zxid);
     this.#newestReplies.add(step);
-    if (step.isDetermined) this.#replayable.push(step);
     // The zxid of a closeSession is the one at which the session ends, so it is no sign of life.
     if (step.outcome === "ok" && op !== "closeSession" && !isUnknownSession(session))
       this.#noteAlive(session, zxid);
@@ -81,7 +72,6 @@ export class CompletionListsBuilder {
     return {
       completed: this.#completed,
       answered: this.#answered,
-      replayable: this.#replayable,
       // A read has the zxid of the last transaction before it, which may itself be older than the history.
       floor: this.#firstWrite === Infinity ? this.#firstRead + 1 : this.#firstWrite,
       newestReplies: this.#newestReplies,
@@ -109,7 +99,6 @@ function emptyLists() {
     syncedReads: [] as Step[],
     deletedPaths: new Set<string>(),
     deletablePaths: new Set<string>(),
-    unreadable: new UnreadablePaths(),
   };
 }
 
@@ -118,13 +107,12 @@ function addInvoked(lists: GrowingLists, step: Step): void {
   if (step.hasOwnZxid) lists.writesWithZxid.push(step);
   // A successful write whose reply has no zxid is open, too: it has happened, but at an unknown place.
   else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) lists.open.push(step);
-  if (step.setsWatches || op === "removeWatches") lists.watching.push(step);
+  if (step.setsWatches || op === "removeWatches" || op === "checkWatches") lists.watching.push(step);
   if (step.syncedSince !== undefined) lists.syncedReads.push(step);
 
   if (op === "create") addCreate(lists, step);
   else if (op === "delete") addDeletion(lists, step.path);
   else if (op === "multi") addMulti(lists, step.operations);
-  else if (op === "setACL") addAcl(lists, step);
   else if (op === "closeSession") lists.closings.push(step);
 }
 
@@ -132,11 +120,6 @@ function addCreate(lists: GrowingLists, step: Step): void {
   lists.creates.push(step);
   // Ephemeral, container and TTL nodes disappear without a delete request.
   if (step.mode !== "persistent") lists.deletablePaths.add(step.path);
-  if (step.hasAcl) addAcl(lists, step);
-}
-
-function addAcl(lists: GrowingLists, { path, request, createsSequential }: Step): void {
-  lists.unreadable.note(path, request["acl"] as unknown as readonly Acl[], createsSequential);
 }
 
 function addMulti(lists: GrowingLists, parts: readonly SubRequest[]): void {
@@ -145,7 +128,6 @@ function addMulti(lists: GrowingLists, parts: readonly SubRequest[]): void {
     if (part.op !== "create") continue;
     // This ignores the mode, which is safe: a deletable path is only exempted from checks.
     lists.deletablePaths.add(part.path);
-    lists.unreadable.note(part.path, part.acl, isSequential(part.mode));
   }
 }
 

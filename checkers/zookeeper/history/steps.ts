@@ -8,7 +8,7 @@ import {
   type SubRequest,
   type SubResult,
   type WriteRequest,
-  type ZnodeRequest,
+  type ClientRequest,
   checkResponse,
   isFinalRead,
   type ZnodeResult,
@@ -27,6 +27,9 @@ const unknownZxid: Zxid = -1;
 export const unknownServer = "";
 /** A write that expects this version succeeds on every version. */
 export const anyVersion = -1;
+
+/** A write, or one part of a multi. */
+export type WritePart = SubRequest | Extract<WriteRequest, { op: "setACL" }>;
 
 /** The bits of a step's booleans. */
 const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4 } as const;
@@ -51,6 +54,10 @@ export class Step {
   syncedSince: number | undefined;
   /** The identities with which the connection was authenticated when it sent the request. */
   identities: readonly AuthId[] = noIdentities;
+  /** True if the history does not show whether an addAuth has given it more. */
+  mayHaveMoreIdentities = false;
+  /** The request's number, which its transaction repeats. */
+  xid: number | undefined = undefined;
   /** The indexes of the invocation and of the completion; `neverCompleted` if there is no completion. */
   readonly invokedAt: number;
   completedAt: number = neverCompleted;
@@ -65,8 +72,8 @@ export class Step {
   stat: Stat | undefined = undefined;
   /** The error of a rejected request, or the path of the created node. */
   #errorOrCreatedPath = "";
-  /** The names that a getChildren returned, or the results of a multi's parts. */
-  #childrenOrResults: readonly string[] | readonly SubResult[] | undefined = undefined;
+  /** The names that a getChildren returned, the results of a multi's parts, or the result of a rarer read. */
+  #result: readonly string[] | readonly SubResult[] | ZnodeResult | undefined = undefined;
   /** Bits of `flags`. */
   #flags = 0;
   /** The request's path, shared with the other steps on it. */
@@ -109,6 +116,7 @@ export class Step {
     const { index, zxid = unknownZxid, session, server, error = "" } = completion;
     this.completedAt = index;
     this.zxid = zxid;
+    this.xid = completion.xid;
     this.session = session || this.session;
     this.server = server || this.server;
     this.outcome = outcomeIn(completion);
@@ -117,7 +125,8 @@ export class Step {
     checkResponse(completion, op);
     const result = fieldsOf(completion.value) as ZnodeResult;
     // A rejected multi has results, too.
-    if (op === "multi") this.#childrenOrResults = result.results;
+    if (op === "multi") this.#result = result.results;
+    else if (!this.isWrite && !this.readsTree && this.outcome === "ok") this.#result = result;
     if (this.outcome === "ok") this.#recordSuccess(result, paths);
     else this.#errorOrCreatedPath = error;
 
@@ -132,7 +141,7 @@ export class Step {
     const seenPath = op === "create" ? paths.intern(path!) : this.#seenPath;
     if (op === "create") this.#errorOrCreatedPath = seenPath.path;
     else if (op === "getData") this.data = data;
-    else if (op === "getChildren") this.#childrenOrResults = children;
+    else if (op === "getChildren") this.#result = children;
 
     // A history may lack the zxids of replies. A Stat can then supply that of a write; a multi has its Stats
     // in its results.
@@ -163,7 +172,11 @@ export class Step {
     return (this.#flags & flag) !== 0;
   }
 
-  get op(): ZnodeRequest["op"] {
+  get is(): "step" {
+    return "step";
+  }
+
+  get op(): ClientRequest["op"] {
     return this.kind.op;
   }
 
@@ -220,12 +233,29 @@ export class Step {
 
   /** The names that a getChildren returned. */
   get children(): readonly string[] | undefined {
-    return this.op === "getChildren" ? (this.#childrenOrResults as readonly string[] | undefined) : undefined;
+    return this.op === "getChildren" ? (this.#result as readonly string[] | undefined) : undefined;
   }
 
   /** The results of a multi's parts. */
   get results(): readonly SubResult[] | undefined {
-    return this.op === "multi" ? (this.#childrenOrResults as readonly SubResult[] | undefined) : undefined;
+    return this.op === "multi" ? (this.#result as readonly SubResult[] | undefined) : undefined;
+  }
+
+  /** The result of a read other than exists, getData and getChildren. */
+  get result(): ZnodeResult {
+    return this.isWrite || this.readsTree ? noFields : ((this.#result ?? noFields) as ZnodeResult);
+  }
+
+  /** The Stat in the result of one of `parts`. */
+  statAt(at: number): Stat | undefined {
+    const result = this.results?.[at];
+    return result !== undefined && "stat" in result ? result.stat : this.stat;
+  }
+
+  /** The path that one of `parts` has created. */
+  createdPathAt(at: number): string | undefined {
+    const result = this.results?.[at];
+    return result?.op === "create" ? result.path : this.createdPath || undefined;
   }
 
   get invocation(): EventReference {
@@ -239,12 +269,6 @@ export class Step {
   /** Like `completion`, for callers that know that there is one. */
   get reply(): EventReference {
     return new EventReference(this.#events, this.completedAt);
-  }
-
-  /** True if the tree determines the response. */
-  get isDetermined(): boolean {
-    if (this.isWrite) return this.hasOwnZxid;
-    return this.readsTree || this.op === "getACL" || this.op === "setWatches";
   }
 
   /** True if it creates an ephemeral node. */
@@ -265,9 +289,11 @@ export class Step {
     return this.#request;
   }
 
-  /** True if a create names the node's ACL. */
-  get hasAcl(): boolean {
-    return this.#request?.["acl"] !== undefined;
+  /** What it asks to change in znodes. */
+  get parts(): readonly WritePart[] {
+    const { op } = this;
+    if (!this.isWrite || op === "closeSession" || op === "reconfig") return [];
+    return op === "multi" ? this.operations : [this.writeRequest as WritePart];
   }
 
   /** The parts of a multi. */
@@ -297,9 +323,14 @@ export class Step {
 
 const unknownSessionPrefix = "?";
 
-/** The owner of a node that is older than the history and may be ephemeral. */
-export function unknownOwner(path: string): string {
-  return `${unknownSessionPrefix}${path}`;
+/** False for a name that stands in for a session, such as the addresses of a captured connection. */
+export function isSessionId(session: string): boolean {
+  return session.startsWith("0x");
+}
+
+/** True if a znode of this owner can have that ephemeralOwner in its Stat. */
+export function mayBeSameOwner(owner: string, shown: string): boolean {
+  return owner === shown || (!isSessionId(owner) && shown !== noOwner);
 }
 
 /**
@@ -322,8 +353,3 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
 const noFields: JsonObject = {};
 /** The identities of a connection that has not authenticated. */
 export const noIdentities: readonly AuthId[] = [];
-/**
- * The identities of a connection about whose authentication the history says nothing. With them, nothing is
- * forbidden.
- */
-export const superUser: readonly AuthId[] = [{ scheme: "super", id: "" }];

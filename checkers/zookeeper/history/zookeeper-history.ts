@@ -1,5 +1,6 @@
 import type { SessionEvent, WatchEventType, Zxid } from "../../../model/index.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
+import type { KindOfChange } from "../../sentences/index.ts";
 import type { StepLists } from "./step-lists.ts";
 import type { Step } from "./steps.ts";
 
@@ -15,6 +16,21 @@ export interface WatchStep {
   readonly zxid: Zxid;
 }
 
+/** The events that confirm a removeWatches report no change. */
+export const changeByEvent: { readonly [type in string]?: KindOfChange } = {
+  NodeCreated: "created",
+  NodeDeleted: "deleted",
+  NodeDataChanged: "data",
+  NodeChildrenChanged: "children",
+};
+
+export const eventByChange: { readonly [type in KindOfChange]: WatchEventType } = {
+  created: "NodeCreated",
+  deleted: "NodeDeleted",
+  data: "NodeDataChanged",
+  children: "NodeChildrenChanged",
+};
+
 export interface SessionStep {
   /** The index of the event. */
   readonly index: number;
@@ -28,6 +44,7 @@ export interface OtherResponse {
   /** The index of its request. */
   readonly invokedAt: number;
   readonly f: string;
+  readonly path: string;
   readonly session: string;
   readonly server: string;
   readonly zxid: Zxid;
@@ -40,6 +57,8 @@ export interface ZookeeperHistory extends StepLists {
   readonly steps: readonly Step[];
   readonly watches: readonly WatchStep[];
   readonly sessions: readonly SessionStep[];
+  /** The handshakes that did not lead to a connection. */
+  readonly attempts: readonly SessionStep[];
   /**
    * The number of invocations that are not steps, by name: clients' operations above znodes, and reads that
    * no check uses.

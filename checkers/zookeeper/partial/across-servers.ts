@@ -7,7 +7,7 @@ import type { Verdict } from "../../verdict.ts";
 import { hasZxid } from "../../zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "../guarantees/describe.ts";
+import { referTo } from "../history/describe.ts";
 import { nsPerMs } from "../../time-units.ts";
 
 /**

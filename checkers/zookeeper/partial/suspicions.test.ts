@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
-import { checkPartial } from "./check.ts";
+import { checkZookeeper } from "../check.ts";
 
 const busy = "c1 create /a; wait 9000; c1 exists /a";
 const next = "c1 create /q/n- x persistent-sequential";
@@ -16,12 +16,12 @@ test.each([
   ["no-rollback", "holds", `${emptied}; unseen c2 create /q; ${next}`],
   ["no-rollback", "unknown", "c1 create /a; unseen c2 delete /a; elect; c1 create /b; c1 exists /a"],
   ["no-rollback", "holds", "c1 create /a; c2 delete /a; elect; c1 create /b; c1 exists /a"],
-  ["consistent-facts", "holds", fenced],
-  ["consistent-facts", "holds", `${fenced}, setData /a z`],
-  ["consistent-facts", "holds", `${fenced}, check /a version=2, delete /a, create /a, setData /a z`],
-  ["consistent-facts", "violated", `${fenced} -> results.1.stat.version=5`],
+  ["writes-linearizable", "holds", fenced],
+  ["writes-linearizable", "holds", `${fenced}, setData /a z`],
+  ["writes-linearizable", "holds", `${fenced}, check /a version=2, delete /a, create /a, setData /a z`],
+  ["writes-linearizable", "violated", `${fenced} -> results.1.stat.version=5`],
 ])("%s: %s after %s", (check, expected, script) => {
   const { events } = new ScriptedHistory(script.split("; "), undefined);
-  const verdicts = checkPartial(events, { hasOneClock: true, reportsSuspicions: true });
+  const verdicts = checkZookeeper(events, { partial: { hasOneClock: true, reportsSuspicions: true } });
   expect(verdicts.find(({ name }) => name === check)?.verdict).toBe(expected);
 });

@@ -1,15 +1,17 @@
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
-import { epochOf } from "../../../model/zxid.ts";
+import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
+import { appendTo } from "../../collections.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "../guarantees/describe.ts";
+import { referTo } from "../history/describe.ts";
 import { nsPerMs } from "../../time-units.ts";
-import type { HistoryFacts } from "./facts.ts";
+import { effectsOf, type Timeline } from "../walk/timeline.ts";
+import type { Walk } from "../walk/walk.ts";
 
 /*
  * Signs of a fault that something outside the history could also explain. Their verdict is at worst
@@ -96,22 +98,25 @@ function findExpiries(history: ZookeeperHistory): Iterable<Expiry> {
  *   doubtful one: a client outside the history may have recreated /q, which resets its counter.
  * - A persistent znode is gone. Any such client may have deleted it, so it only counts as not checked.
  */
-export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
+export function checkRollback(
+  { creates }: ZookeeperHistory,
+  { timeline, tree: { vanished } }: Walk,
+): Verdict {
   const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
+  let lifeChanges: ReadonlyMap<string, readonly Zxid[]> | undefined;
   const createsByPath = new Map<string, Step>();
-  const vanished: string[] = [];
   for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
     const path = step.createdPath;
     const earlierStep = createsByPath.get(path);
     createsByPath.set(path, step);
-    const isPersistent = step.mode === "persistent" || step.mode === "persistent-sequential";
-    if (isPersistent && earlierStep === undefined && vanishesBetweenEpochs(path, facts)) vanished.push(path);
 
     if (!step.createsSequential) continue;
     guarantee.checked();
     // A restore shows as a new epoch, so only a name that a later epoch repeats is a sign of one.
     if (earlierStep === undefined || epochOf(earlierStep.zxid) >= epochOf(step.zxid)) continue;
-    if (!mayBeRecreatedBetween(earlierStep, step, facts))
+    lifeChanges ??= lifeChangesIn(timeline);
+    const changes = [path, parentPath(path)].flatMap((each) => lifeChanges!.get(each) ?? []);
+    if (!changes.some((zxid) => earlierStep.zxid < zxid && zxid < step.zxid))
       guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "name-given-again", path, earlier: referTo(earlierStep), later: referTo(step) },
@@ -130,15 +135,13 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
   return guarantee.verdict("no epoch repeats a sequential name", "created znodes");
 }
 
-/** True if one epoch shows the znode, a later one lacks it, and no known deletion lies between. */
-function vanishesBetweenEpochs(path: string, facts: HistoryFacts): boolean {
-  const inferredDeletions = facts.byPath.get(path)?.undatedChanges("data") ?? [];
-  return inferredDeletions.some(({ after, zxid }) => epochOf(after) < epochOf(zxid));
-}
-
-/** True if, between two creates of one path, that znode or its parent changed in more than its data. */
-function mayBeRecreatedBetween(earlierStep: Step, laterStep: Step, facts: HistoryFacts): boolean {
-  return [laterStep.createdPath, parentPath(laterStep.createdPath)]
-    .flatMap((path) => facts.byPath.get(path)?.changes ?? [])
-    .some(({ type, zxid }) => type !== "data" && earlierStep.zxid < zxid && zxid < laterStep.zxid);
+/** By path: the zxids at which it is known to have been created or deleted. */
+function lifeChangesIn({ commits, datedChanges }: Timeline): ReadonlyMap<string, readonly Zxid[]> {
+  const zxids = new Map<string, Zxid[]>();
+  for (const commit of commits)
+    for (const { op, path } of effectsOf(commit))
+      if (op === "create" || op === "delete") appendTo(zxids, path, commit.zxid);
+  for (const { type, path, zxid } of [...datedChanges.values()].flatMap((changes) => [...changes.values()]))
+    if (type === "created" || type === "deleted") appendTo(zxids, path, zxid);
+  return zxids;
 }

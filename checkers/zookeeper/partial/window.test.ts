@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Event } from "../../../model/index.ts";
 import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
-import { checkPartial } from "./check.ts";
+import { checkZookeeper } from "../check.ts";
 import { HistoryWindow } from "./window.ts";
 
 /** The checks that find something in any window. */
@@ -11,7 +11,7 @@ function failedIn(events: readonly Event[], size: number): readonly string[] {
   for (const event of events) {
     window.add(event);
     if (!window.isFull && event !== events.at(-1)) continue;
-    for (const { name, findings = [] } of checkPartial(window.events, { hasOneClock: true }))
+    for (const { name, findings = [] } of checkZookeeper(window.events, { partial: { hasOneClock: true } }))
       if (findings.some(({ severity }) => severity !== "warning")) failed.add(name);
     window.forget();
     expect(window.events.length).toBeLessThanOrEqual(size / 2);
@@ -23,7 +23,11 @@ const noise = Array.from({ length: 100 }, () => "c3 exists /other").join("; ");
 const watch = "c1 create /a; c2 getData /a watch";
 
 test.each([
-  ["a lost write", "c1 create /a; c1 setData /a x; ...; c2 getData /a -> without=2", ["consistent-facts"]],
+  [
+    "a lost write",
+    "c1 create /a; c1 setData /a x; ...; c2 getData /a -> without=2",
+    ["acknowledged-writes", "reads-from-snapshot"],
+  ],
   ["a session that goes back", "c1 create /a; c1 create /b; ...; c1 exists /a -> at=1", ["session-order"]],
   ["a silent watch", `${watch}; ...; c1 setData /a x; ...; c2 exists /b`, ["watches"]],
   ["a watch that fired", `${watch}; c1 setData /a x; c2 gets NodeDataChanged /a; ...; c2 exists /b`, []],
@@ -40,7 +44,7 @@ test.each([
   [
     "a slow response",
     "c1 create /a -> pending; ...; c1 receives; c2 exists /a -> NoNode",
-    ["consistent-facts"],
+    ["acknowledged-writes", "reads-from-snapshot"],
   ],
   [
     "an event that an ACL hid",

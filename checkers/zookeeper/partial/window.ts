@@ -9,7 +9,10 @@ import { getOrCreate, sumBy } from "../../collections.ts";
  *     | old events: some operations are chosen, up to 1/4 | newest events: 1/8 |
  */
 const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
-/** The effect of these operations depends on all later watch events, so the window never retains them. */
+/**
+ * The effect of these operations depends on all later watch events, so the window never retains their
+ * responses.
+ */
 const longLivedWatchOps: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
 
 /**
@@ -33,6 +36,10 @@ export class HistoryWindow {
   #weight = 0;
   /** The processes whose open invocation was forgotten. */
   readonly #orphans = new Set<Event["process"]>();
+  /**
+   * The processes whose open invocation is one of `longLivedWatchOps`, and may have lost some of its events.
+   */
+  readonly #interrupted = new Set<Event["process"]>();
 
   /** `size` is in events. A large event counts as several. */
   constructor(size: number) {
@@ -47,7 +54,8 @@ export class HistoryWindow {
     // A completion without its invocation would make the history invalid.
     const completesForgotten = this.#orphans.delete(event.process);
     if (completesForgotten) return;
-    this.events.push(event);
+    // Without its response, a request explains events, but demands none.
+    this.events.push(this.#interrupted.delete(event.process) ? { ...event, type: "info" } : event);
     this.#weight += weightOf(event);
   }
 
@@ -73,12 +81,19 @@ export class HistoryWindow {
     let capacity = retainedShares.chosen * this.#size;
 
     for (const operation of operations) {
+      const { invocation, completion } = operation;
+      if (completion === undefined && longLivedWatchOps.has(invocation.f)) {
+        this.#interrupted.add(invocation.process);
+        this.forgotten.watches++;
+        chosenEvents.push(invocation);
+        continue;
+      }
       if (capacity <= 0) {
         this.#evict(operation);
         continue;
       }
 
-      const keys = operation.completion === undefined ? [] : retentionKeys(operation.completion);
+      const keys = completion === undefined ? [] : retentionKeys(completion);
       const isLastOfItsKind = keys.some((key) => !keysOfLaterOperations.has(key));
       for (const key of keys) keysOfLaterOperations.add(key);
       if (!isWorthRetaining(operation, isLastOfItsKind)) {
@@ -166,7 +181,9 @@ function isWorthRetaining(
   isLastOfItsKind: boolean,
 ): boolean {
   // A retained sync could end up directly before an unrelated read, which would then count as a synced one.
-  if (invocation.f === "sync" || longLivedWatchOps.has(invocation.f)) return false;
+  // A retained addAuth could seem to belong to a later connection.
+  if (invocation.f === "sync" || invocation.f === "addAuth" || longLivedWatchOps.has(invocation.f))
+    return false;
   const isOpen = completion === undefined;
   return isOpen || isLastOfItsKind || watch === "waiting";
 }

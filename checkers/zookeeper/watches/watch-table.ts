@@ -1,104 +1,184 @@
-import type { WatchEventType, Zxid } from "../../../model/index.ts";
-import type { ZnodeChange } from "../replay/state.ts";
+import type { Zxid } from "../../../model/zxid.ts";
+import { appendTo, getOrCreate } from "../../collections.ts";
 import type { Step } from "../history/steps.ts";
-import { firstAfter } from "./watched-changes.ts";
-import { ByKind, changeByEvent, kinds, pathsUpwards, type WatchKind } from "./watch-kinds.ts";
+import type { WatchStep } from "../history/zookeeper-history.ts";
+import type { Contradiction } from "../walk/contradictions.ts";
+import type { Known } from "../walk/servers.ts";
+import {
+  type CatchUp,
+  catchUp,
+  type Manager,
+  type Mode,
+  type RequestedWatch,
+  typesReportedBy,
+  type WatchedChanges,
+  watchesOf,
+} from "./changes.ts";
+import { type Connection, isPlaced } from "./connections.ts";
 
-/** A watch that a server holds for a connection. */
-export class Registration {
-  readonly kind: WatchKind;
-  readonly path: string;
+/** A watch, with the transactions that it must report, and those that it may. */
+export interface HeldWatch extends RequestedWatch {
   readonly step: Step;
-  /** The zxid at which it was set. It reports later changes. */
-  readonly zxid: Zxid;
-  /** The changes that it has to report, in order; empty if no event can be demanded. */
-  readonly changes: readonly ZnodeChange[];
-  /** The index of the next one. */
-  next: number;
-  /** True if it was triggered, replaced or removed, or if its connection has ended. */
-  isOver = false;
-  /** For a possible one-shot watch: how many unanswered requests may set it again after it has fired. */
-  renewals = 0;
-
-  constructor(kind: WatchKind, path: string, step: Step, zxid: Zxid, changes: readonly ZnodeChange[]) {
-    this.kind = kind;
-    this.path = path;
-    this.step = step;
-    this.zxid = zxid;
-    this.changes = changes;
-    this.next = firstAfter(changes, zxid);
-  }
-
-  /** The zxid of the next change that it has to report; Infinity if none is known. */
-  get dueZxid(): Zxid {
-    return this.changes[this.next]?.zxid ?? Infinity;
-  }
-
-  get isOneShot(): boolean {
-    return kinds[this.kind].isOneShot;
-  }
-
-  /** The next change that it has to report, if it has this type and path. */
-  expects(type: WatchEventType, path: string): ZnodeChange | undefined {
-    const change = this.changes[this.next];
-    return change?.path === path && change.type === changeByEvent[type] ? change : undefined;
-  }
+  /** It was set at this zxid. An unplaced watch was set at any time from then on, or never. */
+  readonly after: Zxid;
+  certainUpTo: Zxid;
+  possibleUpTo: Zxid;
+  /** Set if its setWatches may have reported a missed change instead of setting it. */
+  readonly catchUp: CatchUp | undefined;
+  /** The one event that a one-shot watch has sent. */
+  event: WatchStep | undefined;
 }
 
-/** True if a watch of this kind reports such a change. */
-export function reports(kind: WatchKind, watchedPath: string, type: WatchEventType, path: string): boolean {
-  const change = changeByEvent[type];
-  return change !== undefined && kinds[kind].reports.has(change) && covers(kind, watchedPath, path);
-}
+const managers: readonly Manager[] = ["data", "children"];
+const modes: readonly Mode[] = ["one-shot", "persistent", "recursive"];
 
-/** True if a watch of this kind at one path also covers another path. */
-export function covers(kind: WatchKind, watchedPath: string, path: string): boolean {
-  if (watchedPath === path) return true;
-  return kinds[kind].isRecursive && (watchedPath === "/" || path.startsWith(`${watchedPath}/`));
-}
+/** The watches of one path. In each list, a watch ends before the next one begins. */
+type Slots = Record<Manager, Record<Mode, HeldWatch[]>>;
 
-const allKinds = Object.keys(kinds) as readonly WatchKind[];
-
-/** Watches by kind and path. */
+/** Follows the requests of a connection as its server's WatchManagers do. It does not look at events. */
 export class WatchTable {
-  readonly #watches = new ByKind<Registration>();
+  /** False if the connection may have watches whose requests the history lacks. */
+  readonly isComplete: boolean;
+  readonly placed: Map<string, Slots> = new Map();
+  /** By path: the watches of requests without a response or a zxid. */
+  readonly unplaced: Map<string, HeldWatch[]> = new Map();
+  /** By path: the placed watches that may have reported a missed change. */
+  readonly catchingUp: Map<string, HeldWatch[]> = new Map();
+  /** The placed watches of the last connection, in order. */
+  current: HeldWatch[] = [];
+  hasRecursive = false;
+  readonly #changes: WatchedChanges;
+  /** Before 3.9, a watch replaces one of another mode in its manager. */
+  #modesCoexist: Known;
+  #zxid: Zxid = 0;
 
-  get(kind: WatchKind, path: string): Registration | undefined {
-    return this.#watches.get(kind, path);
+  constructor(changes: WatchedChanges, isComplete: boolean) {
+    this.#changes = changes;
+    this.isComplete = isComplete;
   }
 
-  /** Adds a watch. It replaces one of the same kind and path. */
-  set(registration: Registration): void {
-    const { kind, path } = registration;
-    const old = this.#watches.get(kind, path);
-    if (old !== undefined) old.isOver = true;
-    this.#watches.set(kind, path, registration);
+  /** Executes a connection's requests, and returns the responses that do not fit its watches. */
+  execute(connection: Connection, modesCoexist: Known): Contradiction[] {
+    for (const watch of this.current) watch.certainUpTo = watch.after;
+    this.current = [];
+    this.#modesCoexist = modesCoexist;
+    const contradictions: Contradiction[] = [];
+    for (const step of connection.steps) {
+      const { op, error } = step;
+      const isCertain = isPlaced(step, connection);
+      if (isCertain) this.#zxid = Math.max(this.#zxid, step.zxid);
+      if (isCertain && (op === "checkWatches" || op === "removeWatches"))
+        contradictions.push(...this.#checkResult(step));
+      // An exists sets its watch even with NoNode.
+      if (error !== undefined && !(op === "exists" && error === "NoNode")) continue;
+      if (op === "removeWatches")
+        for (const [watch, isMeant] of this.#selectedBy(step)) this.#end(watch, isCertain && isMeant);
+      if (step.setsWatches) watchesOf(step).forEach((watch, at) => this.#add(watch, step, isCertain, at));
+    }
+    return contradictions;
   }
 
-  /** Marks a watch as over, and removes it if this table has it. A newer one in its place stays. */
-  end(registration: Registration | undefined): void {
-    if (registration === undefined) return;
-    registration.isOver = true;
-    const { kind, path } = registration;
-    if (this.#watches.get(kind, path) === registration) this.#watches.delete(kind, path);
+  #add(requested: RequestedWatch, step: Step, isCertain: boolean, at: number): void {
+    const { manager, mode, path, awaitsCreation = false } = requested;
+    const isOldHalf = manager === "children" && mode === "recursive";
+    if (isOldHalf && this.#modesCoexist === true) return;
+    this.hasRecursive ||= mode === "recursive";
+    const isSetAgain = step.op === "setWatches" && mode === "one-shot";
+    const known = isCertain ? this.#changes.catchUps.get(step)?.[at] : undefined;
+    const outcome = isSetAgain ? (known ?? catchUp(requested, step)) : undefined;
+    const after = this.#zxid;
+    const watch: HeldWatch = {
+      manager,
+      mode,
+      path,
+      awaitsCreation,
+      step,
+      after,
+      certainUpTo: isOldHalf && this.#modesCoexist === undefined ? after : Infinity,
+      possibleUpTo: Infinity,
+      catchUp: outcome?.reports === false ? undefined : outcome,
+      event: undefined,
+    };
+    const slots = getOrCreate(this.placed, path, newSlots)[manager];
+    const previous = slots[mode].at(-1);
+    if (isCertain) this.current.push(watch);
+    // If the watch was there already, it stays even after a missed change was reported.
+    if (isCertain && watch.catchUp !== undefined)
+      appendTo(this.catchingUp, path, previous ? { ...watch } : watch);
+    if (outcome?.reports === true) return;
+
+    const replaces = isCertain && watch.catchUp === undefined && this.#modesCoexist === false;
+    for (const other of modes)
+      if (other !== mode && this.#modesCoexist !== true) this.#end(slots[other].at(-1), replaces);
+    if (!isCertain) return appendTo(this.unplaced, path, watch);
+    this.#end(previous, true);
+    if (mode === "one-shot")
+      watch.possibleUpTo = this.#changes.certainAfter(watch, after).next().value?.upTo ?? Infinity;
+    slots[mode].push(watch);
   }
 
-  all(): readonly Registration[] {
-    return allKinds.flatMap((kind) => [...this.#watches.of(kind)]);
+  #end(watch: HeldWatch | undefined, isCertain: boolean): void {
+    if (watch === undefined) return;
+    watch.certainUpTo = Math.min(watch.certainUpTo, this.#zxid);
+    if (isCertain) watch.possibleUpTo = Math.min(watch.possibleUpTo, this.#zxid);
   }
 
-  /** Every watch that may have sent such an event. */
-  matching(type: WatchEventType, path: string): readonly Registration[] {
-    const registrations: Registration[] = [];
-    for (const kind of allKinds) {
-      if (!this.#watches.has(kind)) continue;
-      // A recursive watch may be on any ancestor of the changed path.
-      for (const watchedPath of kinds[kind].isRecursive ? pathsUpwards(path) : [path]) {
-        const registration = this.#watches.get(kind, watchedPath);
-        if (registration !== undefined && reports(kind, watchedPath, type, path))
-          registrations.push(registration);
+  /** The watches that a checkWatches or removeWatches may mean, and whether it surely does. */
+  *#selectedBy({ path, request: { kind } }: Step): Generator<readonly [HeldWatch, boolean]> {
+    for (const manager of managers.filter((each) => kind === each || !managers.includes(kind as Manager))) {
+      for (const mode of modes) {
+        const watch = this.placed.get(path)?.[manager][mode].at(-1);
+        if (watch === undefined || watch.possibleUpTo <= this.#zxid) continue;
+        // Since 3.9, the kinds "data" and "children" mean only one-shot watches.
+        if (kind !== manager) yield [watch, kind === "any"];
+        else if (mode === "one-shot") yield [watch, true];
+        else if (this.#modesCoexist !== true) yield [watch, this.#modesCoexist === false];
       }
     }
-    return registrations;
   }
+
+  #checkResult(step: Step): Contradiction[] {
+    const { op, path, error } = step;
+    const selected = [...this.#selectedBy(step)];
+    const [held] = selected.find(([watch, isMeant]) => isMeant && this.#isHeld(watch)) ?? [];
+    const wrong = (right: string, kind?: Contradiction["kind"]): Contradiction[] => [
+      {
+        step,
+        path,
+        kind,
+        expected: { outcome: right },
+        found: { outcome: error ?? "ok" },
+        source: { witness: held?.step },
+      },
+    ];
+    if (error !== undefined) return error === "NoWatcher" && held !== undefined ? wrong("ok") : [];
+    if (selected.length === 0 && this.isComplete && !this.unplaced.has(path))
+      return wrong(
+        "NoWatcher",
+        op === "checkWatches" && this.#modesCoexist !== true ? "foreign-watch" : undefined,
+      );
+    const halves = managers.map((manager) => this.placed.get(path)?.[manager].persistent.at(-1));
+    const removesHalf =
+      op === "removeWatches" && step.request["kind"] !== "any" && held?.mode === "persistent";
+    return removesHalf && halves.every((half) => half && this.#isHeld(half))
+      ? wrong("NoWatcher", "half-removed-watch")
+      : [];
+  }
+
+  #isHeld(watch: HeldWatch): boolean {
+    const { mode, path, after, certainUpTo } = watch;
+    if (certainUpTo <= this.#zxid || watch.catchUp !== undefined) return false;
+    const range = { after, upTo: this.#zxid };
+    return (
+      mode !== "one-shot" ||
+      typesReportedBy(watch).every((type) => this.#changes.within(type, path, range).next().done)
+    );
+  }
+}
+
+function newSlots(): Slots {
+  return {
+    data: { "one-shot": [], persistent: [], recursive: [] },
+    children: { "one-shot": [], persistent: [], recursive: [] },
+  };
 }

@@ -138,7 +138,7 @@ describe("with little information", () => {
     return fast === "violated" ? kind! : fast;
   };
   const read: ZnodeRequest = { op: "getData", path: "/c", watch: false };
-  // It fails, but the checker distrusts every path for which a client has asked for such an ACL.
+  // It fails, and so hides nothing.
   const hidden: ZnodeRequest = {
     op: "setACL",
     path: "/c",
@@ -152,10 +152,10 @@ describe("with little information", () => {
     note,
   ];
 
-  test("an optional event must not come after a reply that shows its change", () => {
+  test("an event must not come after a reply that shows its change", () => {
     const moves = [...write(hidden), ...ask(addWatch("/c")), note, ...write(set("/c")), ...ask(read), note];
     expect(told(moves, { damage: "none" })).toBe("holds");
-    expect(told(moves, { damage: "moved", by: 2 })).toBe("late-watch-event");
+    expect(told(moves, { damage: "moved", by: 2 })).toBe("missed-watch-event");
   });
 
   test("a lost request sets no second watch", () => {

@@ -1,7 +1,7 @@
 export { logHeader, logRecord } from "./log-writer.ts";
 export { readLog } from "./log-reader.ts";
 export { bufferSource } from "./byte-source.ts";
-export { readServerDisks } from "./read-server-disk.ts";
+export { readLogRecords, readServerDisks } from "./read-server-disk.ts";
 
 export { configurationName, distinctNames, filesBelow, isDiskFile, placeOfServer } from "./server-folders.ts";
 export { readRestoreResult, restoreFiles } from "./restore-files.ts";

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import { gunzipSync } from "node:zlib";
 import {
   type EpochFile,
+  InputError,
   type LogFile,
   type LoggedTransaction,
   type ServerDisk,
@@ -198,6 +199,23 @@ function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions):
     if (error instanceof ProtocolError) return { path, reason: error.message };
     const end = { kind: "unread", offset: records.at(-1)?.offset ?? 0, reason: messageOf(error) } as const;
     return { path, firstZxid, records, end };
+  }
+}
+
+/** Decodes the records of a log file one by one. Throws InputError if the file cannot be read. */
+export function* readLogRecords(path: string): Generator<LoggedTransaction> {
+  let source: ByteSource | undefined;
+  try {
+    source = openLog(path, {});
+    yield* readLog(source);
+  } catch (error) {
+    throw new InputError(
+      `${path}: ${messageOf(error)}`,
+      "give a copy of the log that no server changes",
+      error,
+    );
+  } finally {
+    if (source instanceof FileSource) source.close();
   }
 }
 

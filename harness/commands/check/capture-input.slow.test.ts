@@ -67,7 +67,7 @@ test("a setWatches may come before the reply to the handshake", async () => {
   const { bytes, folder } = clientCapture("early-setwatches");
   const outcome = await check([bytes], "--logs", folder);
   expect(outcome.verdict).toBe("holds");
-  expect(named(outcome, "watch-events").coverage!.examined).toBeGreaterThan(0);
+  expect(named(outcome, "watches").coverage!.examined).toBeGreaterThan(0);
 });
 
 test.each([
@@ -144,7 +144,9 @@ test("a proxy's second leg causes no violation in a capture that begins late", a
 
 test("a small window says what it forgot, and has a report", async () => {
   const report = join(scratch, "window.html");
-  const outcome = await check([clientCapture("c-go-rust").bytes], "--window", "800", "--report", report);
+  const outcome = await check([clientCapture("c-go-rust").bytes], "--window", "1000", "--report", report);
+  // This window ends before the Stat that rules out a new ACL.
+  expect((await check([clientCapture("c-go-rust").bytes], "--window", "800")).verdict).toBe("unknown");
   expect(outcome.verdict).toBe("violated");
   expect(outcome.warnings.join()).toMatch(/operations were forgotten/);
   expect(existsSync(report)).toBe(true);

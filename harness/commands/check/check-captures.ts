@@ -2,13 +2,14 @@ import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { setTimeout } from "node:timers/promises";
 import { isPipe } from "../../../checkers/readers/index.ts";
 import { describeFinding } from "../../../checkers/sentences/index.ts";
-import { disguisedPath, newDisguise } from "../../../clusters/index.ts";
+import { disguisedPath, newDataDisguise, newDisguise } from "../../../clusters/index.ts";
 import { type Finding, InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { checkDecoded, checkHandshakes } from "./capture-account.ts";
 import { CaptureInput, capturesIn } from "./capture-input.ts";
 import { type FileOutcome, outcomeOf } from "./file-outcome.ts";
 import { type CheckFlags, needsAllEvents } from "./flags.ts";
+import { hashedPathsError } from "./given-logs.ts";
 import { writeHistoryPage } from "./history-page.ts";
 import { WindowCheck } from "./window-check.ts";
 
@@ -34,7 +35,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
   refuseOptions(files, flags);
   // With --logs the input is never live: the log must be copied after the capture has ended.
   const isLive = files.some(isPipe) && flags.logs === undefined;
-  const disguise = flags.keepData === true ? undefined : newDisguise();
+  const disguise = flags.keepData === true ? undefined : newDataDisguise();
   const disguiseName = flags.hashPaths === true ? newDisguise() : undefined;
   const hashed = (znode: string): string => (disguiseName ? disguisedPath(znode, disguiseName) : znode);
   const check = new WindowCheck({
@@ -84,7 +85,8 @@ function refuseOptions(files: readonly string[], flags: CheckFlags): void {
     "a capture",
   );
   if (files.length === 1) flags.given.refuse(["--clock-error"], "a history with one clock");
-  if (needsAllEvents(flags)) flags.given.refuse(["--window"], "--logs or --election, which need all events");
+  if (needsAllEvents(flags)) flags.given.refuse(["--window"], "--election, which needs all events");
+  if (flags.logs !== undefined && flags.hashPaths === true) throw hashedPathsError();
 }
 
 /** Replaces control characters, because the line may quote captured data. */

@@ -39,7 +39,9 @@ test("the checks of the workload check a run's history, in its directory and as 
     const ran = await recorded(workload);
     const checked = await zabcheck("check", ran.history, "--json");
     expect(checked.files[0]?.warnings).toEqual([]);
-    const own = ran.checks.filter(({ name }) => !["run-coverage", "recovery", "disks"].includes(name));
+    const own = ran.checks.filter(
+      ({ name }) => !["run-coverage", "recovery", "disks", "transactions"].includes(name),
+    );
     expect(checked.checks.map(({ name, verdict }) => [name, verdict])).toEqual(
       own.map(({ name, verdict }) => [name, verdict]),
     );

@@ -233,15 +233,11 @@ describe("operations that a check does not know", () => {
       .join("\n");
 
   test.each(["zookeeper", "znodes", "register"])("are counted in the output of %s", async (type) => {
-    const text =
-      created +
-      request("getEphemerals", { path: "/" }, 1) +
-      request("whoAmI", {}, 1) +
-      request("getData", { path: "/a" }, 1);
+    const text = created + request("getConfig", {}, 1).repeat(2) + request("getData", { path: "/a" }, 1);
     for (const history of [file("a.jsonl", text), file("b.jsonl", whole(text))]) {
       expect(await main(["check", history, "--as", type])).toBe(0);
       expect(stdout.replaceAll(/\n +/g, " ")).toContain(
-        `${history}: 2 operations were not checked: getEphemerals (1), whoAmI (1)\n`,
+        `${history}: 2 operations were not checked: getConfig (2)\n`,
       );
     }
   });

@@ -31,9 +31,9 @@ export interface CheckFlags extends Verbosity {
   readonly window: number;
 }
 
-/** A replay of the log, and the owners of an election, depend on events of any age. */
-export function needsAllEvents({ logs, election }: CheckFlags): boolean {
-  return (logs ?? election) !== undefined;
+/** The owners of an election depend on events of any age. */
+export function needsAllEvents({ election }: CheckFlags): boolean {
+  return election !== undefined;
 }
 
 /** The options that only an application's traffic has. */

@@ -12,6 +12,7 @@ import type { Event, Finding, Partiality } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { CheckFlags } from "./flags.ts";
 import { type PartialFlags, partialVerdicts } from "./check-partial.ts";
+import { GivenLogs } from "./given-logs.ts";
 import { notChecked } from "./not-checked.ts";
 
 interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers" | "window"> {
@@ -46,6 +47,7 @@ export class WindowCheck {
   seconds = 0;
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
+  readonly #logs: GivenLogs | undefined;
   /** Groups the servers that share a session or a znode. */
   readonly #servers = new ServerGroups();
   /** By the name of a check. */
@@ -59,17 +61,20 @@ export class WindowCheck {
   constructor(options: WindowOptions) {
     this.#options = options;
     this.#window = new HistoryWindow(options.window);
+    this.#logs = options.logs && new GivenLogs(options.logs, options.window, options.disguise);
     this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
 
   add(event: Event): void {
-    if (this.#window.isFull) {
+    if (this.#window.isFull || this.#logs?.overflowsWith(event) === true) {
       this.#closeWindow();
       this.#window.forget();
+      this.#logs?.forget();
     }
     if (event.type === "invoke") this.operations++;
     this.#previews.onEvent();
     this.#window.add(event);
+    this.#logs?.add(event);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
@@ -79,6 +84,7 @@ export class WindowCheck {
 
   /** `file` names the input in warnings. */
   end(file: string): WindowOutcome {
+    this.#logs?.end();
     const lastWindow = this.#closeWindow();
     // The result shows the first window with a violation. If that is an earlier one, it is parsed again.
     const events = this.#violatingEvents ?? this.#window.events;
@@ -133,7 +139,11 @@ export class WindowCheck {
   }
 
   #verdictsOf(events: readonly Event[], steps = readEvents(events)): readonly Verdict[] {
-    return partialVerdicts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
+    return partialVerdicts(
+      { hasOneClock: this.#options.hasOneClock, steps, isInWireOrder: true },
+      this.#options,
+      this.#logs,
+    );
   }
 
   get #mayBeSeveralEnsembles(): boolean {

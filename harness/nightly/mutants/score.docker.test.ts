@@ -33,9 +33,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     expect(result.held).toEqual(
       expect.arrayContaining([
         "transactions",
-        "responses",
-        "watch-events",
-        "request-order",
+        "reads-from-snapshot",
+        "watches",
+        "client-order",
         "wire-protocol",
         "watch-leaks",
       ]),
@@ -60,6 +60,6 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
       blamedOn: [],
     });
     // The first forbidden request may be a write or a read.
-    expect(score.caughtBy.join()).toMatch(/\b(transactions|answers)\b/);
+    expect(score.caughtBy.join()).toMatch(/\b(writes-linearizable|reads-from-snapshot)\b/);
   });
 });

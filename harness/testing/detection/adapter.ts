@@ -1,4 +1,4 @@
-import { type Verdict, checkZookeeper } from "../../../checkers/index.ts";
+import { type Verdict, checkZookeeper, committedLog } from "../../../checkers/index.ts";
 import { readServerDisks } from "../../../clusters/index.ts";
 import { type Event, ensembleTraits } from "../../../model/index.ts";
 import { checksFor } from "../../analysis/check-table.ts";
@@ -45,12 +45,13 @@ async function checkerWithLogs({ manifest, diskFolders }: StockRecording): Promi
 
   // zabcheck check RUN, without the workload's own checks and those of the disks and text logs
   const workload = await loadWorkload(manifest.spec.workload);
-  const commonLog = {
-    disks: readServerDisks(diskFolders),
+  const requests = {
+    log: { ...committedLog(readServerDisks(diskFolders)), isFinal: true, hasRequestOrder: true },
+    isInWireOrder: true,
     traits: ensembleTraits(manifest.cluster.version, manifest.build),
   };
   return async (events) => {
-    const checks = checksFor({ ...evidenceInHistory(events, workload), workload: undefined, commonLog });
+    const checks = checksFor({ ...evidenceInHistory(events, workload), workload: undefined, requests });
     const verdicts = await Promise.all(checks.map((check) => check.run(events)));
     return verdicts.flat();
   };

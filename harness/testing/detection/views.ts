@@ -1,4 +1,4 @@
-import { type Disguise, Recording, newDisguise } from "../../../clusters/capture/index.ts";
+import { type Disguise, Recording, newDataDisguise } from "../../../clusters/capture/index.ts";
 import { isResponse } from "../../../model/history/index.ts";
 import { type Event, fieldsOf } from "../../../model/index.ts";
 import { sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
@@ -8,7 +8,7 @@ export const evidenceNames = ["logs", "whole", "capture", "server", "window"] as
 export type EvidenceName = (typeof evidenceNames)[number];
 
 /** Hashes the data in captures, as the command does without `--keep-data`. */
-export const disguise: Disguise = newDisguise();
+export const disguise: Disguise = newDataDisguise();
 const recording = new Recording({ disguise, record: () => {} });
 
 /** The events that this evidence shows. Only the evidence "server" uses `server`. */

@@ -17,7 +17,6 @@ const defaultPaths = [
   "guarantee-check",
   "blame",
   "zookeeper",
-  "responses",
   "recipes",
   "linearizability",
   "transaction-logs",

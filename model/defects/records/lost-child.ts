@@ -14,13 +14,7 @@ export const lostChild: ServerDefect = {
   mechanisms: [
     {
       trigger: "parent-recreated-in-replay",
-      symptoms: [
-        "restore-differs",
-        "snapshot-differs-from-log",
-        "digest-mismatch",
-        "wrong-read",
-        "children-differ",
-      ],
+      symptoms: ["restore-differs", "snapshot-differs-from-log", "digest-mismatch", "wrong-read"],
     },
   ],
   reproductions: [

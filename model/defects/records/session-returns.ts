@@ -34,7 +34,7 @@ export const sessionReturns: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "request-order" }, { causes: "violation" }],
+      shows: [{ violates: "client-order" }, { causes: "violation" }],
       application: "counting.sh",
       steps: [
         // B is cut off for a while, so its clients move to A.
@@ -73,7 +73,7 @@ export const sessionReturns: ServerDefect = {
       // No thread is delayed, so the old write must win a race in the leader. On a busy machine it often
       // loses.
       name: "race",
-      shows: [{ violates: "request-order" }, { causes: "violation" }],
+      shows: [{ violates: "client-order" }, { causes: "violation" }],
       affected: ["3.9.6"],
       run: { sessionTimeout: "2s", rate: 2000, options: { keys: "5", move: "10" } },
       steps: [...Array.from({ length: 8 }, () => delayRequests).flat(), "wait 1s", "end"],

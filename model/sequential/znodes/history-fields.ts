@@ -1,7 +1,7 @@
 import { EventError } from "../../errors.ts";
 import { type Event, isStat } from "../../history/events.ts";
 import { type Json, type JsonObject, isRecord } from "../../json.ts";
-import type { ZnodeRequest } from "./operations.ts";
+import type { ClientRequest } from "./operations.ts";
 
 /*
  * Validates the fields of a history of znode operations (history-form.ts). A history can come from anywhere,
@@ -22,12 +22,14 @@ type FieldKind =
   | "integer"
   | "a list of text"
   | "a list of entries {permissions, scheme, id}"
+  | "a list of entries {scheme, id}"
+  | "a list of results"
   | "a list of operations"
   | "a create mode";
 
 const path = ["path", "text"] as const;
 const version = ["version", "integer"] as const;
-const neededFields: { readonly [op in ZnodeRequest["op"]]: readonly (readonly [string, FieldKind])[] } = {
+const neededFields: { readonly [op in ClientRequest["op"]]: readonly (readonly [string, FieldKind])[] } = {
   create: [path, ["data", "text or null"], ["mode", "a create mode"]],
   delete: [path, version],
   setData: [path, ["data", "text or null"], version],
@@ -55,6 +57,11 @@ const neededFields: { readonly [op in ZnodeRequest["op"]]: readonly (readonly [s
   ],
   reconfig: [],
   closeSession: [],
+  multiRead: [["operations", "a list of operations"]],
+  getEphemerals: [],
+  getAllChildrenNumber: [path],
+  checkWatches: [path],
+  whoAmI: [],
 };
 
 export const createModes: ReadonlySet<Json> = new Set([
@@ -73,14 +80,19 @@ const kinds: { readonly [kind in FieldKind]: (value: Json | undefined) => boolea
   integer: (value) => Number.isSafeInteger(value),
   "a list of text": (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
   "a list of entries {permissions, scheme, id}": (value) => Array.isArray(value) && value.every(isAclEntry),
+  "a list of entries {scheme, id}": (value) => Array.isArray(value) && value.every(isIdentity),
+  "a list of results": (value) =>
+    Array.isArray(value) && value.every((each) => isRecord(each) && typeof each["op"] === "string"),
   "a list of operations": (value) => Array.isArray(value),
   "a create mode": (value) => value !== undefined && createModes.has(value),
 };
 
+function isIdentity(value: Json): value is JsonObject {
+  return isRecord(value) && typeof value["scheme"] === "string" && typeof value["id"] === "string";
+}
+
 function isAclEntry(value: Json): boolean {
-  if (!isRecord(value)) return false;
-  const { permissions, scheme, id } = value;
-  return Number.isSafeInteger(permissions) && typeof scheme === "string" && typeof id === "string";
+  return isIdentity(value) && Number.isSafeInteger(value["permissions"]);
 }
 
 /**
@@ -88,27 +100,30 @@ function isAclEntry(value: Json): boolean {
  * fields. Undefined if `f` is not a ZooKeeper operation. Throws InputError if a field is missing or has the
  * wrong type.
  */
-export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
+export function checkedOperation(event: Event): ClientRequest["op"] | undefined {
   // `f` can be any text. It is an operation only if `neededFields` lists it.
-  const op = (isSynced(event.f) ? event.f.slice(syncedPrefix.length) : event.f) as ZnodeRequest["op"];
+  const op = (isSynced(event.f) ? event.f.slice(syncedPrefix.length) : event.f) as ClientRequest["op"];
   if (!Object.hasOwn(neededFields, op)) return undefined;
   const fields = objectOf(event);
   checkRequest(event, op, fields);
-  if (op !== "multi") return op;
+  if (op !== "multi" && op !== "multiRead") return op;
   for (const operation of fields["operations"] as readonly Json[]) {
     // A part that is not an object has no `op`, and so fails the test below.
     const sub = isRecord(operation) ? operation : {};
     const subOp = sub["op"];
-    if (typeof subOp !== "string" || !partsOfMulti.has(subOp))
-      throw unusable(event, "every sub-operation of a multi to be a create, delete, setData or check");
-    checkRequest(event, subOp as ZnodeRequest["op"], sub);
+    if (typeof subOp !== "string" || !partsOf[op].includes(subOp))
+      throw unusable(
+        event,
+        `every sub-operation of a ${op} to be a ${partsOf[op].join(", ").replace(/, (?=\w+$)/, " or ")}`,
+      );
+    checkRequest(event, subOp as ClientRequest["op"], sub);
   }
   return op;
 }
 
-const partsOfMulti: ReadonlySet<string> = new Set(["create", "delete", "setData", "check"]);
+const partsOf = { multi: ["create", "delete", "setData", "check"], multiRead: ["getData", "getChildren"] };
 
-function checkRequest(event: Event, op: ZnodeRequest["op"], fields: JsonObject): void {
+function checkRequest(event: Event, op: ClientRequest["op"], fields: JsonObject): void {
   for (const [name, kind] of neededFields[op]) checkField(event, fields, name, kind);
   if (op !== "create") return;
   checkOptional(event, fields, "acl", "a list of entries {permissions, scheme, id}");
@@ -116,7 +131,7 @@ function checkRequest(event: Event, op: ZnodeRequest["op"], fields: JsonObject):
 }
 
 /** Checks that a server's response has the right form for its operation. Throws InputError if it does not. */
-export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
+export function checkResponse(completion: Event, op: ClientRequest["op"]): void {
   const isOk = completion.type === "ok";
   // An error has no fields to check. Only a failed multi has some: the result of each part.
   if (!isOk && op !== "multi") return;
@@ -126,10 +141,24 @@ export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
     if (isOk || fields["results"] !== undefined) checkResults(completion, fields["results"]);
     return;
   }
-  if (op === "create") checkField(completion, fields, "path", "text");
-  else if (op === "getData") checkOptional(completion, fields, "data", "text or null");
-  else if (op === "getChildren") checkOptional(completion, fields, "children", "a list of text");
-  if (fields["stat"] !== undefined && !isStat(fields["stat"])) throw unusable(completion, "stat to be whole");
+  checkResult(completion, op, fields);
+}
+
+function checkResult(event: Event, op: Json | undefined, fields: JsonObject): void {
+  if (op === "create") checkField(event, fields, "path", "text");
+  else if (op === "getData") checkOptional(event, fields, "data", "text or null");
+  else if (op === "getChildren") checkOptional(event, fields, "children", "a list of text");
+  else if (op === "getACL")
+    checkOptional(event, fields, "acl", "a list of entries {permissions, scheme, id}");
+  else if (op === "getEphemerals") checkOptional(event, fields, "ephemerals", "a list of text");
+  else if (op === "getAllChildrenNumber") checkOptional(event, fields, "count", "integer");
+  else if (op === "whoAmI") checkOptional(event, fields, "identities", "a list of entries {scheme, id}");
+  else if (op === "error") checkField(event, fields, "error", "text");
+  else if (op === "multiRead") {
+    checkOptional(event, fields, "reads", "a list of results");
+    for (const read of (fields["reads"] ?? []) as readonly JsonObject[]) checkResult(event, read["op"], read);
+  }
+  if (fields["stat"] !== undefined && !isStat(fields["stat"])) throw unusable(event, "stat to be whole");
 }
 
 function checkResults(event: Event, results: Json | undefined): void {

@@ -14,3 +14,6 @@ export { checkResponse, checkedOperation, createModes, isSynced } from "./histor
 export * from "./history-form.ts";
 
 export * from "./server-traits.ts";
+export { ownerOf } from "./new-node.ts";
+export type { PreparedNode } from "./outstanding-changes.ts";
+export { shownIdentities } from "./queries.ts";

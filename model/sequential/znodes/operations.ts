@@ -83,7 +83,7 @@ export type ZnodeRequest =
     }
   | { readonly op: "closeSession" };
 
-/** Reads that only the servers' transaction logs can check (checkers/responses). */
+/** Reads that the API gained in 3.5 and later. */
 export type QueryRequest =
   | { readonly op: "multiRead"; readonly operations: readonly SubRead[] }
   | { readonly op: "getEphemerals"; readonly prefix: string }

@@ -1,7 +1,19 @@
 import type { Zxid } from "../../zxid.ts";
 import type { Acl } from "./operations.ts";
 import type { ZnodeTree } from "./tree.ts";
-import { noOwner } from "./znode.ts";
+import { noOwner, type Znode } from "./znode.ts";
+
+/** What a leader reads of a node to prepare a request. */
+export interface PreparedNode extends Pick<
+  Znode,
+  "version" | "creates" | "aversion" | "ephemeralOwner" | "acl"
+> {
+  readonly children: { readonly size: number } | undefined;
+}
+
+export interface PreparedTree extends Pick<ZnodeTree, "sessions" | "ephemeralsOf"> {
+  node(path: string): PreparedNode | undefined;
+}
 
 /** What a node will be once everything outstanding is applied (ZooKeeperServer.ChangeRecord). */
 export interface ChangeRecord {
@@ -32,7 +44,7 @@ const appliedRecordsMax = 1024;
  * (ZooKeeperServer.outstandingChanges). Its queries describe the tree as it will be after all of them.
  */
 export class OutstandingChanges {
-  readonly #tree: ZnodeTree;
+  readonly #tree: PreparedTree;
   /** The newest outstanding record of each path (outstandingChangesForPath). */
   readonly #latest = new Map<string, ChangeRecord>();
   /** The records in the order of their zxids. */
@@ -44,7 +56,7 @@ export class OutstandingChanges {
    */
   #undoLog: UndoEntry[] | undefined;
 
-  constructor(tree: ZnodeTree) {
+  constructor(tree: PreparedTree) {
     this.#tree = tree;
   }
 

@@ -13,12 +13,12 @@ import {
   createdRecord,
   deletedRecord,
   OutstandingChanges,
+  type PreparedTree,
   type ChangeRecord,
 } from "./outstanding-changes.ts";
 import { isSpecialPath, isValidPath, parentPath, sequenceSuffix } from "./paths.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 import type { CreateBody, SubTransactionBody, TransactionBody, TransactionHeader } from "./transactions.ts";
-import type { ZnodeTree } from "./tree.ts";
 import { containerOwner, noOwner, ownerKind, ttlOwner } from "./znode.ts";
 
 /** The requests that become transactions. */
@@ -87,7 +87,7 @@ export class RequestPreparation {
   readonly #appliesAtOnce: boolean;
   readonly #sessions = new Map<string, TrackedSession>();
 
-  constructor(tree: ZnodeTree, options: PrepareOptions = {}) {
+  constructor(tree: PreparedTree, options: PrepareOptions = {}) {
     this.#outstanding = new OutstandingChanges(tree);
     this.#features = options.features ?? latestFeatures;
     this.#extendedTypes = options.extendedTypes ?? false;
@@ -383,7 +383,8 @@ function isTtl(mode: CreateMode): boolean {
   return mode === "persistent-ttl" || mode === "persistent-sequential-ttl";
 }
 
-function ownerFor(mode: CreateMode, session: string, ttlMs: number | undefined): string {
+/** The ephemeralOwner of the znode that a session creates in this mode. */
+export function ownerFor(mode: CreateMode, session: string, ttlMs: number | undefined): string {
   if (mode === "container") return containerOwner;
   // `#checkTtl` has refused a TTL mode without `ttlMs`.
   if (isTtl(mode) && ttlMs !== undefined) return ttlOwner(ttlMs);

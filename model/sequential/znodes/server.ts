@@ -150,13 +150,6 @@ export class ZnodeServer<Watcher> implements TreeListener {
     }
   }
 
-  /**
-   * True if the watcher has both halves of a persistent watch on the path: for its data and for its children.
-   */
-  hasPersistentWatch(path: string, watcher: Watcher): boolean {
-    return this.#dataWatches.isPersistent(path, watcher) && this.#childWatches.isPersistent(path, watcher);
-  }
-
   // The tree calls the next three methods, as its `TreeListener`, while it applies a transaction.
 
   created(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {

@@ -1,9 +1,7 @@
-import type { Stat } from "../../history/events.ts";
 import type { Zxid } from "../../zxid.ts";
 import { readAcl } from "./acl.ts";
 import { byteLength, nodeDigest } from "./digest.ts";
 import { bareNode, newNode, ownerOf } from "./new-node.ts";
-import { observedNode } from "./observed-node.ts";
 import type { Acl, ErrorCode, SubResult, ZnodeResult } from "./operations.ts";
 import { OwnerIndex } from "./owner-index.ts";
 import { nodeName, parentPath } from "./paths.ts";
@@ -148,40 +146,6 @@ export class ZnodeTree {
       for (const part of body.transactions) this.#applyOne(header, part);
     }
     this.#advanceZxid(header.zxid);
-  }
-
-  /**
-   * Sets a node to its observed state, or removes it. For replays of histories that start midway or continue
-   * after a contradiction. The parent need not exist, and no listener is notified. The data is unchanged if
-   * `data` is undefined.
-   */
-  observe(path: string, stat: Stat | undefined, data: string | null | undefined): void {
-    const old = this.#nodes.get(path);
-    const parent = this.#nodes.get(parentPath(path));
-    if (stat === undefined) {
-      if (old === undefined) return;
-      this.#removeNode(path, old);
-      parent?.children?.delete(nodeName(path));
-      return;
-    }
-
-    if (old !== undefined) {
-      this.#digest -= old.digest;
-      this.#owners.remove(path, old.ephemeralOwner);
-    }
-    const node = this.#addNode(path, observedNode(stat, data, old));
-    this.#owners.add(path, node.ephemeralOwner);
-    if (parent !== undefined && path !== "/") addChild(parent, path);
-  }
-
-  /**
-   * Sets how many children were ever created below a node: the number that its next sequential child gets.
-   */
-  countCreates(path: string, creates: number): void {
-    const node = this.#nodes.get(path);
-    if (node === undefined) return;
-    node.creates = creates;
-    this.#updateDigest(path, node);
   }
 
   /**
@@ -417,8 +381,8 @@ function addChild(parent: Znode, path: string): void {
 const emptyResult: ZnodeResult = {};
 
 /** In a failed multi, operations before the culprit are "ok", and those after it are RuntimeInconsistency. */
-function failedResults(transactions: readonly SubTransactionBody[], { error, at }: RefusedPart): SubResult[] {
-  return transactions.map((_, i) => {
+export function failedResults(parts: readonly unknown[], { error, at }: RefusedPart): SubResult[] {
+  return parts.map((_, i) => {
     if (i === at) return { op: "error", error };
     return { op: "error", error: i < at ? "ok" : "RuntimeInconsistency" };
   });

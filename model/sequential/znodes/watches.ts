@@ -81,11 +81,6 @@ export class WatchManager<Watcher> {
     return this.#selectsOneMode(mode) ? modes[mode] : hasAnyMode(modes);
   }
 
-  /** True if the watcher has a persistent watch on the path that is not recursive. */
-  isPersistent(path: string, watcher: Watcher): boolean {
-    return this.#modesOf(path, watcher).persistent;
-  }
-
   /** Removes such watches of the watcher from the path. Returns false if there was none. */
   remove(path: string, watcher: Watcher, mode: ModeFilter): boolean {
     if (!this.has(path, watcher, mode)) return false;

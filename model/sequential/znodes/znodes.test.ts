@@ -4,10 +4,8 @@ import type { WatchEvent, ZnodeResponse } from "./operations.ts";
 import { RequestPreparation, type WriteRequest } from "./prepare.ts";
 import { authenticate, expiredNodes, type LocalRequest, ZnodeServer } from "./server.ts";
 import { serverFeatures } from "./server-version.ts";
-import { byteLength, nodeDigest } from "./digest.ts";
-import { bareNode } from "./new-node.ts";
+import { byteLength } from "./digest.ts";
 import { ZnodeTree } from "./tree.ts";
-import { statOf } from "./znode.ts";
 
 /** One server that applies at once what it prepares; connections are named after their sessions. */
 class Standalone {
@@ -339,21 +337,14 @@ describe("znodes", () => {
     expect(copy.key()).not.toBe(zk.server.tree.key());
   });
 
-  test("the digest stays the sum over all nodes after observe and countCreates", () => {
-    const tree = new ZnodeTree({ digests: true });
-    const sumOverNodes = (): number =>
-      [...tree.entries()].reduce((sum, [path, node]) => sum + nodeDigest(path, node), 0);
-    const emptyDigest = tree.digest;
-    const stat = statOf(bareNode("x"));
-
-    tree.observe("/a", stat, "x");
-    expect(tree.digest, "a new node").toBe(sumOverNodes());
-    tree.observe("/a", { ...stat, version: 1 }, "y");
-    expect(tree.digest, "a replaced node").toBe(sumOverNodes());
-    tree.countCreates("/a", 7);
-    expect(tree.digest, "a new count of creates").toBe(sumOverNodes());
-    tree.observe("/a", undefined, undefined);
-    expect(tree.digest, "a removed node").toBe(emptyDigest);
+  test("a create that is replayed over a fuzzy snapshot restores a lost ACL", () => {
+    const header = { session: "0x1", cxid: 1, zxid: 1, timeMs: 0 };
+    const body = { type: "create", path: "/a", data: "", ephemeral: false, parentCversion: 1 } as const;
+    const acl = [{ scheme: "world", id: "anyone", permissions: 1 }];
+    const tree = new ZnodeTree();
+    tree.apply(header, { ...body, acl: [] });
+    tree.apply(header, { ...body, acl });
+    expect(tree.node("/a")?.acl).toEqual(acl);
   });
 
   test("counts bytes as UTF-8 does", () => {

@@ -1,24 +1,25 @@
 import { checkAvailability } from "../../availability.ts";
-import { checkOrderOfReplies, checkZookeeper } from "../../check.ts";
-import { readEvents } from "../../history/read-events.ts";
+import { checkZookeeper } from "../../check.ts";
 import { checkLiveSessions } from "../../live-sessions.ts";
-import { checkPartial } from "../../partial/check.ts";
-import { checkWrittenData } from "../../guarantees/unwritten-data.ts";
 import { checkSessionPasswords } from "../../session-passwords.ts";
 import { checkReadOnlyMode } from "../../read-only-mode.ts";
 import { checkWireProtocol } from "../../wire-protocol.ts";
+import { checkByLog } from "./check-by-log.ts";
 import type { RuleChecker } from "./rule-tables.ts";
 
 const checkers: Readonly<Record<string, RuleChecker>> = {
-  replay: ({ events }, { fields }) => checkZookeeper(events, fields),
-  written: ({ events }) => [checkWrittenData(readEvents(events))],
-  order: ({ events }) => checkOrderOfReplies(events),
-  partial: ({ events, ensemble }, { plain, fields }) =>
-    checkPartial(events, {
-      hasOneClock: !plain.includes("clocks"),
-      logged: plain.includes("log") ? ensemble.log : undefined,
+  whole: ({ events }, { plain, fields }) =>
+    checkZookeeper(events, {
       ...fields,
+      hasUnknownRights: plain.includes("unknown-rights"),
+      isInWireOrder: plain.includes("wire"),
     }),
+  partial: ({ events, ensemble }, { plain, fields }) =>
+    checkZookeeper(events, {
+      partial: { hasOneClock: !plain.includes("clocks"), ...fields },
+      log: plain.includes("log") ? { transactions: ensemble.log } : undefined,
+    }),
+  log: checkByLog,
   connections: ({ events }) => [
     checkWireProtocol(events),
     checkLiveSessions(events),
@@ -30,6 +31,6 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
   ],
 };
 
-/** Runs the checks that the option `check` names; by default, the replay. */
+/** Runs the checks that the option `check` names; by default, those of a whole history. */
 export const checkByOption: RuleChecker = (history, options) =>
-  checkers[String(options.fields["check"] ?? "replay")]!(history, options);
+  checkers[String(options.fields["check"] ?? "whole")]!(history, options);

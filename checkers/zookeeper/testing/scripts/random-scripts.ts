@@ -8,10 +8,14 @@ export interface ScriptMove {
   /** What stands after the arrow. */
   readonly fate: string;
   readonly isUnseen: boolean;
+  /**
+   * If its response is lost, the client sends its next request on the same connection, and loses that too.
+   */
+  readonly isPipelined?: boolean;
 }
 
 /**
- * Draws up to 16 moves. Each script uses only some of the actions, which makes rare combinations likely
+ * Draws up to 24 moves. Each script uses only some of the actions, which makes rare combinations likely
  * (Groce et al., "Swarm Testing", ISSTA 2012). `unseen` says which moves the history lacks.
  */
 export function randomMoves(random: Random, unseen: "none" | "first" | "any"): readonly ScriptMove[] {
@@ -27,7 +31,7 @@ export function randomMoves(random: Random, unseen: "none" | "first" | "any"): r
   const version = some([""], [" version=0", " version=1", " version=2"]);
   const data = some(["x"], ["y", "zz"]);
   const watch = some([random.pick(["", " watch"])], [""]);
-  const fate = some(["", ""], ["lost", "lost", "dropped"]);
+  const fate = some(["", ""], ["lost", "lost", "dropped", "held"]);
   const either = (): string => random.pick([path(), "/d"]);
   const create = (): string => `create ${path()} ${data()}${mode()}`;
   const setData = (): string => `setData ${path()} ${data()}${version()}`;
@@ -58,16 +62,25 @@ export function randomMoves(random: Random, unseen: "none" | "first" | "any"): r
           `setACL ${path()} acl=${random.pick(["open", "private"])}${version()}`,
         ]),
       () => random.pick(["expires", "expires", "closeSession"]),
-      () => random.pick(["collect", "ping"]),
+      () => random.pick(["collect", "ping", "elect"]),
+      () => `multi ${part()()}, ${part()()}, ${part()()}`,
+      () => `setACL ${either()} acl=${random.pick(["open", "private", "shared", "readonly", "creator"])}`,
+      () => `checkWatches ${either()} kind=${random.pick(["any", "data", "children"])}`,
+      () =>
+        random.pick([
+          "getEphemerals",
+          `getAllChildrenNumber ${either()}`,
+          `multiRead getData ${path()}, getChildren /d`,
+        ]),
     ],
   );
   const older = unseen === "none" ? 0 : random.between(1, 5);
-  return Array.from({ length: random.between(4, 16) }, (_, at) => {
+  return Array.from({ length: random.between(4, 24) }, (_, at) => {
     const client = `c${random.between(1, 3)}`;
     const isUnseen = at < older || (unseen === "any" && client === "c1");
     return at === 0
       ? { client, action: "create /d", fate: "", isUnseen }
-      : { client, action: action()(), fate: fate(), isUnseen };
+      : { client, action: action()(), fate: fate(), isUnseen, isPipelined: !isUnseen && random.chance(0.5) };
   });
 }
 
@@ -76,6 +89,8 @@ export function randomMoves(random: Random, unseen: "none" | "first" | "any"): r
  */
 export function legalSteps(moves: readonly ScriptMove[], release: string): readonly (readonly string[])[] {
   const history = new ScriptedHistory([], release);
+  /** By client: the fates of the requests whose responses its connection has lost. */
+  const losses = new Map<string, readonly string[]>();
   const ended = new Set<string>();
   const take = (...steps: string[]): string[] => {
     for (const step of steps) history.take(step);
@@ -90,7 +105,18 @@ export function legalSteps(moves: readonly ScriptMove[], release: string): reado
             `${name} gets ${type} ${path} zxid=${zxid < 0 ? "none" : formatZxid(zxid)}`,
         ),
     );
-  const stepsOf = ({ client, action, fate }: ScriptMove): readonly string[] => {
+  const reconnect = (client: string): readonly string[] => {
+    const fates = losses.get(client) ?? [];
+    losses.delete(client);
+    const late = fates.includes("held") ? [...take(`${client} lands`), ...events()] : [];
+    return [
+      ...late,
+      ...fates.map(() => `${client} receives`),
+      ...take(`${client} connects s${client.slice(1)}`),
+    ];
+  };
+  const stepsOf = ({ client, action, fate, isPipelined }: ScriptMove): readonly string[] => {
+    if (action === "elect") return take(action);
     if (action === "collect")
       return expiredNodes(history.ensemble.server.tree, Infinity).flatMap((path) => [
         ...take("wait 1", `collect ${path}`),
@@ -104,26 +130,26 @@ export function legalSteps(moves: readonly ScriptMove[], release: string): reado
         ...events(),
         ...(fate === "" ? [] : [`${client} hears-expired`]),
       ];
-    const reconnect = `${client} connects s${client.slice(1)}`;
-    const before = action.startsWith("setWatches") ? take(reconnect) : [];
-    const [request = ""] = take(fate === "" ? `${client} ${action}` : `${client} ${action} -> ${fate}`);
-    const sent = events();
-    const after = /lost|dropped/.test(fate) ? take(reconnect) : [];
-    if (!sent.some((event) => event.startsWith(client))) return [...before, request, ...sent, ...after];
-    return [
-      ...before,
-      `${request}${fate === "" ? " ->" : ""} pending`,
-      ...sent,
-      `${client} receives`,
-      ...after,
-    ];
+    const mustReconnect = action.startsWith("setWatches") || losses.get(client)?.includes("held") === true;
+    const before = mustReconnect ? reconnect(client) : [];
+    const earlier = losses.get(client) ?? [];
+    if (fate === "" && earlier.length === 0) {
+      const [request = ""] = take(`${client} ${action}`);
+      const sent = events();
+      if (!sent.some((event) => event.startsWith(client))) return [...before, request, ...sent];
+      return [...before, `${request} -> pending`, ...sent, `${client} receives`];
+    }
+    const loss = earlier.includes("dropped") ? "dropped" : fate || "lost";
+    losses.set(client, [...earlier, loss]);
+    const lost = [...before, ...take(`${client} ${action} -> ${loss} pending`), ...events()];
+    return isPipelined === true ? lost : [...lost, ...reconnect(client)];
   };
   // The history has either all of a connection from some time on, or nothing of it.
   const seen = new Set<string>();
+  const hideIfUnseen = (step: string): string =>
+    /^c\d/.test(step) && !seen.has(step.slice(0, 2)) ? `unseen ${step}` : step;
   return moves.map((move) => {
     if (!move.isUnseen) seen.add(move.client);
-    return stepsOf(move).map((step) =>
-      /^c\d/.test(step) && !seen.has(step.slice(0, 2)) ? `unseen ${step}` : step,
-    );
+    return stepsOf(move).map(hideIfUnseen);
   });
 }

@@ -28,6 +28,10 @@ const acls: Readonly<Record<string, readonly Acl[]>> = {
   open: openAcl,
   block: [{ scheme: "ip", id: "10.0.0.0/8", permissions: 31 }],
   private: [{ permissions: 31, ...authenticate("digest", "me:secret")! }],
+  shared: [
+    { permissions: 31, ...authenticate("digest", "me:secret")! },
+    { permissions: 1, scheme: "world", id: "anyone" },
+  ],
   readonly: [{ permissions: 1, scheme: "world", id: "anyone" }],
   creator: [{ permissions: 31, scheme: "auth", id: "" }],
   ip: [{ permissions: 31, scheme: "ip", id: "127.0.0.0/8" }],

@@ -1,3 +1,0 @@
-export { checkResponses, type ResponsesInput } from "./check.ts";
-
-export type { ForeignClients } from "./foreign-clients.ts";
