@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { clientCapture, historyOf, recorded } from "../../../clusters/capture/testing/index.ts";
+import type { Event } from "../../../model/index.ts";
 import { sized } from "../../../model/testing/index.ts";
 import { WindowCheck } from "./window-check.ts";
 
@@ -17,5 +18,25 @@ test.each(["kafka", "recipes", "c-client", "early-setwatches"])("%s holds in win
     for (const event of events) check.add(event);
     const failed = check.end(name).checks.filter(({ verdict }) => verdict !== "holds");
     expect(failed.map(({ detail }) => `${window}: ${detail}`)).toEqual([]);
+  }
+});
+
+test.each(["kafka", "recipes"] as const)("%s is compared with its log in windows of any size", (name) => {
+  const { bytes, folder } = recorded(name);
+  const { events } = historyOf(bytes);
+  const victim = events.findLast((event) => /"ctime\w*":1/.test(JSON.stringify(event)));
+  const corrupted = events.map((event) =>
+    event === victim
+      ? (JSON.parse(JSON.stringify(event).replace(/("ctime\w*":)1/, (_, key: string) => `${key}2`)) as Event)
+      : event,
+  );
+  for (const window of sized([200], windows)) {
+    const failuresOf = (history: readonly Event[]) => {
+      const check = new WindowCheck({ hasOneClock: true, window, logs: [folder] });
+      for (const event of history) check.add(event);
+      return check.end(name).checks.filter(({ verdict }) => verdict !== "holds");
+    };
+    expect(failuresOf(events).map(({ detail }) => `${window}: ${detail}`)).toEqual([]);
+    expect(failuresOf(corrupted).map(({ verdict }) => verdict)).toContain("violated");
   }
 });
