@@ -59,7 +59,7 @@ test("the recordings hold by every evidence, and each finds its share of a sampl
     }
   }
   // Of 36. Raise these when the checkers improve.
-  const foundMin = { logs: 30, whole: 20, capture: 12, server: 11, window: 9 };
+  const foundMin = { logs: 35, whole: 35, capture: 34, server: 32, window: 32 };
   for (const evidence of evidenceNames)
     expect(found.filter((name) => name === evidence).length, evidence).toBeGreaterThanOrEqual(
       foundMin[evidence],
