@@ -49,7 +49,7 @@ interface Connection {
 
 type Item =
   | { readonly what: "call" | "note" | "loss"; readonly step: Step }
-  | { readonly what: "event"; readonly told: WatchReport }
+  | { readonly what: "event"; readonly told: WatchReport; readonly index: number }
   | { readonly what: "cut" };
 
 /**
@@ -259,7 +259,8 @@ function isLegalFor(session: string, events: readonly Event[], steps: readonly S
     if (step.session === session) own.set(step.invokedAt, step).set(step.completedAt, step);
   const items = events.flatMap((event): Item[] => {
     const watch = parseWatchEvent(event);
-    if (watch !== undefined) return watch.session === session ? [{ what: "event", told: watch }] : [];
+    if (watch !== undefined)
+      return watch.session === session ? [{ what: "event", told: watch, index: event.index }] : [];
     if (event.f === "disconnect")
       return parseSessionEvent(event)?.session === session ? [{ what: "cut" }] : [];
     const step = own.get(event.index);
@@ -267,6 +268,11 @@ function isLegalFor(session: string, events: readonly Event[], steps: readonly S
     if (event.index === step.invokedAt) return [{ what: "call", step }];
     return [{ what: step.isAnswered ? "note" : "loss", step }];
   });
+  /** A server cannot report a write that nobody has sent yet. */
+  const isSentAfter = (zxid: Zxid, index: number): boolean =>
+    steps.some(
+      (step) => step.isWrite && step.outcome === "ok" && step.zxid === zxid && step.invokedAt > index,
+    );
   const fail = new Set<string>();
   /** What may have happened in the meantime to the first of the open requests. */
   const silently = (at: number, now: Connection, [first, ...others]: readonly Open[]): boolean => {
@@ -293,7 +299,9 @@ function isLegalFor(session: string, events: readonly Event[], steps: readonly S
     if (item.what === "cut") return begin(at + 1);
     if (item.what === "call") return goesOn(at + 1, now, [...open, { step: item.step, isTakenUp: false }]);
     if (item.what === "event")
-      return told(now, item.told, changes).some((next) => goesOn(at + 1, next, open));
+      return told(now, item.told, changes).some(
+        (next) => !isSentAfter(next.zxid, item.index) && goesOn(at + 1, next, open),
+      );
     if (item.what === "loss") return goesOn(at + 1, now, open);
     return open.every(({ step }) => step !== item.step) && goesOn(at + 1, now, open);
   };
