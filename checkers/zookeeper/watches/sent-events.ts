@@ -1,6 +1,7 @@
 import { permission } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { searchFirst, searchIndex } from "../../ascending.ts";
+import { getOrCreate } from "../../collections.ts";
 import { placeOfEvent } from "../../event-names.ts";
 import { noticeOf } from "../../sentences/index.ts";
 import { hasZxid } from "../../zxids.ts";
@@ -26,6 +27,11 @@ export class SentEvents {
   readonly #context: WatchContext;
   /** How many events each change has caused. */
   readonly #uses = new Map<ZnodeChange, number>();
+  /**
+   * By path: the types of the last events that have no zxid, and got a change that may not have happened.
+   * They may report the first parts of the next multi instead.
+   */
+  readonly #unsettled = new Map<string, Set<ZnodeChange["type"]>>();
 
   constructor(context: WatchContext) {
     this.#context = context;
@@ -136,6 +142,8 @@ export class SentEvents {
       const after = overlap.after < overlap.upTo ? this.#fire(event, change, overlap) : undefined;
       if (after === undefined) continue;
       this.#uses.set(change, uses + 1);
+      if (hasZxid(event) || change.status !== "possible") this.#unsettled.delete(change.path);
+      else getOrCreate(this.#unsettled, change.path, () => new Set()).add(change.type);
       // The events of one znode keep the order of the parts of a multi.
       for (let each = change.previous; each && !this.#uses.has(each); each = each.previous)
         this.#uses.set(each, 1);
@@ -171,6 +179,7 @@ export class SentEvents {
     if (earlier === undefined || watch.mode === "one-shot") return earlier === undefined;
     return (
       this.#uses.has(earlier) ||
+      this.#unsettled.get(earlier.path)?.has(earlier.type) === true ||
       this.#context.servers.permit(earlier.acl?.options, permission.read, watch.step) !== true
     );
   }
