@@ -77,10 +77,12 @@ export function checkZookeeper(events: readonly Event[], options: ZookeeperOptio
 /** Like `checkZookeeper`, for a history that was read before. */
 export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
-  const { partial, log, traits } = options;
-  const isWhole = partial === undefined;
+  const { log, traits } = options;
   const lacksZxids = history.answered.length > 0 && history.answered.every((step) => step.zxid <= 0);
-  if (lacksZxids && isWhole) return withoutZxids(history);
+  if (lacksZxids && options.partial === undefined) return withoutZxids(history);
+  // A write that was sent before a cut may take effect at any time after it.
+  const partial = options.partial ?? (history.lacksBeginning ? { hasOneClock: true } : undefined);
+  const isWhole = partial === undefined;
 
   const changes = new WatchedChanges(history);
   const { isWatched, onSetWatches } = changes;

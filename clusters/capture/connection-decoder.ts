@@ -7,7 +7,6 @@ import {
   watchEventDraft,
   znodeCompletion,
   znodeInvocation,
-  createsEphemeral,
   isWrite,
 } from "../../model/sequential/znodes/index.ts";
 import { specialXid } from "../protocol/codes.ts";
@@ -262,22 +261,7 @@ export class ConnectionDecoder {
       response = { ...response, result: this.#recording.disguise(response.result) };
     this.#inFlight.splice(this.#inFlight.indexOf(pending), 1);
 
-    if (response.error === null && createsEphemeral(pending.request))
-      this.#recording.globalSessions.set(this.#session, true);
-    // The end of a local session is no transaction, so its reply has the zxid of another one. The history
-    // gets 0 instead, which means that the zxid is unknown.
-    const isZxidUnreliable = pending.request.op === "closeSession" && this.#mayBeLocalSession;
-    this.#complete(pending, {
-      outcome: "answered",
-      xid: pending.xid,
-      response: isZxidUnreliable ? { ...response, zxid: 0 } : response,
-    });
-  }
-
-  /** A local session exists on one server only. It becomes global when it creates an ephemeral znode. */
-  get #mayBeLocalSession(): boolean {
-    const { globalSessions, options } = this.#recording;
-    return options.isEmbedded !== true && globalSessions.get(this.#session) === undefined;
+    this.#complete(pending, { outcome: "answered", xid: pending.xid, response });
   }
 
   /** Tells `ProxyLegs` how the handshake has ended, and returns which leg this connection is. */

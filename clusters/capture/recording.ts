@@ -25,7 +25,7 @@ export interface RecordingOptions {
   readonly disguise?: Disguise | undefined;
   /** Replaces the name of a znode. By default it is kept. */
   readonly disguiseName?: Disguise | undefined;
-  /** True for the embedded ensemble. Its history shows who may do what, and its sessions are never local. */
+  /** True for the embedded ensemble. Its history shows who may do what. */
   readonly isEmbedded?: boolean;
   /** The numbers of the processes, if other recordings write to the same history. */
   readonly processes?: { readonly first: number; readonly step: number };
@@ -35,8 +35,6 @@ export interface RecordingOptions {
 export class Recording {
   /** The passwords that servers have given out, by session. They stay in memory. */
   readonly passwords: RecentMap<string, string> = new RecentMap();
-  /** The sessions that have created an ephemeral znode. Such a session is not local to one server. */
-  readonly globalSessions: RecentMap<string, true> = new RecentMap();
   /** Replaces credentials, in the same way for all connections. */
   readonly disguiseId: Disguise = newDisguise();
   readonly options: RecordingOptions;

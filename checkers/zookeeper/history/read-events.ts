@@ -7,6 +7,8 @@ import {
 } from "../../../model/history/index.ts";
 import {
   checkedOperation,
+  createsEphemeral,
+  noOwner,
   parseSessionEvent,
   parseWatchEvent,
   type ClientRequest,
@@ -52,6 +54,8 @@ export class StepReader {
   #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ClientRequest["op"]>();
+  readonly #globalSessions = new Set<string>();
+  #firstIndex: number | undefined;
   /** The number of invocations, including operations that are not ZooKeeper's. */
   operations = 0;
 
@@ -63,15 +67,26 @@ export class StepReader {
   }
 
   addEvent(event: Event): void {
+    this.#firstIndex ??= event.index;
     // For an invocation, `accept` calls `#createStep` and keeps the result. It returns that step only when it
     // gets the matching completion.
     const step = this.#rules.accept(event);
     if (step !== undefined) {
-      step.complete(event, this.#paths);
+      step.complete(event, this.#paths, this.#globalSessions);
+      this.#noteGlobalSession(step);
       this.#completions.add(step);
       return;
     }
     this.#takeOtherEvent(event);
+  }
+
+  /** Only a global session can own a znode. */
+  #noteGlobalSession(step: Step): void {
+    if (step.outcome !== "ok") return;
+    if (step.createsEphemeral || (step.op === "multi" && createsEphemeral(step.writeRequest)))
+      this.#globalSessions.add(step.session);
+    else if (step.stat !== undefined && step.stat.ephemeralOwner !== noOwner)
+      this.#globalSessions.add(step.stat.ephemeralOwner);
   }
 
   /** Keeps watch events, changes of connections, and the zxids of reads that do not become steps. */
@@ -105,6 +120,8 @@ export class StepReader {
       // Without any write, all that the reads show is older than the history.
       floor: steps.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
       ...listByInvocation(steps),
+      // Some recorders count from 1.
+      lacksBeginning: (this.#firstIndex ?? 0) > 1,
       events: this.#events,
       steps,
       watches: this.#watches,

@@ -110,8 +110,11 @@ export class Step {
     if (isFinalRead(invocation)) this.#setFlag(flags.isFinal);
   }
 
-  /** Takes the outcome. Throws InputError if a response does not have the form of its operation. */
-  complete(completion: Event, paths: SeenPaths): void {
+  /**
+   * Takes the outcome. `globalSessions` are those that are known not to be local. Throws InputError if a
+   * response does not have the form of its operation.
+   */
+  complete(completion: Event, paths: SeenPaths, globalSessions: ReadonlySet<string>): void {
     const { op } = this;
     const { index, zxid = unknownZxid, session, server, error = "" } = completion;
     this.completedAt = index;
@@ -130,6 +133,8 @@ export class Step {
     if (this.outcome === "ok") this.#recordSuccess(result, paths);
     else this.#errorOrCreatedPath = error;
 
+    // The end of a local session is no transaction, so its reply has the zxid of another one.
+    if (op === "closeSession" && !globalSessions.has(this.session)) return;
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
     const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
     if (isTransaction && hasZxid(this)) this.#setFlag(flags.hasOwnZxid);

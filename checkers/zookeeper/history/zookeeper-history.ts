@@ -53,6 +53,8 @@ export interface OtherResponse {
 /** A history in the form that the checks of ZooKeeper's guarantees use. */
 export interface ZookeeperHistory extends StepLists {
   readonly events: RecordedEvents;
+  /** True if the indexes show that the first events were cut off. */
+  readonly lacksBeginning: boolean;
   /** In the order of their invocations. */
   readonly steps: readonly Step[];
   readonly watches: readonly WatchStep[];

@@ -214,8 +214,7 @@ export class LoggedWrites {
     if (prepared === undefined || node === undefined) return;
     const data = "data" in logged ? this.#disguised(logged.data) : undefined;
     const version = part.op === "setACL" ? node.aversion : node.version;
-    const isAclKnown =
-      this.#servers.knowsClients && (!("acl" in part) || this.#servers.canValidate(part.acl, step));
+    const isAclKnown = "acl" in part ? this.#canPrepareAcl(part.acl, step) : this.#servers.knowsClients;
     const unknown = [
       data === undefined && "data",
       !isAclKnown && "acl",
@@ -224,6 +223,13 @@ export class LoggedWrites {
     ];
     const known = Object.entries(prepared).filter(([field]) => !unknown.includes(field));
     this.#reportDifference(commit, Object.fromEntries(known), { ...logged, data });
+  }
+
+  #canPrepareAcl(acl: readonly Acl[] | undefined, step: Step): boolean {
+    const servers = this.#servers;
+    return (
+      servers.knowsClients && servers.canValidate(acl, step) && servers.storedAcl(acl, step) !== undefined
+    );
   }
 
   #apply(node: KnownZnode, commit: Commit, body: TransactionBody, part: WritePart | undefined): void {

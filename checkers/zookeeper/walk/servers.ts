@@ -103,8 +103,11 @@ export class KnownServers {
 
   /** The ACL that a server stores if it accepts this one; undefined if that is unknown. */
   storedAcl(acl: readonly Acl[] | undefined, step: Step): readonly Acl[] | undefined {
-    if (this.canValidate(acl, step)) return resolveAcl(acl, step.identities, latestFeatures);
-    return acl?.some(({ scheme }) => scheme === "auth") ? undefined : acl;
+    if (acl?.some(({ scheme }) => scheme === "auth") !== true)
+      return this.canValidate(acl, step) ? resolveAcl(acl, [], latestFeatures) : acl;
+    // A stranger may also have a principal or a certificate, which no history shows.
+    const isKnown = this.areOurs && this.canValidate(acl, step);
+    return isKnown ? resolveAcl(acl, step.identities, latestFeatures) : undefined;
   }
 
   /** The scheme "auth" stands for the caller. A stranger without a digest may have logged in with SASL. */

@@ -129,6 +129,9 @@ export class Walk {
 
   #respond(step: Step): void {
     const { op, path, error } = step;
+    // Whether it was local or not, the session owns nothing now.
+    if (op === "closeSession" && error === undefined)
+      this.tree.endSession(step.session, { write: { is: "commit", zxid: step.zxid, step } });
     // The end of a local session is no transaction, and the model does not know configurations.
     if (
       op === "closeSession" ||

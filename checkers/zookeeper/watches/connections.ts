@@ -123,7 +123,8 @@ export class ServerProgress {
   constructor(connection: Connection, isInWireOrder: boolean) {
     this.#isInWireOrder = isInWireOrder;
     this.#close = connection.steps.find(
-      (step) => step.op === "closeSession" && step.hasOwnZxid && !connection.carried.has(step),
+      (step) =>
+        step.op === "closeSession" && step.outcome === "ok" && step.zxid > 0 && !connection.carried.has(step),
     );
     const placed = connection.steps.filter((step) => isPlaced(step, connection));
     this.#responses = [...placed.map(responseOf), ...connection.pings].sort(

@@ -1,11 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-/* oxlint-disable no-restricted-imports -- The scripts are test helpers, and have no index.ts. */
-import { legalSteps, randomMoves } from "../../../checkers/zookeeper/testing/scripts/random-scripts.ts";
-import { historyFrom, parseRules } from "../../../checkers/zookeeper/testing/scripts/rule-tables.ts";
-import { ScriptedHistory } from "../../../checkers/zookeeper/testing/scripts/scripted-history.ts";
-/* oxlint-enable no-restricted-imports */
+import {
+  historyFrom,
+  legalSteps,
+  parseRules,
+  randomMoves,
+  ScriptedHistory,
+} from "../../../checkers/zookeeper/testing/scripts/index.ts";
 import { serverVariants } from "../../../clusters/embedded/index.ts";
 import { type Event, Random, encodeEvent, encodeHeader } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";

@@ -22,6 +22,8 @@ import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from ".
  *           is no zxid.
  *   info    Sent and not answered: `error` says why in words; evidence session and xid.
  *
+ * The root "/" always exists. A client with a chroot may leave it out of its paths only while it exists.
+ *
  * A read whose `value` has `final: true` belongs to the final reads, when faults are undone and nobody
  * writes.
  *

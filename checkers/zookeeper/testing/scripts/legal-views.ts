@@ -42,6 +42,7 @@ function* viewsOf(
     yield ["whole with its log", events, { traits, log: { ...log, isFinal: true, hasRequestOrder: true } }];
     yield ["beginning", events.slice(0, random.between(0, events.length)), {}];
   }
+  yield ["end", cutBefore(random.between(2, events.length + 2), events), {}];
   yield ["capture", events, { partial }];
   yield ["capture with the log", events, { partial, log }];
   const purged = random.between(0, 5);
@@ -62,4 +63,13 @@ function* viewsOf(
     yield ["window", window.events, random.chance(0.3) ? { partial, log } : { partial }];
     window.forget();
   }
+}
+
+/** The events from this position on, without the responses to earlier requests. */
+function cutBefore(position: number, events: readonly Event[]): readonly Event[] {
+  const begun = new Set<Event["process"]>();
+  return events.slice(position).filter(({ type, process }) => {
+    if (type === "invoke") begun.add(process);
+    return typeof process !== "number" || begun.has(process);
+  });
 }

@@ -32,6 +32,10 @@ const acls: Readonly<Record<string, readonly Acl[]>> = {
     { permissions: 31, ...authenticate("digest", "me:secret")! },
     { permissions: 1, scheme: "world", id: "anyone" },
   ],
+  twofold: [
+    { permissions: 31, ...authenticate("digest", "me:secret")! },
+    { permissions: 31, scheme: "sasl", id: "me" },
+  ],
   readonly: [{ permissions: 1, scheme: "world", id: "anyone" }],
   creator: [{ permissions: 31, scheme: "auth", id: "" }],
   ip: [{ permissions: 31, scheme: "ip", id: "127.0.0.0/8" }],
