@@ -1,13 +1,15 @@
-import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import {
   type Event,
   Random,
   RequestPreparation,
+  type Transaction,
   type ZnodeRequest,
   ZnodeServer,
 } from "../../../model/index.ts";
+import { logHeader, logRecord } from "../../protocol/disk/log-writer.ts";
 import { JuteWriter } from "../../protocol/jute-writer.ts";
 import { writeResponse } from "../../protocol/replies.ts";
 import { requestType, writeRequest } from "../../protocol/requests.ts";
@@ -163,7 +165,11 @@ export function historyOf(capture: Buffer): {
 }
 
 /** Writes a capture of sixteen connections that read and write a hundred znodes. */
-export function writeRegisterCapture(path: string, operations: number): void {
+export function writeRegisterCapture(
+  path: string,
+  operations: number,
+  onCommit?: (transaction: Transaction) => void,
+): void {
   const [random, writer, file] = [new Random(1), new JuteWriter(), openSync(path, "w")];
   const server = new ZnodeServer<number>({ deliver: () => undefined });
   const { tree } = server;
@@ -175,6 +181,10 @@ export function writeRegisterCapture(path: string, operations: number): void {
       ({ bytes }) => bytes.fill(0, 50, 52),
     ),
   );
+  const commit = (transaction: Transaction) => {
+    onCommit?.(transaction);
+    return server.apply(transaction.header, transaction.body);
+  };
   let records = [pcapOf([])];
   for (let i = 0; i < operations; i++) {
     const [client, znode, data] = [i % 16, `/r${i < 100 ? i : random.below(100)}`, String(i)];
@@ -193,7 +203,7 @@ export function writeRegisterCapture(path: string, operations: number): void {
     const response =
       request.op === "getData"
         ? server.respond(request, client)
-        : server.apply(header, preparation.prepare(header, request, []));
+        : commit({ header, body: preparation.prepare(header, request, []) });
     for (const side of [0, 1]) {
       writer.frame(() =>
         side === 0
@@ -212,6 +222,15 @@ export function writeRegisterCapture(path: string, operations: number): void {
     writeFileSync(file, Buffer.concat(records));
     records = [];
   }
+  closeSync(file);
+}
+
+/** Writes the transaction log of that capture into a data directory. */
+export function writeRegisterLog(folder: string, operations: number): void {
+  mkdirSync(join(folder, "version-2"));
+  const file = openSync(join(folder, "version-2/log.100000001"), "w");
+  writeFileSync(file, logHeader());
+  writeRegisterCapture("/dev/null", operations, (transaction) => writeFileSync(file, logRecord(transaction)));
   closeSync(file);
 }
 

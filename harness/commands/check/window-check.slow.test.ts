@@ -24,19 +24,18 @@ test.each(["kafka", "recipes", "c-client", "early-setwatches"])("%s holds in win
 test.each(["kafka", "recipes"] as const)("%s is compared with its log in windows of any size", (name) => {
   const { bytes, folder } = recorded(name);
   const { events } = historyOf(bytes);
-  const victim = events.findLast((event) => /"ctime\w*":1/.test(JSON.stringify(event)));
-  const corrupted = events.map((event) =>
-    event === victim
-      ? (JSON.parse(JSON.stringify(event).replace(/("ctime\w*":)1/, (_, key: string) => `${key}2`)) as Event)
-      : event,
-  );
+  // All times move together, so only the log can tell.
+  const corrupted = JSON.parse(JSON.stringify(events), (key, value: unknown) =>
+    /^[cm]time$/.test(key) && value !== 0 ? Number(value) + 1 : value,
+  ) as Event[];
   for (const window of sized([200], windows)) {
-    const failuresOf = (history: readonly Event[]) => {
-      const check = new WindowCheck({ hasOneClock: true, window, logs: [folder] });
+    const failuresOf = (history: readonly Event[], given: { logs?: string[] } = { logs: [folder] }) => {
+      const check = new WindowCheck({ hasOneClock: true, window, ...given });
       for (const event of history) check.add(event);
       return check.end(name).checks.filter(({ verdict }) => verdict !== "holds");
     };
     expect(failuresOf(events).map(({ detail }) => `${window}: ${detail}`)).toEqual([]);
+    expect(failuresOf(corrupted, {})).toEqual([]);
     expect(failuresOf(corrupted).map(({ verdict }) => verdict)).toContain("violated");
   }
 });
