@@ -36,6 +36,8 @@ export const releases: readonly string[] = [
   "3.9.4",
   "3.9.5",
   "3.9.6",
+  "3.9.7",
+  "3.10.0",
 ];
 
 /** The newest release of each line, the newest line first. */
@@ -55,7 +57,7 @@ export const previousRelease: string = newestOfEachLine[1]!;
  */
 export function knownRelease(release: string): string | undefined {
   if (releases.includes(release)) return release;
-  // "3.9.7" or "3.10.0-SNAPSHOT".
+  // "3.9.8" or "3.11.0-SNAPSHOT".
   if (!/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(release)) return undefined;
   const newest =
     newestOfEachLine.find((each) => releaseLine(each) === releaseLine(release)) ?? defaultRelease;

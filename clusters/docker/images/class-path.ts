@@ -1,7 +1,7 @@
-import { readdirSync, rmSync } from "node:fs";
+import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InputError, messageOf, releaseLine, releases } from "../../../model/index.ts";
-import { copyJars } from "./maven.ts";
+import { type JarsWanted, copyJars } from "./maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 
 const ownArtifacts = ["zookeeper", "zookeeper-jute"];
@@ -13,8 +13,19 @@ export async function resolveClassPath(
   progress: ProgressListener,
 ): Promise<void> {
   const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars with --distribution" };
+  const copyRelease = async (version: string, alone: readonly string[] = []): Promise<void> => {
+    await copyJars(
+      { ...wanted, artifacts: [], alone: [`org.apache.zookeeper:zookeeper:${version}:pom`] },
+      directory,
+      progress,
+    );
+    const pom = join(directory, "lib", `zookeeper-${version}.pom`);
+    const libraries = librariesIn(readFileSync(pom, "utf8"), version);
+    rmSync(pom);
+    await copyJars({ ...wanted, ...libraries, alone }, directory, progress);
+  };
   try {
-    await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory, progress);
+    await copyRelease(release);
   } catch (error) {
     // Mirrors can have the jars of a new release before they have its parent POM, which lists the
     // dependencies.
@@ -26,7 +37,7 @@ export async function resolveClassPath(
     );
     // Fetch the previous release with its dependencies, and swap only ZooKeeper's own jars.
     const alone = ownArtifacts.map((artifact) => `org.apache.zookeeper:${artifact}:${release}`);
-    await copyJars({ ...wanted, artifacts: artifactsOf(previous), alone }, directory, progress);
+    await copyRelease(previous, alone);
     for (const artifact of ownArtifacts) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
   }
   const logger = missingLogger(readdirSync(join(directory, "lib")));
@@ -47,24 +58,29 @@ function missingLogger(jars: readonly string[]): string | undefined {
 }
 
 /**
- * ZooKeeper declares as `provided` what its server needs for metrics, compressed snapshots, its command line
- * and, from 3.5 on, its admin server on port 8080.
+ * The server, and the libraries that Maven would leave out. Its POM declares as `provided` or `optional` what
+ * only a server needs, such as Netty, Snappy and Jetty.
  */
-function artifactsOf(release: string): readonly string[] {
-  return [
-    `org.apache.zookeeper:zookeeper:${release}`,
-    "io.dropwizard.metrics:metrics-core:4.1.12.1",
-    "org.xerial.snappy:snappy-java:1.1.10.5",
-    "commons-cli:commons-cli:1.5.0",
-    ...(release.startsWith("3.4.") ? [] : adminServer),
-  ];
+export function librariesIn(pom: string, release: string): Pick<JarsWanted, "artifacts" | "versionsFrom"> {
+  const hasParent = pom.includes("<parent>");
+  const declared = pom.replaceAll(/<!--.*?-->|<(exclusions|build|profiles)>.*?<\/\1>/gs, "");
+  const libraries = (declared.match(/<dependency>.*?<\/dependency>/gs) ?? []).flatMap((dependency) => {
+    const field = (tag: string): string => new RegExp(`<${tag}>([\\w.-]*)<`).exec(dependency)?.[1] ?? "";
+    const isLeftOut =
+      field("scope") === "provided" || (field("optional") === "true" && field("scope") !== "test");
+    // The releases that Ant has built have no parent, and list their build tools as optional too.
+    const isForBuild = hasParent
+      ? field("groupId") === "com.github.spotbugs"
+      : !/jetty|jackson/.test(field("groupId"));
+    return isLeftOut && !isForBuild
+      ? ["groupId", "artifactId", "version", "classifier"].map(field).join(":")
+      : [];
+  });
+  return {
+    artifacts: [`org.apache.zookeeper:zookeeper:${release}`, ...libraries],
+    versionsFrom: hasParent ? `org.apache.zookeeper:parent:${release}` : undefined,
+  };
 }
-
-const adminServer = [
-  "org.eclipse.jetty:jetty-server:9.4.58.v20250814",
-  "org.eclipse.jetty:jetty-servlet:9.4.58.v20250814",
-  "com.fasterxml.jackson.core:jackson-databind:2.15.2",
-];
 
 /**
  * The jars in a folder, by name. Throws InputError if the folder cannot be read or contains no ZooKeeper
