@@ -1,3 +1,4 @@
+import type { LoadedRepairs } from "../model/defects/index.ts";
 import type { PlannedRestore } from "../model/server-disk.ts";
 import type {
   Breakpoint,
@@ -239,6 +240,7 @@ export type ServerBuild = {
   /** Their zoo.cfg, without the members. Passwords are left out. */
   readonly settings: { readonly [name: string]: string };
   readonly jvmFlags: readonly string[];
+  readonly repairs?: LoadedRepairs;
 };
 
 /** The times that follow from the servers' tick, in ms. */

@@ -5,6 +5,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import {
   type Breakpoint,
   InputError,
+  type LoadedRepairs,
   type MessageEvent,
   OperationError,
   type PlannedRestore,
@@ -62,6 +63,7 @@ import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
+import { fitRepairs } from "./repair-rules.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
@@ -105,8 +107,9 @@ export class DockerCluster implements Cluster {
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
-  /** The given Byteman rules, without those of faults. */
-  readonly #mutantRules: string | undefined;
+  /** The Byteman rules of repairs and mutants, without those of faults. */
+  readonly #buildRules: string;
+  readonly #loadedRepairs: LoadedRepairs | undefined;
   readonly #progress: ProgressListener;
   readonly #scratch: string;
   readonly #journal: UndoJournal;
@@ -144,22 +147,25 @@ export class DockerCluster implements Cluster {
     const progress = options.progress ?? (() => {});
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
-    return new DockerCluster(
-      engine,
-      await withAllSettings(engine, options, images.servers[0]!),
-      images,
-      // These are the user's rules alone. `withAllSettings` adds those of breakpoints to its own copy.
-      options.bytemanRules,
-    );
+    const { repairs = [] } = options;
+    const fitted = repairs.length === 0 ? undefined : await fitRepairs(engine, images, repairs);
+    for (const { name, reason } of fitted?.unfit ?? [])
+      progress(`the repair of ${name} does not fit: ${reason}`);
+    const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");
+    const completed = await withAllSettings(engine, { ...options, bytemanRules }, images.servers[0]!);
+    const loadedRepairs = fitted && { loaded: fitted.loaded, unfit: fitted.unfit };
+    return new DockerCluster(engine, completed, images, bytemanRules, loadedRepairs);
   }
 
   private constructor(
     engine: Engine,
     options: DockerClusterOptions,
     images: Images,
-    mutantRules: string | undefined,
+    buildRules: string,
+    loadedRepairs: LoadedRepairs | undefined,
   ) {
-    this.#mutantRules = mutantRules;
+    this.#buildRules = buildRules;
+    this.#loadedRepairs = loadedRepairs;
     this.#engine = engine;
     this.#options = options;
     this.#images = images;
@@ -187,7 +193,9 @@ export class DockerCluster implements Cluster {
   }
 
   get build(): ServerBuild | undefined {
-    return this.kind === "system" ? undefined : buildOf(this.#options, this.#settings(), this.#images.ids);
+    if (this.kind === "system") return undefined;
+    const build = buildOf(this.#options, this.#settings(), this.#images.ids);
+    return this.#loadedRepairs === undefined ? build : { ...build, repairs: this.#loadedRepairs };
   }
 
   /** Undefined if the servers have only our settings for tests. */
@@ -502,7 +510,7 @@ export class DockerCluster implements Cluster {
         toolsImage: this.#images.tools,
         settings: this.#settings(),
         jvmFlags: this.#options.jvmFlags,
-        mutantRules: this.#mutantRules,
+        rules: this.#buildRules,
       };
       const ownRestores = plans.filter((plan) => imageOf(plan) === image);
       await restoreSnapshots(this.#engine, build, ownRestores, directory);

@@ -2,6 +2,7 @@ import { type Breakpoint, InputError } from "../../model/index.ts";
 import type { FailpointOptions } from "../failpoints.ts";
 import type { Settings } from "./configuration.ts";
 import { requireRelease } from "./images/names.ts";
+import type { RepairRules } from "./repair-rules.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 
@@ -39,6 +40,8 @@ export interface DockerClusterOptions {
   readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
   /** The text of Byteman rules that change what the servers do. */
   readonly bytemanRules?: string | undefined;
+  /** The servers get those that they need, and that fit them. */
+  readonly repairs?: readonly RepairRules[] | undefined;
   /** The breakpoints that faults may set. A server must know them when its process starts. */
   readonly breakpoints?: readonly Breakpoint[] | undefined;
   /** The failpoints at which the servers' threads stop. None by default. */

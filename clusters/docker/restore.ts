@@ -21,8 +21,8 @@ export interface RestoringBuild {
   readonly toolsImage: string;
   readonly settings: Settings;
   readonly jvmFlags?: readonly string[] | undefined;
-  /** The Byteman rules of seeded defects. */
-  readonly mutantRules?: string | undefined;
+  /** The Byteman rules of repairs and seeded defects. */
+  readonly rules?: string | undefined;
 }
 
 /** Where restore.btm writes its results in the container. */
@@ -42,7 +42,7 @@ export async function restoreSnapshots(
   plans: readonly PlannedRestore[],
   folder: string,
 ): Promise<void> {
-  const { image, toolsImage, settings, jvmFlags = [], mutantRules = "" } = build;
+  const { image, toolsImage, settings, jvmFlags = [], rules = "" } = build;
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
   const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${plans.length}`]);
   mkdirSync(folder, { recursive: true });
@@ -54,7 +54,7 @@ export async function restoreSnapshots(
     env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
     files: {
       ...(await serverTools(engine, toolsImage)),
-      [bytemanRulesFile]: `${mutantRules}\n${toolText("restore.btm")}`,
+      [bytemanRulesFile]: `${rules}\n${toolText("restore.btm")}`,
       "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
       [`${resultsFolder.slice(1)}/`]: "",
       ...dataDirectories(plans),

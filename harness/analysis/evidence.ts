@@ -247,7 +247,7 @@ export function causeEvidenceIn({
   return {
     zeroMs: logsZeroMs,
     repairs,
-    fixed: typeof fixed === "string" ? defectIdsIn(fixed) : [],
+    fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.repairs?.loaded ?? [])],
     relayed: hasObserverMasters ? observers : [],
     isEmbedded: cluster.kind === "embedded",
   };

@@ -22,6 +22,7 @@ import { addRunFlags } from "./run/flags.ts";
 interface ReproduceFlags extends BuildFlags {
   readonly release?: string;
   readonly control?: boolean;
+  readonly repaired?: boolean;
   /** The path of a checkout; `true` if the option was given without one. */
   readonly record?: string | true;
 }
@@ -43,6 +44,11 @@ export function defineReproduce(command: Command): void {
     )
     .option("--release <list>", "run on each of these releases, or with each of these settings, instead")
     .option("--control", "only run the schedule without its decisive step, which must show nothing")
+    .addOption(
+      new Option("--repaired", "only run it on servers with the repairs, which must show nothing").conflicts(
+        "control",
+      ),
+    )
     .option("--record [checkout]", "add the result to the track record in zabcheck's Git checkout")
     .addOption(
       new Option(
@@ -82,7 +88,7 @@ async function reproduceCommand(
     return;
   }
   if (nameOfBuild(build) !== undefined) {
-    given.refuse(["--release", "--control", "--record"], "your own build");
+    given.refuse(["--release", "--control", "--repaired", "--record"], "your own build");
     return buildCommand(name, build, flags);
   }
   const hint = "name your build with --distribution or --image";
@@ -111,6 +117,7 @@ async function reproduceOnReleases(
         runs: flags.runs,
         only: flags.release?.split(","),
         isControl: flags.control,
+        isRepaired: flags.repaired,
         trackRecord,
         onResult(sentence, symptom) {
           if (isJson) return;

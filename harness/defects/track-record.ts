@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { packagePath, runTool } from "../../clusters/index.ts";
-import { InputError, type Reproduction } from "../../model/index.ts";
+import { type Defect, InputError, type Reproduction, isServerDefect } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
 import { firstIssue, readJsonFile } from "../input/json-file.ts";
 import { describeDecisive, variantOf } from "./reproduction-runs.ts";
@@ -27,6 +27,8 @@ export interface Series {
   readonly on: string;
   /** True for runs without the decisive steps. */
   readonly isControl?: true;
+  /** For runs with the repairs: a hash of this defect's rules. After a change, they no longer count. */
+  readonly repair?: string;
   /** A hash of the steps, the options and the symptom. After a change, earlier series no longer count. */
   readonly recipe: string;
   /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
@@ -63,6 +65,7 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
         commit: z.string().regex(/^[0-9a-f]{7,40}\+?$/),
         on: z.string(),
         isControl: z.literal(true).exactOptional(),
+        repair: z.string().exactOptional(),
         recipe: z.string(),
         runs: count,
         shown: count,
@@ -94,6 +97,16 @@ export function recipeOf(reproduction: Reproduction, isControl: boolean): string
   const text = JSON.stringify([steps, run, reproduction.shows], (_, value: unknown) =>
     value instanceof RegExp ? value.source : value,
   );
+  return shortHash(text);
+}
+
+/** Undefined for a defect without a repair. */
+export function repairHashOf(defect: Defect): string | undefined {
+  if (!isServerDefect(defect) || defect.repair === undefined) return undefined;
+  return shortHash(readFileSync(packagePath(`harness/defects/repairs/${defect.repair.rules}.btm`), "utf8"));
+}
+
+function shortHash(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 8);
 }
 
@@ -103,11 +116,29 @@ export interface RunTally extends Pick<Series, "date" | "commit" | "on" | "runs"
   readonly unfinished: number;
 }
 
-/** What was measured with the reproduction as it is now. */
+/** What was measured on unmodified servers, with the reproduction as it is now. */
 export function talliesOf(
   { name, reproduction }: NamedReproduction,
   { series }: TrackRecord = readTrackRecord(name),
 ): readonly RunTally[] {
+  return sumUp(
+    reproduction,
+    series.filter(({ repair }) => repair === undefined),
+  );
+}
+
+/** The same for servers with the defect's repair as it is now. */
+export function repairedTalliesOf({ name, defect, reproduction }: NamedReproduction): readonly RunTally[] {
+  const hash = repairHashOf(defect);
+  return hash === undefined
+    ? []
+    : sumUp(
+        reproduction,
+        readTrackRecord(name).series.filter(({ repair }) => repair === hash),
+      );
+}
+
+function sumUp(reproduction: Reproduction, series: readonly Series[]): readonly RunTally[] {
   const tallies = new Map<string, RunTally>();
   for (const { date, commit, on, isControl = false, recipe, runs, shown, unfinished = 0 } of series) {
     if (recipe !== recipeOf(reproduction, isControl)) continue;

@@ -3,6 +3,7 @@ import {
   ConnectedCluster,
   EmbeddedCluster,
   type FailpointOptions,
+  type RepairRules,
   ServedCluster,
   type ServerVariant,
   connectEngine,
@@ -10,9 +11,16 @@ import {
   hasImageOfRelease,
   serverVariants,
   systems,
+  packagePath,
   parseSettings,
 } from "../../clusters/index.ts";
-import { type Breakpoint, defaultRelease } from "../../model/index.ts";
+import {
+  type Breakpoint,
+  defaultRelease,
+  defectIdsIn,
+  serverDefect,
+  serverDefects,
+} from "../../model/index.ts";
 import { findMutant } from "../faults/mutant-files.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { lookUpByName } from "../terminal/named.ts";
@@ -58,10 +66,8 @@ export async function makeCluster(
     drawn,
     breakpoints,
     failpoints,
-    bytemanRules:
-      spec.mutant === undefined
-        ? undefined
-        : readTextFile(findMutant(spec.mutant), "expected a file of Byteman rules"),
+    repairs: repairRulesOf(spec),
+    bytemanRules: spec.mutant === undefined ? undefined : readRules(findMutant(spec.mutant)),
     // Only a connected ensemble has no number of servers.
     servers: servers!,
     observers,
@@ -76,6 +82,22 @@ export async function makeCluster(
     system: system === undefined ? undefined : lookUpByName("system", system, systems),
     progress: onProgress,
   });
+}
+
+function readRules(file: string): string {
+  return readTextFile(file, "expected a file of Byteman rules");
+}
+
+/** A repair would hide whether the user's own fix works, so rules that serve a fixed defect are left out. */
+function repairRulesOf({ repairs = "none", fixed = "", ownRepair = [] }: RunSpec): readonly RepairRules[] {
+  const rulesOfFixed = defectIdsIn(fixed).map((id) => serverDefect(id)!.repair?.rules);
+  const wanted = serverDefects.filter(({ id }) => repairs === "all" || defectIdsIn(repairs).includes(id));
+  const builtIn = wanted.flatMap((defect) => {
+    const name = defect.repair?.rules;
+    if (name === undefined || rulesOfFixed.includes(name)) return [];
+    return { name: defect.id, defect, rules: readRules(packagePath(`harness/defects/repairs/${name}.btm`)) };
+  });
+  return [...builtIn, ...ownRepair.map((name) => ({ name, rules: readRules(name) }))];
 }
 
 /** Delaying threads finds races with snapshots only if the servers take many snapshots. */

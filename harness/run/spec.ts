@@ -264,16 +264,27 @@ export class RunOptionTable {
   readonly fixed: RunOption<string | undefined> = {
     ...text(
       "defects",
-      z
-        .string()
-        .refine(
-          (list) => list.split(",").every((name) => serverDefectNamed(name) !== undefined),
-          "expected defects that zabcheck defects lists, such as 4882,kept-ack",
-        ),
+      z.string().refine(namesDefects, "expected defects that zabcheck defects lists, such as 4882,kept-ack"),
     ),
     group: "Servers",
     help: "comma-separated known defects that your build has fixed, so that their symptoms fail the run",
     isHarmless: true,
+    clusters: zookeeperInDocker,
+  };
+  readonly repairs: RunOption<string | undefined> = {
+    ...text(
+      "defects",
+      z.string().refine(namesRepairs, "expected all, none, or defects with a repair, such as 4882,kept-ack"),
+    ),
+    group: "Servers",
+    help: "repair these known defects in the servers, or all that have a repair (docs/triage.md)",
+    isHarmless: true,
+    clusters: zookeeperInDocker,
+  };
+  readonly ownRepair: RunOption<readonly string[] | undefined> = {
+    ...repeated("file"),
+    group: "Servers",
+    help: "a repair of yours, as a file of Byteman rules; may be repeated",
     clusters: zookeeperInDocker,
   };
   readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {
@@ -417,4 +428,16 @@ function asksForUpgrade({ faults, schedule }: DecidingOptions): boolean {
   const { families, isOpen } = chooseFaults(faults);
   const kinds = schedule === undefined ? [] : kindsOfFaults(schedule);
   return (!isOpen && families.some(({ needs }) => needs === "upgrade")) || kinds.includes("upgrade");
+}
+
+function namesDefects(list: string): boolean {
+  return list.split(",").every((name) => serverDefectNamed(name) !== undefined);
+}
+
+function namesRepairs(list: string): boolean {
+  return (
+    list === "all" ||
+    list === "none" ||
+    list.split(",").every((name) => serverDefectNamed(name)?.repair !== undefined)
+  );
 }

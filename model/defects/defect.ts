@@ -43,6 +43,7 @@ export interface ServerDefect extends DefectRecord {
   readonly proposal?: string;
   /** What happened when servers ran with that fix, in sentences. Absent if nobody has tried it. */
   readonly proposalTried?: string;
+  readonly repair?: DefectRepair;
   /** Issues that describe it under another name than its id, and how we know, in sentences. */
   readonly reportedAs?: string;
   /**
@@ -59,18 +60,37 @@ export interface ServerDefect extends DefectRecord {
   readonly explorations?: readonly DefectExploration[];
 }
 
+/** Byteman rules that remove a defect from a running server. `zabcheck reproduce` proves that. */
+export interface DefectRepair {
+  /** The name of their file in harness/defects/repairs, without ".btm". */
+  readonly rules: string;
+  /** What a repaired server does, as a clause. */
+  readonly does: string;
+}
+
+/** What became of the repairs of a run. Each is named by its defect's id, or by the user's file. */
+export type LoadedRepairs = {
+  readonly loaded: readonly string[];
+  /** These were left out, because one of their rules does not fit the build. */
+  readonly unfit: readonly { readonly name: string; readonly reason: string }[];
+};
+
 /** A defect of a client library, or a weakness of another system. */
 export interface OtherDefect extends DefectRecord {
   /** "Curator", "etcd". */
   readonly product: string;
 }
 
-/** From the worst to the mildest. A zombie session is one that acts after it has ended. */
+/**
+ * From the worst to the mildest. A zombie session is one that acts after it has ended. With a wrong outcome,
+ * the leader accepts or refuses a write against the rules, and all servers agree with it.
+ */
 export const impacts = [
   "lost writes",
   "dirty reads",
   "replicas diverge",
   "reordered writes",
+  "wrong outcome",
   "missed watch events",
   "zombie session",
   "cannot restart",

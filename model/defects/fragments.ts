@@ -1,5 +1,5 @@
 import type { JsonObject } from "../json.ts";
-import type { Reproduction, Sign } from "./defect.ts";
+import type { DefectRepair, Reproduction, Sign } from "./defect.ts";
 
 /*
  * Parts that the reproductions of several defects share. In steps (docs/schedules.md), L is the server that
@@ -95,3 +95,15 @@ export function slowSnapshots(method: string, count: number): [string, ...string
   const laterRounds = Array.from({ length: count - 1 }, () => [setBreakpoint, ...delay]);
   return [setBreakpoint, ...delay, ...laterRounds.flat()];
 }
+
+/** It repairs all defects that begin with a failed write of the log. */
+export const logErrorRepair: DefectRepair = {
+  rules: "log-errors",
+  does: "after a failed write of its log, a server begins another file, and reads its database from the disk again",
+};
+
+/** It repairs both defects in which a leader truncates a write of its own epoch. */
+export const earlyTruncRepair: DefectRepair = {
+  rules: "early-trunc",
+  does: "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
+};

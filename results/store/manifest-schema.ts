@@ -4,6 +4,7 @@ import { defectReportSchema } from "../defects/report.ts";
 import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
 import { type Manifest, manifestVersion } from "./manifest.ts";
+import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
@@ -61,6 +62,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
         imageIds: names,
         settings: z.record(z.string(), z.string()),
         jvmFlags: names,
+        repairs: loadedRepairsSchema.exactOptional(),
       })
       .exactOptional(),
     schedule: z.array(z.json()),

@@ -1,3 +1,4 @@
+import type { LoadedRepairs } from "../../model/defects/index.ts";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, Repair } from "../../model/index.ts";
 import type { DefectReport } from "../defects/report.ts";
@@ -77,6 +78,7 @@ export interface RunManifest extends ManifestBase {
     readonly imageIds: readonly string[];
     readonly settings: { readonly [name: string]: string };
     readonly jvmFlags: readonly string[];
+    readonly repairs?: LoadedRepairs;
   };
   /** As `--schedule` reads it. */
   readonly schedule: readonly Json[];

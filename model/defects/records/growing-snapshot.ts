@@ -12,6 +12,10 @@ export const growingSnapshot: ServerDefect = {
   since: ["3.4.12", "3.5.4", "3.6.0", "3.7.0", "3.8.0", "3.9.4"],
   fixedIn: [],
   proposal: "a server waits for its snapshot before it adds the log to its database",
+  repair: {
+    rules: "growing-snapshot",
+    does: "at the end of its term, a server waits for the snapshot in progress, or else deletes it",
+  },
   mechanisms: [
     { trigger: "snapshot-outlives-term", symptoms: ["snapshot-differs-from-log", "digest-mismatch"] },
   ],

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { earlyTruncRepair } from "../fragments.ts";
 
 export const keptAck: ServerDefect = {
   id: "kept-ack",
@@ -12,6 +13,7 @@ export const keptAck: ServerDefect = {
     "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
   proposalTried:
     "On 3.9.5 with that wait in `LearnerHandler`, 3 of 3 runs took every step and passed every check. A leader that only forgot the ACKs of that follower still lost the write of truncated-commit.",
+  repair: earlyTruncRepair,
   mechanisms: [
     { trigger: "counted-ack-truncated", symptoms: ["counted-ack-truncated", "write-not-on-quorum"] },
     // If no COMMIT gets out, the messages alone are legal.

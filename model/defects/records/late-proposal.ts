@@ -8,6 +8,10 @@ export const lateProposal: ServerDefect = {
   needs: "a leader that is slow while it loses its quorum, and is elected again",
   method: "PrepRequestProcessor.shutdown",
   fixedIn: [],
+  repair: {
+    rules: "late-proposal",
+    does: "a leader drops a request that it has prepared in an earlier term",
+  },
   mechanisms: [
     { trigger: "proposal-outlives-term", symptoms: ["commit-skips-proposal"], echoes: ["server-down"] },
     { trigger: "proposal-outlives-term", symptoms: ["impossible-message", "commit-out-of-order"] },

@@ -13,6 +13,10 @@ export const optimizedWatches: ServerDefect = {
   method: "WatchManagerOptimized.triggerWatch",
   since: ["3.6.0"],
   fixedIn: [],
+  repair: {
+    rules: "optimized-watches",
+    does: "a server looks a watcher up by its number among the data watches",
+  },
   mechanisms: [
     {
       trigger: "optimized-watch-manager",

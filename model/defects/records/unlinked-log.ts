@@ -1,5 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
-import { lostByQuorum } from "../fragments.ts";
+import { lostByQuorum, logErrorRepair } from "../fragments.ts";
 import { lostTransactions } from "../triggers.ts";
 
 export const unlinkedLog: ServerDefect = {
@@ -11,6 +11,7 @@ export const unlinkedLog: ServerDefect = {
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],
   fixedIn: [],
+  repair: logErrorRepair,
   mechanisms: [{ trigger: "open-log-deleted", symptoms: lostTransactions }],
   reproductions: [
     {

@@ -11,6 +11,7 @@ export const zookeeper2310: ServerDefect = {
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
+  repair: { rules: "2310", does: "a server syncs its first snapshot, and the one that completes a TRUNC" },
   mechanisms: [
     { trigger: "snapshot-lost", symptoms: lostTransactions },
     { trigger: "power-cut", symptoms: ["refuses-without-snapshot"] },

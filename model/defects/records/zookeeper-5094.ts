@@ -11,6 +11,10 @@ export const zookeeper5094: ServerDefect = {
   method: "Learner.shutdown",
   fixedIn: [],
   proposal: "pull request 2459: the database is read from the disk again",
+  repair: {
+    rules: "5094",
+    does: "after an unfinished TRUNC, a server reads its database from the disk again",
+  },
   mechanisms: [{ trigger: "trunc-interrupted", symptoms: lostTransactions }],
   explorations: [
     {

@@ -1,0 +1,104 @@
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import {
+  type LoadedRepairs,
+  OperationError,
+  type ServerDefect,
+  defaultRelease,
+  hasDefect,
+} from "../../model/index.ts";
+import { cachedFolder } from "../host-tools/cache.ts";
+import type { Engine } from "./engine.ts";
+import { oneLine } from "./faults/effect.ts";
+import { releaseOfJars } from "./images/class-path.ts";
+import type { Images } from "./images/of-ensemble.ts";
+import { serverTools } from "./images/tools-image.ts";
+import { temporaryLabels } from "./owner.ts";
+import { tryOut } from "./try-out.ts";
+
+/** Byteman rules that remove a defect from the servers. Several repairs may have the same rules. */
+export interface RepairRules {
+  readonly name: string;
+  readonly rules: string;
+  /** Only a release with this defect gets them. Absent for the user's own. */
+  readonly defect?: ServerDefect;
+}
+
+/**
+ * Chooses the repairs that an image needs, and whose rules fit all images. In a server, Byteman would skip a
+ * rule that does not fit without a word, and apply the other half of the repair. Throws OperationError.
+ */
+export async function fitRepairs(
+  engine: Engine,
+  { servers, upgrade, tools }: Images,
+  repairs: readonly RepairRules[],
+): Promise<LoadedRepairs & { readonly rules: string }> {
+  const files = distinctRules(repairs);
+  const reports: string[] = [];
+  for (const image of new Set(servers.concat(upgrade ?? [])))
+    reports.push(await checkRules(engine, image, tools, files));
+  const releases = reports.map(
+    (report) => releaseOfJars(report.split("\n").map((line) => basename(line))) ?? defaultRelease,
+  );
+  const needed = repairs
+    .filter(({ defect }) => defect === undefined || releases.some((release) => hasDefect(release, defect)))
+    .map((repair) => ({ ...repair, reason: complaintIn(reports.join("\n"), files.indexOf(repair.rules)) }));
+  const fitting = needed.filter(({ reason }) => reason === undefined);
+  return {
+    loaded: fitting.map(({ name }) => name),
+    unfit: needed.flatMap(({ name, reason }) => (reason === undefined ? [] : { name, reason })),
+    rules: distinctRules(fitting).join("\n"),
+  };
+}
+
+function distinctRules(repairs: readonly RepairRules[]): readonly string[] {
+  return [...new Set(repairs.map(({ rules }) => rules))];
+}
+
+/** Byteman's first line about the file with this number. */
+function complaintIn(report: string, file: number): string | undefined {
+  const complaint = report.split("\n").find((line) => line.includes(`/rules/${file}.btm`));
+  return complaint?.replaceAll(/^\w+ : | (loaded from )?\/rules\/\d+\.btm( : $)?/g, "");
+}
+
+/** Prints ZooKeeper's jars, Byteman's first complaint about each file, and its summary. */
+const script = String.raw`
+  jars=$(find / -xdev -name '*.jar' -not -path '*/jvm/*' -not -name '*-sources.jar' -not -name '*-javadoc.jar')
+  echo "$jars" | grep '/zookeeper-[0-9][^/]*$'
+  java -XX:TieredStopAtLevel=1 -cp "$(echo "$jars" | tr '\n' :)" org.jboss.byteman.check.TestScript /rules/* >/report 2>&1
+  for file in /rules/*; do grep -m1 -E "^(ERROR|WARNING) .*$file" /report; done
+  grep ^TestScript: /report || { tail -n3 /report; exit 1; }`;
+
+/** Lets Byteman check the rules against an image's classes. The report stays in the user's cache. */
+async function checkRules(
+  engine: Engine,
+  image: string,
+  tools: string,
+  texts: readonly string[],
+): Promise<string> {
+  const { Id } = await engine.getImage(image).inspect();
+  const hash = createHash("sha256")
+    .update(JSON.stringify([Id, tools, script, texts]))
+    .digest("hex");
+  const check = async (into: string): Promise<void> => {
+    const rules = Object.fromEntries(texts.map((text, at) => [`rules/${at}.btm`, text]));
+    const files = { ...(await serverTools(engine, tools)), ...rules };
+    const { code, output } = await tryOut(engine, temporaryLabels("reading-an-image"), {
+      image,
+      script,
+      files,
+    });
+    if (code !== 0)
+      throw new OperationError(
+        "repairs",
+        `the repairs cannot be checked against ${image}: ${oneLine(output)}`,
+        "run without repairs",
+      );
+    writeFileSync(join(into, "report.txt"), output);
+  };
+  return readFileSync(
+    join(await cachedFolder(`rules-${hash.slice(0, 16)}`, () => {}, check), "report.txt"),
+    "utf8",
+  );
+}
