@@ -13,6 +13,7 @@ export type OperationErrorCode =
   | "audit-failed"
   | "base-image"
   | "changed"
+  | "repairs"
   | "clock"
   | "confirm"
   | "connect"

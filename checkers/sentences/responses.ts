@@ -24,6 +24,7 @@ export interface ResponseDetails {
     path: string;
     why: "absent" | "parent" | "unused" | "persistent" | { ageMs: number; ttlMs: number };
   };
+  "late-collection": ResponseDetails["wrong-collection"];
   "uncommitted-zxid": { answered: OperationReference };
 }
 
@@ -41,6 +42,8 @@ export const responseSentences: Sentences<ResponseDetails> = {
     (typeof why === "string"
       ? reasonsToKeep[why]
       : `is ${why.ageMs} ms old and has a TTL of ${why.ttlMs} ms`),
+  "late-collection": (details) =>
+    `${responseSentences["wrong-collection"](details)}; it was due before its last write`,
   "uncommitted-zxid": ({ answered }) =>
     `${answeredWith(answered)} a zxid that the ensemble has not committed`,
 };

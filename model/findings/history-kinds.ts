@@ -134,6 +134,14 @@ export const guaranteeKinds = {
   "wrong-collection": "data",
   /** The leader accepted a write beyond a hard quota. */
   "ignored-quota": "data",
+  /** The outcome of a write fits only the ACL from before a setACL that may still have been in flight. */
+  "stale-acl": "conduct",
+  /** A delete got NotEmpty for children whose session had just ended. */
+  "stale-children": "conduct",
+  /** A hard quota was applied to the count from before a write that may still have been in flight. */
+  "stale-quota": "conduct",
+  /** The leader deleted a znode that had been due only until a recent write renewed or replaced it. */
+  "late-collection": "conduct",
   /** A response has a zxid that the ensemble has not committed. */
   "uncommitted-zxid": "data",
   /** The response to a write does not come from a transaction. */

@@ -16,6 +16,15 @@ import { sessionOf } from "./forgetting.ts";
 import type { KnownTree } from "./known-tree.ts";
 import { createsIn, type Field, fieldsByPart, type KnownZnode, type ZnodePart, parts } from "./znode.ts";
 
+/** What stock releases often get wrong must not hide another difference. */
+const usualKinds: ReadonlySet<Mismatch["kind"]> = new Set([
+  "multi-without-stat",
+  "exists-without-permission",
+  "stale-acl",
+  "stale-children",
+  "stale-quota",
+] as const);
+
 /**
  * Compares one response after the other with the tree. What is known must agree, and what is unknown is
  * learnt. Methods that return a boolean say whether it agreed. A read that disagrees teaches nothing.
@@ -40,9 +49,7 @@ export class Comparison {
   }
 
   differs(mismatch: Mismatch): false {
-    // What old releases always get wrong must not hide another difference.
-    const isUsual = ({ kind }: Mismatch): boolean =>
-      kind === "multi-without-stat" || kind === "exists-without-permission";
+    const isUsual = ({ kind }: Mismatch): boolean => usualKinds.has(kind);
     if (this.mismatch === undefined || (isUsual(this.mismatch) && !isUsual(mismatch)))
       this.mismatch = mismatch;
     return false;
@@ -173,7 +180,7 @@ export class Comparison {
       }
     }
     if (!this.owner(node, stat.ephemeralOwner) || !(hadCount || this.#count(node, stat))) return false;
-    if (stat.aversion === 0) node.aclsEver = node.acl.options;
+    if (stat.aversion === 0) node.recentAcls = node.acl.options;
     node.agreedStat = stat;
     return true;
   }

@@ -136,8 +136,9 @@ export class Forgetting {
     const isUnseen = reach.creates === "anybody" || reach.setAcls === "anybody";
     const before = node.acl.readers === undefined ? (node.acl.presumed ?? node.acl) : node.acl;
     const presumed = isUnseen && !showsNewAcl && node.changes !== undefined ? before : undefined;
-    node.aclsEver = union(node.aclsEver, added);
+    node.recentAcls = union(node.recentAcls, added);
     const { after, upTo } = this.#gaps.range(node.era, to);
+    node.aclZxid = upTo;
     // One transaction cannot both set an ACL and trigger a watch.
     const first = upTo - after === 1 && node.exists === true ? node.acl : undefined;
     node.acl = { options, presumed };

@@ -196,7 +196,7 @@ export class KnownTree {
       for (const part of parts) node.forget(part);
       node.exists = false;
       node.lastKnown = undefined;
-      node.owners = node.aclsEver = nothing;
+      node.owners = node.recentAcls = nothing;
       node.acl = { options: nothing };
       node.listedIn = node.era;
       node.mayHaveLostEphemeral = false;
@@ -219,7 +219,7 @@ export class KnownTree {
     const { parent } = node;
     for (const part of parts) node.forget(part);
     node.acl = { options: undefined };
-    node.aclsEver = undefined;
+    node.recentAcls = undefined;
     node.listedIn = -1;
     if (parent === undefined) return;
     node.exists = node.owners = node.lastKnown = undefined;
@@ -280,8 +280,8 @@ export class KnownTree {
     node.czxid = node.pzxid = write.zxid;
     node.ctime = written.timeMs;
     node.creates = node.numChildren = node.aversion = 0;
-    node.aclsEver = acl && [acl];
-    node.acl = { options: node.aclsEver };
+    node.recentAcls = acl && [acl];
+    node.acl = { options: node.recentAcls };
     for (const part of parts) node.sources[part] = source;
     this.#noteMade(node, "created", write);
     this.#changeChildren(parent, write, 1);
@@ -316,8 +316,9 @@ export class KnownTree {
     acl: readonly Acl[] | undefined,
   ): void {
     node.aversion = aversion;
+    node.aclZxid = write.zxid;
     node.acl = { options: acl && [acl] };
-    node.aclsEver = union(node.aclsEver, [acl]);
+    node.recentAcls = union(node.recentAcls, [acl]);
     node.changeBy("acl", write);
   }
 

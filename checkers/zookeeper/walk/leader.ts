@@ -14,6 +14,7 @@ import {
   type TransactionBody,
 } from "../../../model/sequential/znodes/index.ts";
 import { anyVersion, type Step, type WritePart } from "../history/steps.ts";
+import type { InFlight } from "./in-flight.ts";
 import type { KnownTree } from "./known-tree.ts";
 import { agreed, type KnownServers } from "./servers.ts";
 import type { KnownZnode } from "./znode.ts";
@@ -27,6 +28,10 @@ export interface ClaimedOutcome {
   /** The part's path, with the number that a sequential create has got. */
   readonly path: string;
 }
+
+/** What a faulty leader can overlook in a transaction in flight: a new ACL, or the end of ephemeral children. */
+type StaleView = "stale-acl" | "stale-children";
+const staleViews: readonly StaleView[] = ["stale-acl", "stale-children"];
 
 const someSession = "0x1";
 const someAddress = { scheme: "ip", id: "127.0.0.1" };
@@ -44,8 +49,11 @@ export class KnownTreeLeader {
   readonly #preparations: readonly RequestPreparation[];
   #claim!: ClaimedOutcome;
   #parts: readonly WritePart[] = [];
+  readonly #inFlight: InFlight;
+  #staleView: StaleView | undefined;
 
-  constructor(tree: KnownTree, servers: KnownServers) {
+  constructor(tree: KnownTree, servers: KnownServers, inFlight: InFlight) {
+    this.#inFlight = inFlight;
     this.#tree = tree;
     this.#servers = servers;
     const view = { node: this.#view, sessions: new Map(), ephemeralsOf: () => new Set<string>() };
@@ -84,6 +92,29 @@ export class KnownTreeLeader {
     return first!;
   }
 
+  /** For a claim that `prepare` has refuted: the stale view with which it would fit, if any. */
+  findStaleView(
+    claim: ClaimedOutcome,
+    fits: (body: TransactionBody) => boolean,
+    multi?: readonly SubRequest[],
+  ): StaleView | undefined {
+    const found = staleViews.find((view) => {
+      this.#staleView = view;
+      return fits(this.prepare(claim, fits, multi));
+    });
+    this.#staleView = undefined;
+    return found;
+  }
+
+  /** A stale view passes from one outstanding change of a znode to the next, and ends with the last. */
+  #settle(node: KnownZnode): void {
+    const { acl, aclZxid, mzxid = Infinity, pzxid = Infinity } = node;
+    if (node.recentAcls === acl.options && !node.mayHaveLostEphemeral) return;
+    if (this.#inFlight.mayHold(Math.max(aclZxid, mzxid, pzxid))) return;
+    node.recentAcls = acl.options;
+    node.mayHaveLostEphemeral = false;
+  }
+
   #hidesPermissions(part: SubRequest): boolean {
     if (part.op !== "create" || part.acl === undefined) return false;
     const { step } = this.#claim;
@@ -110,6 +141,7 @@ export class KnownTreeLeader {
     const { part, outcome } = this.#claim;
     const node = this.#tree.find(path);
     if (node === undefined || !this.#exists(node)) return undefined;
+    this.#settle(node);
     const expected = "version" in part ? part.version : 0;
     const version = outcome === "BadVersion" ? expected + 1 : expected;
     const isEphemeral = node.owners && agreed(node.owners, (owner) => ownerKind(owner) === "session");
@@ -143,27 +175,24 @@ export class KnownTreeLeader {
     return number !== undefined && (number & countMax) === creates ? number : creates;
   }
 
-  /** A leader still counts the children of a session whose end it has prepared but not yet applied. */
   #countChildren({ path, numChildren, mayHaveLostEphemeral }: KnownZnode): number {
     const isRefused = this.#claim.outcome === "NotEmpty";
-    if (
-      numChildren !== undefined &&
-      !(isRefused && mayHaveLostEphemeral && (numChildren === 0 || this.#parts.length > 1))
-    )
-      return numChildren;
+    const isOvercounted = this.#staleView === "stale-children" && mayHaveLostEphemeral;
+    if (numChildren !== undefined) return isOvercounted ? numChildren + 1 : numChildren;
     return this.#assume(isRefused ? 1 : 0, (part) => part.op === "delete" && part.path === path);
   }
 
-  /**
-   * An ACL with the permissions of the claim's client. A leader keeps using an old ACL for as long as changes
-   * of that znode are outstanding, so a permission is known only if all its ACLs agree on it.
-   */
-  #aclOf({ aclsEver }: KnownZnode): readonly Acl[] {
-    if (aclsEver?.length === 1 && aclsEver[0] === openAcl) return openAcl;
-    const { step, outcome } = this.#claim;
+  /** An ACL with the permissions of the claim's client. */
+  #aclOf({ path, acl, recentAcls }: KnownZnode): readonly Acl[] {
+    const acls = this.#staleView === "stale-acl" ? (recentAcls ?? acl.options) : acl.options;
+    if (acls?.length === 1 && acls[0] === openAcl) return openAcl;
+    const { step, part, outcome } = this.#claim;
+    const decides =
+      path === (part.op === "create" || part.op === "delete" ? parentPath(part.path) : part.path);
     let granted = 0;
     for (const bit of permissions)
-      if (this.#servers.permit(aclsEver, bit, step) ?? this.#assume(outcome !== "NoAuth")) granted |= bit;
+      if (this.#servers.permit(acls, bit, step) ?? this.#assume(outcome !== "NoAuth" || !decides))
+        granted |= bit;
     return [{ scheme: "world", id: "anyone", permissions: granted }];
   }
 }

@@ -2,6 +2,7 @@ import {
   type Acl,
   byteLength,
   createsEphemeral,
+  noOwner,
   ownerKind,
   ownerOf,
   parentPath,
@@ -29,6 +30,13 @@ import { newestSeenBefore, type UnansweredWrite, UnansweredWrites } from "./unan
 import type { Writes } from "./writes.ts";
 import type { KnownZnode } from "./znode.ts";
 
+/*
+ * A wrong deletion is a "late-collection" if the znode was due within `commitMs` after a write was prepared,
+ * and the deletion followed that write within `collectionMsMax`. Both kinds are violations.
+ */
+const commitMs = 1000;
+const collectionMsMax = 5000;
+
 /** Applies the transactions of a log. Each must be the one that the znode model prepares for its request. */
 export class LoggedWrites {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -43,6 +51,8 @@ export class LoggedWrites {
   readonly #writes: Writes;
   /** A local session is known only to its own server, so the log has no createSession for it. */
   readonly #globalSessions = new Set<string>();
+  /** By path: the time of the last write that met a container or TTL znode which was due for deletion. */
+  readonly #wasDueMs = new Map<string, number>();
 
   constructor(
     log: TransactionLog,
@@ -86,7 +96,6 @@ export class LoggedWrites {
       for (const child of node.children?.values() ?? [])
         if (znode.children?.has(child.name) !== true) tree.setAbsent(tree.current(child), { write });
       node.restore(statOf(znode), this.#disguised(znode.data), this.#comparableAcl(znode.acl), { write });
-      node.mayHaveLostEphemeral = znode.creates > names.length;
     }
   }
 
@@ -198,6 +207,7 @@ export class LoggedWrites {
       if (logged.type === "deleteContainer") this.#checkCollection(commit, effect.path);
       const node = this.#writes.makeRoom(effect);
       if (node === undefined) return;
+      if (effect.op === "setData" || effect.op === "delete") this.#noteIfDue(node, header.timeMs);
       this.#apply(node, commit, logged, part);
       if (step?.zxid !== commit.zxid) return;
       const { path } = effect;
@@ -296,8 +306,21 @@ export class LoggedWrites {
   /** A leader may delete a childless znode by itself, if it is a used container or its TTL is over. */
   #checkCollection(commit: Commit, path: string): void {
     const node = this.#tree.find(path);
-    const why = node && this.#reasonToKeep(node, commit.logged!.header.timeMs);
-    if (why !== undefined) this.#report(commit, { kind: "wrong-collection", details: { path, why } });
+    const { timeMs } = commit.logged!.header;
+    const why = node && this.#reasonToKeep(node, timeMs);
+    if (why === undefined) return;
+    const isLate =
+      why !== "absent" &&
+      why !== "parent" &&
+      timeMs - (this.#wasDueMs.get(path) ?? -Infinity) <= collectionMsMax;
+    this.#report(commit, { kind: isLate ? "late-collection" : "wrong-collection", details: { path, why } });
+  }
+
+  /** Call it before a write replaces a znode's data, or deletes it. */
+  #noteIfDue(node: KnownZnode, timeMs: number): void {
+    const kind = ownerKind(node.owners?.[0] ?? noOwner);
+    if (kind !== "container" && kind !== "ttl") return;
+    if (this.#reasonToKeep(node, timeMs + commitMs) === undefined) this.#wasDueMs.set(node.path, timeMs);
   }
 
   #reasonToKeep(node: KnownZnode, nowMs: number): DetailsOf<"wrong-collection">["why"] | undefined {
@@ -309,8 +332,7 @@ export class LoggedWrites {
     if (ownerKind(owner) === "container")
       return node.creates === 0 && this.#servers.areOurs ? "unused" : undefined;
     if (ownerKind(owner) !== "ttl") return "persistent";
-    // A TTL counts from mtime, but the leader may have chosen the znode before its last write.
-    const ageMs = nowMs - Math.min(node.ctime ?? 0, node.mtime ?? 0);
+    const ageMs = nowMs - (node.mtime ?? 0);
     return ageMs < ttlOf(owner) ? { ageMs, ttlMs: ttlOf(owner) } : undefined;
   }
 }

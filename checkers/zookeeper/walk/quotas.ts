@@ -1,7 +1,9 @@
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { sumBy } from "../../collections.ts";
 import { isServerManaged } from "../history/server-managed.ts";
 import type { Comparison } from "./comparison.ts";
+import type { InFlight } from "./in-flight.ts";
 import type { Known, KnownServers } from "./servers.ts";
 import type { ZnodeEffect } from "./timeline.ts";
 import type { KnownZnode } from "./znode.ts";
@@ -14,10 +16,14 @@ const quotaRoot = "/zookeeper/quota";
 export class Quotas {
   readonly #compare: Comparison;
   readonly #servers: KnownServers;
-  /** By the path of a quota: the fewest and the most znodes that it has had at a write. */
-  readonly #counts = new Map<string, { readonly least: number; readonly most: number }>();
+  readonly #inFlight: InFlight;
+  /** By a quota's path and a response of `refuses`: the last write before which its count gave that response. */
+  readonly #lastGiven = new Map<string, Zxid>();
+  /** True if `refuses` would have said the opposite before a write that may still be in flight. */
+  mayBeStale = false;
 
-  constructor(comparison: Comparison, servers: KnownServers) {
+  constructor(comparison: Comparison, servers: KnownServers, inFlight: InFlight) {
+    this.#inFlight = inFlight;
     this.#compare = comparison;
     this.#servers = servers;
   }
@@ -41,31 +47,35 @@ export class Quotas {
   }
 
   /**
-   * Whether a hard limit refuses a write. Call it before each write and each deletion. The leader uses the
-   * counters of an earlier moment, so the response is certain only if they have always been on one side of
-   * the limit. Limits of bytes are not followed.
+   * Whether a hard limit refuses a write. Call it before each write and each deletion. Limits of bytes are
+   * not followed.
    */
   refuses({ op, path: written }: ZnodeEffect): Known {
+    this.mayBeStale = false;
     if (this.#servers.settings?.quotas !== "enforced") return false;
     for (let path = written; path !== "/"; path = parentPath(path)) {
       const limits = this.#compare.tree.find(`${quotaRoot}${path}/zookeeper_limits`);
       if (limits === undefined || limits.exists === false) continue;
       if (limits.exists === undefined || limits.data === undefined) return undefined;
-      const { least, most } = this.#recordCount(path);
+      const isFull = this.#isFull(
+        path,
+        Number(/countHardLimit=(\d+)/.exec(limits.data ?? "")?.[1] ?? Infinity),
+      );
       if (op !== "create" && op !== "setData") return false;
-      const countLimit = Number(/countHardLimit=(\d+)/.exec(limits.data ?? "")?.[1] ?? Number.NaN);
-      if (op === "create" && most >= countLimit) return least >= countLimit ? true : undefined;
+      const opposite = this.#lastGiven.get(`${path} ${!isFull}`);
+      this.mayBeStale = op === "create" && opposite !== undefined && this.#inFlight.mayHold(opposite);
+      if (op === "create" && isFull !== false) return isFull;
       return /byteHardLimit=\d/.test(limits.data ?? "") ? undefined : false;
     }
     return false;
   }
 
-  #recordCount(path: string): { readonly least: number; readonly most: number } {
-    const count = this.#subtree(path)?.length;
-    const { least, most } = this.#counts.get(path) ?? { least: Infinity, most: 0 };
-    const range = { least: Math.min(least, count ?? 0), most: Math.max(most, count ?? Infinity) };
-    this.#counts.set(path, range);
-    return range;
+  #isFull(path: string, limit: number): Known {
+    const count = limit === Infinity ? 0 : this.#subtree(path)?.length;
+    const isFull = count === undefined ? undefined : count >= limit;
+    for (const each of isFull === undefined ? [true, false] : [isFull])
+      this.#lastGiven.set(`${path} ${each}`, this.#inFlight.zxid);
+    return isFull;
   }
 
   #subtree(path: string): readonly KnownZnode[] | undefined {

@@ -7,6 +7,7 @@ import type { Contradiction } from "./contradictions.ts";
 import type { DatedChange } from "./dated-changes.ts";
 import type { Gap } from "./gaps.ts";
 import { LaterStats } from "./hindsight.ts";
+import { InFlight } from "./in-flight.ts";
 import { KnownTree } from "./known-tree.ts";
 import { LoggedWrites } from "./logged.ts";
 import { Quotas } from "./quotas.ts";
@@ -44,6 +45,7 @@ export class Walk {
   readonly options: WalkInput;
   readonly #hindsight: LaterStats;
   readonly #compare: Comparison;
+  readonly #inFlight: InFlight;
   readonly #reads: Reads;
   readonly #writes: Writes;
   readonly #logged: LoggedWrites | undefined;
@@ -55,9 +57,10 @@ export class Walk {
     this.#hindsight = new LaterStats(this.timeline);
     this.tree = new KnownTree(this.timeline.gaps, this.#hindsight, servers, isWatched);
     this.#compare = new Comparison(this.tree);
-    const quotas = new Quotas(this.#compare, servers);
+    this.#inFlight = new InFlight(history);
+    const quotas = new Quotas(this.#compare, servers, this.#inFlight);
     this.#reads = new Reads(history, this.#compare, servers, quotas);
-    this.#writes = new Writes(this.#compare, servers, quotas);
+    this.#writes = new Writes(this.#compare, servers, quotas, this.#inFlight);
     this.#logged = log && new LoggedWrites(log, this.#compare, servers, quotas, this.#writes);
 
     const dated = [...this.timeline.datedChanges.values()].flatMap((changes) => [...changes.values()]);
@@ -109,6 +112,7 @@ export class Walk {
 
   #commit(commit: Commit): void {
     const { step, logged, zxid } = commit;
+    this.#inFlight.begin(zxid, step);
     this.#compare.begin(step);
     if (logged !== undefined) this.#logged!.commit(commit, logged);
     else this.#writes.commit(commit, step!);

@@ -1,3 +1,4 @@
+import type { FindingKind } from "../../../model/findings/index.ts";
 import {
   failedResults,
   isSequential,
@@ -14,6 +15,7 @@ import { lengthOf } from "../history/for-each-stat.ts";
 import { configPath, hasHashedName } from "../history/server-managed.ts";
 import { anyVersion, type Step, type WritePart } from "../history/steps.ts";
 import type { Comparison } from "./comparison.ts";
+import type { InFlight } from "./in-flight.ts";
 import type { KnownTree, ProvenWrite } from "./known-tree.ts";
 import { type ClaimedOutcome, KnownTreeLeader } from "./leader.ts";
 import type { Quotas } from "./quotas.ts";
@@ -36,12 +38,12 @@ export class Writes {
   readonly #quotas: Quotas;
   readonly #leader: KnownTreeLeader;
 
-  constructor(comparison: Comparison, servers: KnownServers, quotas: Quotas) {
+  constructor(comparison: Comparison, servers: KnownServers, quotas: Quotas, inFlight: InFlight) {
     this.#compare = comparison;
     this.#tree = comparison.tree;
     this.#servers = servers;
     this.#quotas = quotas;
-    this.#leader = new KnownTreeLeader(comparison.tree, servers);
+    this.#leader = new KnownTreeLeader(comparison.tree, servers, inFlight);
   }
 
   /** Checks and applies a write that no log has. */
@@ -177,15 +179,23 @@ export class Writes {
       compare.isFull &&= exceedsQuota === true;
       return undefined;
     }
-    const body = this.#leader.prepare(claim, (prepared) => outcomeOf(prepared) === outcome);
+    const fits = (prepared: TransactionBody): boolean => outcomeOf(prepared) === outcome;
+    const body = this.#leader.prepare(claim, fits);
     if (this.#leader.hasAssumed) compare.isFull = false;
-    if (outcomeOf(body) !== outcome) return this.#reportOutcome(claim, outcomeOf(body));
+    if (!fits(body)) {
+      const isStaleQuota = outcome === "QuotaExceeded" && outcomeOf(body) === "ok" && this.#quotas.mayBeStale;
+      return this.#reportOutcome(
+        claim,
+        outcomeOf(body),
+        isStaleQuota ? "stale-quota" : this.#leader.findStaleView(claim, fits),
+      );
+    }
     if (outcome === "ok" && exceedsQuota === true)
       compare.differs({
         path,
         expected: { outcome: "QuotaExceeded" },
         found: { outcome },
-        kind: "ignored-quota",
+        kind: this.#quotas.mayBeStale ? "stale-quota" : "ignored-quota",
       });
     if (!("path" in body) || body.path === path) return body;
     const source = this.#tree.find(parentPath(body.path))?.sources.children;
@@ -193,7 +203,11 @@ export class Writes {
     return undefined;
   }
 
-  #reportOutcome({ step, part, outcome, path }: ClaimedOutcome, right: string): undefined {
+  #reportOutcome(
+    { step, part, outcome, path }: ClaimedOutcome,
+    right: string,
+    kind: FindingKind | undefined,
+  ): undefined {
     const show = (text: string): ResponsePart =>
       step.op === "multi" ? { op: part.op, path, result: { outcome: text } } : { outcome: text };
     const errors = [right, outcome];
@@ -205,9 +219,18 @@ export class Writes {
       ? errors.includes("NoNode") || !isAboutLife
       : part.op === "delete" && decisive === "acl";
     const node = isAboutRequest ? undefined : this.#tree.find(isAboutParent ? parentPath(path) : path);
-    if (node === undefined) this.#compare.differs({ path, expected: show(right), found: show(outcome) });
-    else if (isAboutLife) this.#compare.differsInLife(node, show(outcome), show(right));
-    else this.#compare.differsIn(node, part.op === "setACL" ? "acl" : decisive, show(right), show(outcome));
+    if (node !== undefined && isAboutLife && kind === undefined)
+      this.#compare.differsInLife(node, show(outcome), show(right));
+    else {
+      const source = node?.sources[part.op === "setACL" ? "acl" : decisive];
+      this.#compare.differs({
+        path: node?.path ?? path,
+        expected: show(right),
+        found: show(outcome),
+        source,
+        kind,
+      });
+    }
     return undefined;
   }
 
@@ -244,11 +267,8 @@ export class Writes {
       const refusal = refusalIn(body);
       return refusal?.error === error && (at === -1 || refusal.at === at);
     };
-    const body = this.#leader.prepare(
-      claim,
-      fits,
-      at === -1 ? step.operations : step.operations.slice(0, at + 1),
-    );
+    const operations = at === -1 ? step.operations : step.operations.slice(0, at + 1);
+    const body = this.#leader.prepare(claim, fits, operations);
     const isModelled =
       error !== "QuotaExceeded" && error !== "BadArguments" && !this.#servers.mayRefuseWith(error);
     if (this.#leader.hasAssumed || !isModelled) this.#compare.isFull = false;
@@ -258,6 +278,7 @@ export class Writes {
       this.#reportOutcome(
         { step, part, path: part.path, outcome: wrongAt < at ? "ok" : error },
         outcomeOf(body),
+        this.#leader.findStaleView(claim, fits, operations),
       );
     }
   }

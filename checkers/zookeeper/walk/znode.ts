@@ -131,13 +131,15 @@ export class KnownZnode implements Record<Field, number | undefined> {
   /** The values before a gap made them unknown. They can only have grown. */
   mzxidMin: Zxid = 0;
   pzxidMin: Zxid = 0;
-  /** True if the end of a session may have deleted one of its children. */
-  mayHaveLostEphemeral = true;
+  /** True if the end of a session may have deleted a child since no change of it was last in flight. */
+  mayHaveLostEphemeral = false;
 
   aversion: number | undefined;
   acl: KnownAcl = { options: undefined };
-  /** All ACLs that it may have had since its creation. */
-  aclsEver: KnownAcl["options"];
+  /** No transaction after this one has changed its ACL. */
+  aclZxid: Zxid = 0;
+  /** All ACLs that it may have had since no change of it was last in flight. */
+  recentAcls: KnownAcl["options"];
 
   readonly sources: Record<ZnodePart, Provenance> = {
     life: noSource,
@@ -191,7 +193,7 @@ export class KnownZnode implements Record<Field, number | undefined> {
     }
     this.data = data;
     this.acl.options = acl && [acl];
-    this.aclsEver = stat.aversion === 0 ? this.acl.options : undefined;
+    this.recentAcls = this.acl.options;
     this.listedIn = this.era;
     this.agreedStat = undefined;
   }

@@ -135,8 +135,9 @@ export class RequestPreparation {
   /** The client's own close, or the expiry by the leader: deletes all ephemeral nodes in one step. */
   closeSession(header: TransactionHeader): TransactionBody {
     const paths = this.#outstanding.ephemeralsOf(header.session);
-    if (this.#keepsRecords()) {
-      for (const path of paths) this.#recordEphemeralDeletion(header.zxid, path);
+    for (const path of this.#keepsRecords() ? paths : []) {
+      const parent = this.#outstanding.node(parentPath(path));
+      if (parent !== undefined) this.#recordDeletion(header.zxid, path, parent);
     }
 
     // From now on the session's requests are refused, so it cannot create an ephemeral that `paths` lacks.
@@ -286,8 +287,7 @@ export class RequestPreparation {
     if (!matchesVersion(request.version, node.aversion)) return "BadVersion";
 
     const aversion = this.#nextVersion(node.aversion);
-    // As in ZooKeeper, the record keeps the old list until the transaction is applied.
-    if (this.#keepsRecords()) this.#outstanding.add({ ...node, zxid: header.zxid, aversion });
+    if (this.#keepsRecords()) this.#outstanding.add({ ...node, zxid: header.zxid, aversion, acl });
     return { type: "setACL", path: request.path, acl, version: aversion };
   }
 
@@ -314,7 +314,7 @@ export class RequestPreparation {
     const node = this.#outstanding.node(path);
     if (node === undefined) return "NoNode";
     if (node.childCount > 0) return "NotEmpty";
-    if (ownerKind(node.owner) === "session") return "BadVersion";
+    if (node.owner === noOwner || ownerKind(node.owner) === "session") return "BadVersion";
     const parent = this.#outstanding.node(parentPath(path));
     if (parent === undefined) return "NoNode";
 
@@ -325,15 +325,6 @@ export class RequestPreparation {
   #recordDeletion(zxid: Zxid, path: string, parent: ChangeRecord): void {
     if (!this.#keepsRecords()) return;
     this.#outstanding.add({ ...parent, zxid, childCount: parent.childCount - 1 });
-    this.#outstanding.add(deletedRecord(zxid, path));
-  }
-
-  /** As in ZooKeeper, and unlike a plain delete, the parent's record keeps its count of children. */
-  #recordEphemeralDeletion(zxid: Zxid, path: string): void {
-    const parent = this.#outstanding.node(parentPath(path));
-    if (parent !== undefined && this.#features.closeSessionListsPaths) {
-      this.#outstanding.add({ ...parent, zxid });
-    }
     this.#outstanding.add(deletedRecord(zxid, path));
   }
 

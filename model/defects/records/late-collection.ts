@@ -1,0 +1,14 @@
+import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
+
+export const lateCollection: ServerDefect = {
+  id: "late-collection",
+  summary:
+    "A leader deletes a container or a TTL znode that it has chosen earlier, although a write has since renewed or replaced it.",
+  impact: "wrong outcome",
+  needs: "a write between the choice of a znode and its deletion",
+  method: "ContainerManager.checkContainers",
+  since: ["3.5.3"],
+  fixedIn: [],
+  mechanisms: [selfEvident("late-collection")],
+};

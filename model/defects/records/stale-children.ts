@@ -1,0 +1,25 @@
+import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
+
+export const staleChildren: ServerDefect = {
+  id: "stale-children",
+  summary:
+    "A leader refuses to delete an empty znode with NotEmpty while the end of the session that owned its last child is in flight.",
+  impact: "wrong outcome",
+  needs: "a delete right behind the end of a session",
+  method: "PrepRequestProcessor.pRequest2Txn",
+  fixedIn: [],
+  repair: {
+    rules: "stale-children",
+    does: "a leader stops counting ephemeral children when it prepares the end of their session",
+  },
+  mechanisms: [selfEvident("stale-children")],
+  reproductions: [
+    {
+      affected: ["3.10.0"],
+      shows: { finds: ["stale-children"] },
+      run: { workload: "api", servers: 1, rate: 1000 },
+      steps: ["wait 10s", "end"],
+    },
+  ],
+};

@@ -1,0 +1,14 @@
+import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
+
+export const staleQuota: ServerDefect = {
+  id: "stale-quota",
+  summary:
+    "A leader applies a hard quota without the writes in flight, so it accepts too many znodes, or refuses one that fits.",
+  impact: "wrong outcome",
+  needs: "enforceQuota, and concurrent writes or a multi near the limit",
+  method: "ZooKeeperServer.checkQuota",
+  since: ["3.7.0"],
+  fixedIn: [],
+  mechanisms: [selfEvident("stale-quota")],
+};
