@@ -41,8 +41,10 @@ export interface Verdict {
    * The name of another violated property, if that violation is the cause of everything that broke this one.
    */
   readonly sameCauseAs?: string;
-  /** The id of a known defect, if known defects explain every finding that broke this property. */
+  /** The id of a known defect, if known defects explain every checked finding that broke this property. */
   readonly causedBy?: string;
+  /** True if only unchecked findings break it. For exit codes, it then counts as unknown. */
+  readonly isUnchecked?: true;
   /** The known defects that explain at least one of its findings. */
   readonly issues?: readonly KnownIssue[];
   /**
@@ -86,6 +88,9 @@ export interface ServerMessage {
   /** True for the message that the model does not explain. */
   readonly isUnexplained?: true;
 }
+
+/** The name of the `unknown` verdict that a run gets if a known defect has harmed its servers. */
+export const checkedToEnd = "checked-to-end";
 
 /** From the worst to the best. */
 export const byWeight: readonly Outcome[] = ["violated", "known-defect", "unknown", "holds"];
@@ -138,8 +143,8 @@ export function storedVerdict(verdict: Verdict): Verdict {
   const plain = plainVerdict(verdict);
   if (plain.findings === undefined) return plain;
   const seen = new Map<string, number>();
-  const findings = plain.findings.filter(({ kind, severity, blame, causes }) => {
-    const key = JSON.stringify([kind, severity, blame, causes]);
+  const findings = plain.findings.filter(({ kind, severity, blame, causes, isUnchecked }) => {
+    const key = JSON.stringify([kind, severity, blame, causes, isUnchecked]);
     const before = seen.get(key) ?? 0;
     seen.set(key, before + 1);
     return before < alikeMax;
@@ -160,6 +165,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     violation: verdict.violation && limitEvents(verdict.violation),
     sameCauseAs: verdict.sameCauseAs,
     causedBy: verdict.causedBy,
+    isUnchecked: verdict.isUnchecked,
     issues: verdict.issues,
     resembles: verdict.resembles,
     counts: verdict.counts,

@@ -1,28 +1,20 @@
 import { type KnownIssue, type ServerDefect, asIssue, isFixedIn } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
-import { ListedEvents } from "../recorded-events.ts";
-import type { OperationReference } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { concludeVerdict } from "./conclude.ts";
 import { withConsequences } from "./consequences.ts";
-import { type WrongData, findDamage } from "./damage.ts";
-import { isEcho } from "./echoes.ts";
+import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
-import { type MetTrigger, sameMomentNs } from "./met-trigger.ts";
-import { replayTriggers } from "./replays.ts";
+import type { MetTrigger } from "./met-trigger.ts";
+import { restoreTriggers } from "./replays.ts";
 import { type Sighting, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
 import { findTriggers } from "./triggers.ts";
 
 /*
  * Terms. A *trigger* is a situation in which a known defect strikes, such as a disk error. A *symptom* is
- * a finding that the defect causes directly. A *sighting* is a symptom that follows its trigger. An
- * *echo* is the same incident, as another check reports it. `WrongData` tracks where a defect has left
- * wrong data, which can explain further findings.
- *
- * The steps are: find the triggers in the evidence, pair them with symptoms, and follow the wrong data that
- * these sightings leave. A defect then explains a finding if that is its sighting, an echo of one, or a
- * result of the wrong data. A symptom without its trigger only *resembles* the defect, and is not excused.
+ * a finding that the defect causes directly. A *sighting* is a symptom that follows its trigger. A
+ * defect explains only its sightings. A symptom without its trigger only *resembles* the defect.
  */
 
 /**
@@ -35,48 +27,44 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   if (allFindings.length === 0) return verdicts;
   const facts = new Facts(evidence);
   const causes = new Causes(allFindings, facts);
+  const cutoff =
+    evidence.isRun === true
+      ? Cutoff.find(
+          allFindings.flatMap((finding) => causes.sightingsOf(finding)),
+          facts,
+        )
+      : undefined;
   const resembledBy = (finding: Finding): readonly KnownIssue[] =>
     evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
+  const attributed = (finding: Finding): Finding => {
+    const { causes: _causes, isUnchecked: _isUnchecked, ...plain } = finding;
+    if (cutoff?.hides(finding) === true) return { ...plain, isUnchecked: true };
+    const ids = causes.explain(finding);
+    return ids.length === 0 ? plain : { ...plain, causes: [...new Set(ids)] };
+  };
 
-  const attributedVerdicts = verdicts.map((verdict) => {
-    if (verdict.findings === undefined) return verdict;
-    const findings = verdict.findings.map((finding) => withCauses(finding, causes.explain(finding)));
-    return concludeVerdict(verdict, findings, resembledBy, facts.events);
-  });
-  return withConsequences(attributedVerdicts);
+  const concluded = verdicts.map((verdict) =>
+    verdict.findings === undefined
+      ? verdict
+      : concludeVerdict(verdict, verdict.findings.map(attributed), resembledBy, facts.events),
+  );
+  return withConsequences(cutoff === undefined ? concluded : [cutoff.verdict(allFindings), ...concluded]);
 }
-
-/** Replaces the causes of a finding. */
-function withCauses(finding: Finding, causes: readonly string[]): Finding {
-  const { causes: _, ...rest } = finding;
-  return causes.length === 0 ? rest : { ...rest, causes: [...new Set(causes)] };
-}
-
-/** The errors of `DataTree.processTxn`. Only the leader checks versions and ACLs, before it logs a write. */
-const treeErrors: ReadonlySet<string> = new Set(["NoNode", "NodeExists"]);
 
 /** The known defects that a run has met. */
 class Causes {
   readonly #facts: Facts;
   readonly #triggers: readonly MetTrigger[];
-  readonly #sightings: readonly Sighting[];
-  readonly #damage: readonly WrongData[];
 
   constructor(findings: readonly Finding[], facts: Facts) {
     this.#facts = facts;
-    this.#triggers = [...findTriggers(findings, facts), ...replayTriggers(findings, facts)];
-    this.#sightings = findings.flatMap((finding) => this.#asSymptom(finding));
-    this.#damage = findDamage(this.#sightings, findings, facts);
+    this.#triggers = [...findTriggers(findings, facts), ...restoreTriggers(findings, facts)];
   }
 
-  /** The ids of the defects that explain a finding: as their symptom, or else as a consequence of one. */
+  /** The ids of the defects of which a finding is a sighting. */
   explain(finding: Finding): readonly string[] {
     if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
-    const sightings = this.#asSymptom(finding);
-    if (sightings.length > 0) return sightings.map(({ defect }) => defect.id);
-    // A warning is legal behaviour, so it needs no indirect explanation.
-    if (finding.severity === "warning") return [];
-    return this.#asConsequence(finding).map(({ defect }) => defect.id);
+    return this.sightingsOf(finding).map(({ defect }) => defect.id);
   }
 
   /** The causes that the user has given for a pattern, as far as the build can have these defects. */
@@ -101,7 +89,7 @@ class Causes {
   /** Why a defect with the right symptom is not the cause. Undefined if it is not worth a mention. */
   #whyNotCause(defect: ServerDefect, releases: readonly string[], isTriggered: boolean): string | undefined {
     if (this.#facts.fixed.includes(defect.id))
-      return isTriggered ? "--fixed says that this build has its fix" : undefined;
+      return isTriggered ? "the servers have its fix or its repair" : undefined;
     // If nothing names the release, a defect is possible, but the build may also have its fix. So even a
     // defect that was triggered can fail to count as the cause.
     if (isPossibleIn(releases, defect.id))
@@ -112,73 +100,7 @@ class Causes {
   }
 
   /** A warning is legal and needs no cause. It counts only if it is its own trigger. */
-  #asSymptom(finding: Finding): readonly Sighting[] {
+  sightingsOf(finding: Finding): readonly Sighting[] {
     return findSightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
-  }
-
-  /**
-   * The sightings that the finding echoes, and the wrong data that explain it or one of its *origins*. An
-   * origin is a copy of the finding, moved to another server, time or kind at which the error may have
-   * arisen.
-   */
-  #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
-    const echoed = this.#sightings.filter((sighting) => isEcho(finding, sighting, this.#facts));
-    if (this.#damage.length === 0) return echoed;
-    const origins = [
-      finding,
-      ...this.#laterResponses(finding),
-      ...this.#failedCommits(finding),
-      ...this.#localRefusals(finding),
-    ];
-    return [...echoed, ...this.#damage.filter((damage) => origins.some((origin) => damage.explains(origin)))];
-  }
-
-  /**
-   * If responses contradict each other, the later one may be the wrong one. Returns a copy of the finding for
-   * each later response, with that response's server and time.
-   */
-  #laterResponses(finding: Finding): readonly Finding[] {
-    const { blame, details, events, timeNs } = finding;
-    if (timeNs === undefined || this.#facts.events.length === 0) return [];
-    if (!("oneOf" in blame)) return [];
-
-    // The blame names no server if an unknown leader is among the suspects. The rival is still one of them.
-    const rival = details?.["rival"] as OperationReference | undefined;
-    const suspects = rival === undefined ? blame.oneOf : [...blame.oneOf, rival.server];
-
-    const recordedEvents = new ListedEvents(this.#facts.events);
-    return events.flatMap((index) => {
-      const { time, server = "" } = recordedEvents.at(index);
-      const isSuspect = time > timeNs && suspects.includes(server);
-      return isSuspect ? { ...finding, blame: { all: [server] }, timeNs: time } : [];
-    });
-  }
-
-  /**
-   * A server sends no response for a write that fails on its own tree, and continues with the next request.
-   * Returns a skipped response restated as each failed commit that its server logged at the same moment.
-   */
-  #failedCommits(finding: Finding): readonly Finding[] {
-    const { kind, blame, timeNs } = finding;
-    if (kind !== "skipped-response" || timeNs === undefined) return [];
-    return this.#triggers
-      .filter((trigger) => trigger.kind === "commit-failed" && blamedServers(blame).includes(trigger.server))
-      .filter((trigger) => Math.abs(timeNs - trigger.timeNs) <= sameMomentNs)
-      .map((trigger) => ({ ...finding, kind: "commit-failed", timeNs: trigger.timeNs }));
-  }
-
-  /**
-   * A server answers a committed write with the result on its own tree. If that tree differs from the
-   * leader's, the client can get an error for a logged write. Returns that response as a wrong result.
-   */
-  #localRefusals(finding: Finding): readonly Finding[] {
-    if (finding.kind !== "failed-write-logged" || finding.path === undefined) return [];
-    if (this.#facts.events.length === 0) return [];
-
-    const recordedEvents = new ListedEvents(this.#facts.events);
-    return finding.events
-      .map((index) => recordedEvents.at(index))
-      .filter(({ error = "", zxid }) => treeErrors.has(error) && zxid === finding.zxid)
-      .map(({ time }) => ({ ...finding, kind: "wrong-write-result", timeNs: time }));
   }
 }

@@ -5,7 +5,29 @@ import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
 
 /**
- * Revises a verdict after attribution. A finding is *explained* if it has `causes`. The first case that fits
+ * Revises a verdict after attribution. A guarantee that only unchecked findings break stays `violated`, and
+ * is marked as `isUnchecked`.
+ */
+export function concludeVerdict(
+  verdict: Verdict,
+  findings: readonly Finding[],
+  resembledBy: (finding: Finding) => readonly KnownIssue[],
+  events: readonly Event[],
+): Verdict {
+  const checked = findings.filter(({ isUnchecked }) => isUnchecked !== true);
+  const concluded = { ...concludeChecked(verdict, checked, resembledBy, events), findings };
+  if (checked.length === findings.length || concluded.verdict !== "violated") return concluded;
+  const violations = checked.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
+  if (violations.length === 0) return { ...concluded, isUnchecked: true };
+
+  const shown = violations.find(({ causes }) => causes === undefined) ?? violations[0]!;
+  if (shown === findings[0]) return concluded;
+  const { messages: _, ...rest } = concluded;
+  return { ...rest, detail: describeFinding(shown), violation: asViolation(shown, events) };
+}
+
+/**
+ * A finding is *explained* if it has `causes`. The first case that fits
  * decides:
  *
  *     no cause is a defect (none, or all by design)   the outcome stays
@@ -14,7 +36,7 @@ import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
  *     a milder finding is unexplained                 `unknown`
  *     everything but warnings is explained            `known-defect`
  */
-export function concludeVerdict(
+function concludeChecked(
   verdict: Verdict,
   findings: readonly Finding[],
   resembledBy: (finding: Finding) => readonly KnownIssue[],
@@ -68,7 +90,13 @@ function withAttribution(
   verdict: Verdict,
   { findings, issues, resembles }: Required<Pick<Verdict, "findings" | "issues" | "resembles">>,
 ): VerdictDraft {
-  const { causedBy: _causedBy, issues: _issues, resembles: _resembles, ...unattributed } = verdict;
+  const {
+    causedBy: _causedBy,
+    isUnchecked: _isUnchecked,
+    issues: _issues,
+    resembles: _resembles,
+    ...unattributed
+  } = verdict;
   const draft: VerdictDraft = { ...unattributed, findings };
   if (issues.length > 0) draft.issues = issues;
   if (resembles.length > 0) draft.resembles = resembles;

@@ -33,6 +33,7 @@ export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict
     const root = roots.find((candidate) => {
       // A new finding must not be hidden behind one that a known defect explains.
       if (candidate.causedBy !== undefined && verdict.causedBy === undefined) return false;
+      if (candidate.isUnchecked !== verdict.isUnchecked) return false;
       const causes = violationsOf(candidate);
       return violations.every((finding) => causes.some((cause) => followsFrom(finding, cause)));
     });

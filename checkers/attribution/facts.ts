@@ -24,8 +24,8 @@ export interface CauseEvidence {
    * defects.
    */
   readonly isEmbedded?: boolean | undefined;
-  /** The observers that may learn from any follower, as with observer masters. */
-  readonly relayed?: readonly ServerName[] | undefined;
+  /** True for a run, whose checks end at the first harmful defect (cutoff.ts). */
+  readonly isRun?: boolean | undefined;
 }
 
 /** Answers questions about the evidence. Times are in ns of the history's time; "never" is `endOfTime`. */
@@ -34,7 +34,6 @@ export class Facts {
   readonly faults: ReturnType<typeof faultEvents>;
   readonly logs: readonly ReadServerLog[];
   readonly disks: readonly ServerDisk[];
-  readonly relayed: readonly ServerName[];
   readonly fixed: readonly string[];
   readonly clock: LogClock;
   readonly #release: string | undefined;
@@ -47,14 +46,12 @@ export class Facts {
     disks = [],
     repairs = [],
     release,
-    relayed = [],
     fixed = [],
   }: CauseEvidence) {
     this.events = events;
     this.faults = faultEvents(events);
     this.logs = logs;
     this.disks = disks;
-    this.relayed = relayed;
     this.fixed = fixed;
     this.clock = logClock(events, zeroMs);
     this.#release = release;
@@ -104,21 +101,6 @@ export class Facts {
   /** When the server next starts, or looks for a leader, after `timeNs`. */
   next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
     return this.#timesOf(kind, server).find((eventNs) => eventNs > timeNs) ?? endOfTime;
-  }
-
-  /**
-   * True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when.
-   */
-  joinsAfter(server: ServerName, timeNs: number): boolean {
-    const joins = this.#eventsOf(server).filter(({ kind }) =>
-      ["leads", "DIFF", "TRUNC", "SNAP"].includes(kind),
-    );
-    return joins.some((join) => (join.timeNs ?? endOfTime) > timeNs);
-  }
-
-  /** How often a damaged file has kept the server from loading its database, since its last vote. */
-  failedLoads(server: ServerName): number {
-    return this.logs.find((log) => log.server === server)?.facts?.failedLoads ?? 0;
   }
 
   /** When the server next gets an empty disk. It then fetches everything from its leader. */

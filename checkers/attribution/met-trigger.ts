@@ -14,7 +14,9 @@ export interface MetTrigger {
   readonly zxids?: ZxidRange | undefined;
   /** It explains only findings about this session. */
   readonly session?: string | undefined;
-  /** Limits both its symptoms and their consequences, for example to some znodes. */
+  /** True if it was met in our own restore of a snapshot, which does no harm to a server. */
+  readonly isInCopy?: true;
+  /** Limits its symptoms, for example to some znodes. */
   readonly concerns?: (finding: Finding) => boolean;
   /** The learner to which the server sent wrong data. The symptom shows there. */
   readonly learner?: ServerName | undefined;

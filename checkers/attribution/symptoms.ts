@@ -100,7 +100,7 @@ function fitsRelease({ defect, mechanism, trigger, symptom }: Sighting, facts: F
  * list, so it gets -1 and comes first.
  */
 function rank({ mechanism }: Sighting): number {
-  return (triggerKinds as readonly TriggerKind[]).indexOf(mechanism.trigger);
+  return (triggerKinds as readonly (TriggerKind | undefined)[]).indexOf(mechanism.trigger);
 }
 
 /** After these, the server itself has the transactions on its disk, and others go without them. */

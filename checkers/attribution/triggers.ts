@@ -57,20 +57,10 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
     case "disk-error":
     case "disk-error-in-sync":
       return [{ ...met, zxids: zxidsAtRisk(server, timeNs, facts) }];
-    case "commit-outlives-term": {
-      // A finding on a disk has no time. So its zxid must show that the finding came after the trigger.
-      const { after } = zxidsAtRisk(server, timeNs, facts);
-      const concerns = (finding: Finding): boolean =>
-        finding.timeNs !== undefined || (finding.zxid ?? afterAllZxids) > after;
-      return [{ ...met, untilNs, concerns }];
-    }
     case "diff-interrupted":
       return zxids === undefined
         ? []
         : [{ ...met, untilNs, concerns: (finding) => forgetsOnly(zxids, finding) }];
-    case "proposal-outlives-term":
-      // Any server may have received the proposal, so each gets a trigger as its learner.
-      return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
     case "open-log-deleted": {
       // The log names the lost range. As after a disk error, the loss ends with the server's next start.
       const { after, to } = zxids!;
@@ -174,7 +164,7 @@ function followsPowerCut(server: ServerName, timeNs: number, facts: Facts): bool
  * A defect's record may name a kind of finding, such as a logged error, as its trigger. This set has the
  * triggers that explain other symptoms than themselves.
  */
-const triggersWithOtherSymptoms: ReadonlySet<TriggerKind> = new Set(
+const triggersWithOtherSymptoms: ReadonlySet<TriggerKind | undefined> = new Set(
   serverDefects
     .flatMap(({ mechanisms = [] }) => mechanisms)
     .filter(({ trigger, symptoms }) => symptoms.some((symptom) => symptom !== trigger))

@@ -61,8 +61,6 @@ type ContradictionDetails = {
   found: ResponsePart;
   /** The operations from which `expected` follows. */
   given: readonly OperationReference[];
-  /** The later read among them that may be the wrong one instead. */
-  rival?: OperationReference | undefined;
   /** The transaction from which it follows, if only a log has that. */
   logged?: Zxid | undefined;
   /** The event that shows a write without a response. */

@@ -28,8 +28,6 @@ export class LogFacts {
   lastTimeMs: number | undefined;
   /** The attempts to join a leader that have failed since it last served. */
   failedJoins = 0;
-  /** The attempts to load its database that a damaged file has ended, since it last voted. */
-  failedLoads = 0;
   /** The last zxid that the server has logged as its own. */
   zxid: Zxid | undefined;
   /** The newest zxid that a refused client had seen, and the server's own at that moment. */
@@ -55,7 +53,6 @@ export class LogFacts {
 
     if (message.includes("0x")) this.#takeZxids(message);
     this.#takeRole(message);
-    this.#takeLoad(entry);
     if (signsOfStart.test(message)) this.#takeStart(entry);
     else this.#takeState(entry);
   }
@@ -78,13 +75,6 @@ export class LogFacts {
     const name =
       /^Peer state changed: (\w+)/.exec(message)?.[1] ?? /^(LEADING|FOLLOWING|OBSERVING)$/.exec(message)?.[1];
     if (name !== undefined) this.#role = roles.get(name.toLowerCase()) ?? this.#role;
-  }
-
-  #takeLoad(entry: LogEntry): void {
-    // A server needs its database to vote.
-    if (entry.message.startsWith("New election. ")) this.failedLoads = 0;
-    if (!entry.message.startsWith("Unable to load database on disk")) return;
-    if (ordinaryCause(firstExceptionOf(entry) ?? "") === "damaged files") this.failedLoads++;
   }
 
   #takeStart({ message, timeMs }: LogEntry): void {

@@ -4,9 +4,6 @@ import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EarlyExpiries } from "./early-expiries.ts";
 import { EmbeddedEvents } from "./embedded-events.ts";
 import { LateAppends } from "./late-appends.ts";
-import { LateCommits } from "./late-commits.ts";
-import { LateProposals } from "./late-proposals.ts";
-import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries, type LogEntry } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import { milestones } from "./milestones.ts";
@@ -35,7 +32,6 @@ export interface ReadServerLog {
   readonly warnings?: readonly WarningGroup[];
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
-  readonly loaded?: readonly LoadedSnapshot[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** The keys of `milestones` that it shows. Absent for embedded servers. */
@@ -78,7 +74,6 @@ export async function readServerLines(
   const events = new ZookeeperEvents();
   const facts = new LogFacts();
   const detectors = createTriggerDetectors();
-  const loaded: LoadedSnapshot[] = [];
   const complaints = new Complaints(explains, patterns);
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
@@ -87,7 +82,6 @@ export async function readServerLines(
     for (const detector of detectors) detector.read(entry, reported);
     facts.read(entry);
     warnings.read(entry, facts.last.state);
-    noteLoadedSnapshot(loaded, entry);
     complaints.read(entry);
     for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
@@ -101,7 +95,6 @@ export async function readServerLines(
     releases: [...events.releases],
     events: events.events,
     triggers: detectors.flatMap(({ triggers }) => triggers),
-    loaded,
     facts,
     milestones: [...reached],
     complaints: complaints.all,
@@ -132,8 +125,6 @@ function createTriggerDetectors(): readonly TriggerDetector[] {
     new TermTriggers(),
     new Truncations(),
     new LateAppends(),
-    new LateCommits(),
-    new LateProposals(),
     new EarlyExpiries(),
     new RelayedSessions(),
     new RefusedSessions(),

@@ -16,7 +16,7 @@ export function lastShown({ zxid, newestZxid, digest }: SnapshotFile): Zxid {
 /**
  * How many transactions we allow a server to apply after the last one that has left a zxid in its snapshot.
  */
-export const unseenMax = 1000;
+const unseenMax = 1000;
 
 /**
  * For each snapshot, the zxid of the last record in its fuzzy range; `afterAllZxids` if the log ends earlier.

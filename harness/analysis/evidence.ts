@@ -241,14 +241,12 @@ export function causeEvidenceIn({
   logsZeroMs,
   repairs,
   spec: { fixed },
-}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "relayed" | "isEmbedded"> {
-  const hasObserverMasters = build?.settings["observerMasterPort"] !== undefined;
-  const observers = cluster.servers.filter((each) => !cluster.voters.includes(each));
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isRun" | "isEmbedded"> {
   return {
     zeroMs: logsZeroMs,
     repairs,
     fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.repairs?.loaded ?? [])],
-    relayed: hasObserverMasters ? observers : [],
+    isRun: true,
     isEmbedded: cluster.kind === "embedded",
   };
 }

@@ -31,7 +31,8 @@ export function briefVerdictLines(
   const { untested } = groupByCause(verdicts);
   const having = (outcome: Outcome): readonly Verdict[] =>
     verdicts.filter((verdict) => verdict.verdict === outcome && !untested.includes(verdict));
-  const violatedVerdicts = having("violated");
+  const uncheckedVerdicts = verdicts.filter(({ isUnchecked }) => isUnchecked);
+  const violatedVerdicts = having("violated").filter(({ isUnchecked }) => !isUnchecked);
   const defects = having("known-defect");
   const undecidedVerdicts = having("unknown");
   const partial = having("holds").filter(isPartial);
@@ -45,6 +46,7 @@ export function briefVerdictLines(
     ...byReason(holding, { shownMax: shownMax.holding }),
     ...namesLine("skipped", "not exercised: ", untested),
     ...byReason(undecidedVerdicts, { shownMax: shownMax.undecided }),
+    ...namesLine(noMark, "broken after that: ", uncheckedVerdicts),
     ...byReason(defects, { shownMax: shownMax.defects }),
   ];
   if (worst !== undefined) {

@@ -41,6 +41,8 @@ export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Ver
 function splitByDefect(verdict: Verdict): readonly Verdict[] {
   if (verdict.verdict === "holds") return [verdict];
   const defects = defectVerdicts(verdict);
+  // The verdict `checked-to-end` stands for it.
+  if (verdict.isUnchecked === true) return defects;
   // `causedBy` says that known defects explain every finding that broke the property.
   const isExplained = verdict.causedBy !== undefined && defects.length > 0;
   return isExplained ? [...defects, ...undecidedRemainder(verdict)] : [verdict, ...defects];

@@ -17,11 +17,6 @@ export const triggerKinds = [
    * lacked.
    */
   "acl-replaced-in-replay",
-  /**
-   * Like "acl-replaced-in-replay", but only for findings about nothing but an ACL. The replayed change can
-   * release the ACL of another znode.
-   */
-  "acl-released-in-replay",
   /** A znode in its snapshot had an ACL that the snapshot's table lacked. */
   "snapshot-lacks-acl",
   /** The last change of a znode's children in its replay was the deletion of one that the snapshot lacked. */
@@ -59,12 +54,6 @@ export const triggerKinds = [
    * transactions.
    */
   "snapshot-outlives-term",
-  /**
-   * The server's CommitProcessor still ran when it replayed its log at the end of a term, or in a later term.
-   */
-  "commit-outlives-term",
-  /** The PrepRequestProcessor of its last term ended while it led again. */
-  "proposal-outlives-term",
   /** As a new leader, it ended sessions before its start was complete. */
   "expiry-in-start",
   /** The server refuses its leader, because it has accepted a newer epoch. */
@@ -128,10 +117,9 @@ export type TriggerKind = (typeof triggerKinds)[number] | FindingKind;
 
 /** One way in which a defect shows. It explains a symptom only after the trigger, on the same server. */
 export interface DefectMechanism {
-  readonly trigger: TriggerKind;
+  /** Absent if nothing looks for it, because the defect has a repair. A symptom then only resembles it. */
+  readonly trigger?: TriggerKind;
   readonly symptoms: readonly FindingKind[];
-  /** How other checks report the same incident. These count only beside an explained symptom. */
-  readonly echoes?: readonly FindingKind[];
   /** The first release of each line that no longer shows the defect in this way, although it still has it. */
   readonly fixedIn?: readonly string[];
 }

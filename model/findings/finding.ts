@@ -57,6 +57,8 @@ export interface Finding {
   readonly events: readonly number[];
   /** The known defects that explain it, by their ids. There are several if they share trigger and symptom. */
   readonly causes?: readonly string[];
+  /** True if it follows a harmful known defect. It may be a consequence or a new bug, and has no cause. */
+  readonly isUnchecked?: true;
   /** The values that the rule has compared; `checkers/sentences` has their types. Old manifests lack them. */
   readonly details?: FindingDetails;
 }

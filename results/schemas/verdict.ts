@@ -38,6 +38,10 @@ export const findingSchema: z.ZodType<StoredFinding> = z.object({
   session: z.string().exactOptional(),
   events: z.array(z.int()).readonly().describe("indexes in the history"),
   causes: z.array(z.string()).readonly().exactOptional().describe("the known defects that explain it"),
+  isUnchecked: z
+    .literal(true)
+    .exactOptional()
+    .describe("it follows a harmful known defect, and has no cause"),
   details: z
     .record(z.string(), z.json())
     .exactOptional()
@@ -86,6 +90,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .exactOptional()
     .describe("present when and only when the verdict is violated"),
   causedBy: z.string().exactOptional().describe("the known defect that evidence shows to be its cause"),
+  isUnchecked: z.literal(true).exactOptional().describe("only unchecked findings break it"),
   sameCauseAs: z
     .string()
     .exactOptional()

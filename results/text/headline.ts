@@ -4,7 +4,8 @@ import { byWeight, type Verdict } from "../../checkers/verdict.ts";
 export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
   const causes = new Set(verdicts.map(({ sameCauseAs }) => sameCauseAs));
   const weight = ({ verdict }: Verdict): number => byWeight.indexOf(verdict);
-  const isKnown = ({ causedBy }: Verdict): number => Number(causedBy !== undefined);
+  const isKnown = ({ causedBy, isUnchecked }: Verdict): number =>
+    Number((causedBy ?? isUnchecked) !== undefined);
   const isCause = ({ name }: Verdict): number => Number(causes.has(name));
   return verdicts.toSorted(
     (a, b) => weight(a) - weight(b) || isKnown(a) - isKnown(b) || isCause(b) - isCause(a),

@@ -60,7 +60,6 @@ export function reportContradiction(contradiction: Contradiction, events: Record
       expected,
       found,
       given: others.map(referTo),
-      rival: rival && !rival.isWrite ? referTo(rival) : undefined,
       logged: write?.step === undefined && proof === undefined ? write?.zxid : undefined,
       shownBy: proof?.place,
     },

@@ -13,10 +13,9 @@ export const lateProposal: ServerDefect = {
     does: "a leader drops a request that it has prepared in an earlier term",
   },
   mechanisms: [
-    { trigger: "proposal-outlives-term", symptoms: ["commit-skips-proposal"], echoes: ["server-down"] },
-    { trigger: "proposal-outlives-term", symptoms: ["impossible-message", "commit-out-of-order"] },
-    // A follower warns about the old zxid if it has already logged a write of the new term.
-    { trigger: "proposal-outlives-term", symptoms: ["zxid-order-warning"] },
+    {
+      symptoms: ["commit-skips-proposal", "impossible-message", "commit-out-of-order", "zxid-order-warning"],
+    },
   ],
   logPatterns: [
     {

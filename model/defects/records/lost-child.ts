@@ -15,7 +15,7 @@ export const lostChild: ServerDefect = {
   mechanisms: [
     {
       trigger: "parent-recreated-in-replay",
-      symptoms: ["restore-differs", "snapshot-differs-from-log", "digest-mismatch", "wrong-read"],
+      symptoms: ["restore-differs", "snapshot-differs-from-log", "digest-mismatch"],
     },
   ],
   reproductions: [

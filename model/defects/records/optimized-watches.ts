@@ -21,7 +21,6 @@ export const optimizedWatches: ServerDefect = {
     {
       trigger: "optimized-watch-manager",
       symptoms: ["wrong-child-watch"],
-      echoes: ["missed-watch-event", "unexpected-watch-event", "repeated-watch-event"],
     },
   ],
   reproductions: [

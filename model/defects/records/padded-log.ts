@@ -14,7 +14,6 @@ export const paddedLog: ServerDefect = {
     {
       trigger: "padding-in-record",
       symptoms: ["damaged-log", "records-behind-end", "hole-in-log"],
-      echoes: ["server-down", "cannot-start"],
     },
   ],
   reproductions: [

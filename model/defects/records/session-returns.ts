@@ -19,7 +19,7 @@ export const sessionReturns: ServerDefect = {
   fixedIn: [],
   proposal: "the owner of a session is one connection of its client, and not a server",
   mechanisms: [
-    { trigger: "late-write-after-return", symptoms: ["late-write-after-return"], echoes: ["late-write"] },
+    { trigger: "late-write-after-return", symptoms: ["late-write-after-return"] },
     { trigger: "session-relayed", symptoms: ["late-write"] },
   ],
   explorations: [

@@ -10,7 +10,7 @@ export const truncatedSnapshot: ServerDefect = {
   method: "FileTxnLog.truncate",
   fixedIn: [],
   proposal: "a follower that cannot truncate its log deletes that snapshot, and joins again",
-  mechanisms: [{ trigger: "trunc-into-snap", symptoms: ["cannot-truncate"], echoes: ["server-down"] }],
+  mechanisms: [{ trigger: "trunc-into-snap", symptoms: ["cannot-truncate"] }],
   explorations: [
     {
       release: "3.9.6",

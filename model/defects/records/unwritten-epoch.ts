@@ -17,12 +17,6 @@ export const unwrittenEpoch: ServerDefect = {
     {
       trigger: "disk-error-in-election",
       symptoms: ["accepted-epoch-forgotten", "conflicting-proposals"],
-      echoes: [
-        "repeated-zxid",
-        "write-against-real-time",
-        "zxid-logged-differently",
-        "conflicting-transactions",
-      ],
     },
     { trigger: "disk-error-in-new-epoch", symptoms: ["accepted-epoch-behind", "refuses-accepted-epoch"] },
   ],

@@ -8,7 +8,7 @@ export const zookeeper2623: ServerDefect = {
   needs: "a client that sends a check alone",
   method: "Request.isValid",
   fixedIn: ["3.8.5", "3.9.3"],
-  mechanisms: [{ ...selfEvident("unreadable-check"), echoes: ["not-serving", "server-down"] }],
+  mechanisms: [selfEvident("unreadable-check")],
   logPatterns: [
     {
       kind: "unreadable-check",

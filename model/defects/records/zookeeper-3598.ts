@@ -15,10 +15,7 @@ export const zookeeper3598: ServerDefect = {
     rules: "3598",
     does: "at the end of its term, a server waits for the commit in progress, or else drops it",
   },
-  mechanisms: [
-    { trigger: "commit-outlives-term", symptoms: ["digest-mismatch"] },
-    selfEvident("replay-overtakes-commit"),
-  ],
+  mechanisms: [{ symptoms: ["digest-mismatch"] }, selfEvident("replay-overtakes-commit")],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowCommits: true } }],
   reproductions: [
     {

@@ -19,7 +19,7 @@ export const zookeeper4689: ServerDefect = {
       trigger: "acl-replaced-in-replay",
       symptoms: ["restore-failed", "restore-differs", "cannot-start", "refuses-missing-acl", "acl-missing"],
     },
-    { trigger: "acl-released-in-replay", symptoms: ["snapshot-differs-from-log"] },
+    { symptoms: ["snapshot-differs-from-log"] },
   ],
   reproductions: [
     {

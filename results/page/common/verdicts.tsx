@@ -162,7 +162,7 @@ function Findings({ findings }: { readonly findings: NonNullable<Verdict["findin
         {findings.map((finding, index) => (
           <li key={index}>
             <Data
-              text={`${finding.kind}, ${finding.causes?.join(" or ") ?? "no known cause"}: ${describeFinding(finding)}`}
+              text={`${finding.kind}, ${finding.causes?.join(" or ") ?? (finding.isUnchecked ? "not checked" : "no known cause")}: ${describeFinding(finding)}`}
               max={600}
               isSentence
             />
