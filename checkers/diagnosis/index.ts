@@ -36,7 +36,7 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   /** The release that the servers will run. By default each one's last, or else a guess from the disks. */
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
-  readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "repairs" | "relayed" | "isEmbedded"> | undefined;
+  readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "repairs" | "isEmbedded"> | undefined;
   /** True if faults were injected, so that warnings are expected. */
   readonly hasFaults?: boolean;
   /** The verdict of `checkRestores`, if a real server was asked. */

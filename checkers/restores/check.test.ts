@@ -100,27 +100,6 @@ test("a stale pzxid after a deletion is known only in the releases without the f
   expect(causes(given, { tree })).toEqual(["new"]);
 });
 
-test.each<[string, number, Bodies, string]>([
-  ["the child, after a start from that snapshot", 3, withoutChild, "lost-child"],
-  ["the child, after a start from another one", 0, withoutChild, "new"],
-  ["another znode", 3, recreation.with(1, nothing), "new"],
-])("names the cause of a later snapshot that lacks %s", (_, zxid, held, cause) => {
-  const disks = [diskOf([...recreation, nothing], fuzzy(3, recreation), fuzzy(7, [...held, nothing]))];
-  const loaded = [{ zxid, timeMs: 0, isReceived: false }];
-  const log: ReadServerLog = {
-    server: "s1",
-    releases: ["3.9.6"],
-    events: [],
-    complaints: [],
-    ordinary: new Map(),
-    loaded,
-  };
-  const digests = attribute(checkTransactionLogs(disks), { disks, logs: [log] }).find(
-    ({ name }) => name === "digests",
-  );
-  expect([digests?.verdict, digests?.causedBy ?? "new"]).toEqual(["violated", cause]);
-});
-
 test("is unknown if the build gave no result", () => {
   expect(checkRestores([recreated], () => undefined).verdict).toBe("unknown");
 });

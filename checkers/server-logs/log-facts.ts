@@ -2,7 +2,6 @@ import type { Zxid } from "../../model/index.ts";
 import { initialZxid } from "../zxids.ts";
 import { hexIn } from "./hex-in.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
-import { ordinaryCause } from "./ordinary.ts";
 
 /** What a server was doing when its log ended. */
 export interface LastState {

@@ -100,6 +100,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   // Known defects are blamed only now, because a finding of one check can explain those of another.
   const causes = {
     ...causeEvidenceIn(manifest),
+    isRun: true,
     events,
     logs: present(evidence.serverLogs)?.logs,
     disks: disks?.disks,

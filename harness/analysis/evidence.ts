@@ -241,12 +241,11 @@ export function causeEvidenceIn({
   logsZeroMs,
   repairs,
   spec: { fixed },
-}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isRun" | "isEmbedded"> {
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isEmbedded"> {
   return {
     zeroMs: logsZeroMs,
     repairs,
     fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.repairs?.loaded ?? [])],
-    isRun: true,
     isEmbedded: cluster.kind === "embedded",
   };
 }

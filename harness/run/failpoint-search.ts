@@ -20,7 +20,7 @@ export async function searchFailpoints(
   context: FaultContext,
   striker: Striker,
   directory: RunDirectory,
-): Promise<void> {
+): Promise<StrikeCounts> {
   // The counts of earlier strikes are stored by the hash of the sites, not by the image. A nightly build has
   // a new image each day, but mostly the same sites.
   const build = createHash("sha256").update(JSON.stringify(context.cluster.failpoints?.sites)).digest("hex");
@@ -38,6 +38,7 @@ export async function searchFailpoints(
   const random = new Random(directory.manifest.seed).fork("failpoints");
   await new FailpointSearch({ context, striker, counts, random, actions, recordStrike }).run();
   directory.update({ schedule: written(), failpoints: counts.save() });
+  return counts;
 }
 
 /** A longer schedule could not be read again. The margin is for threads that have already been chosen. */

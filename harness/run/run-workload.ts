@@ -4,6 +4,7 @@ import { monitor } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
 import { makeWorker } from "../clients/worker.ts";
+import type { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FaultRunner } from "../faults/fault-runner.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
@@ -33,7 +34,11 @@ export async function runWorkload(
   request: PreparedRun,
   context: RunContext,
   { directory, progress, seenMessages }: WorkloadEnvironment,
-): Promise<{ readonly faults: FaultRunner; readonly settles: readonly (Settle | void)[] }> {
+): Promise<{
+  readonly faults: FaultRunner;
+  readonly settles: readonly (Settle | void)[];
+  readonly strikeCounts: StrikeCounts | undefined;
+}> {
   const { cluster, spec, searchActions, clients, workload } = request;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
@@ -60,11 +65,13 @@ export async function runWorkload(
       startNs = cluster.clock.now();
     }
 
-    const faultTasks: Promise<unknown>[] = [faults.run()];
-    // A run with a search has servers with failpoints, and so it has a striker.
-    if (searchActions.length > 0)
-      faultTasks.push(searchFailpoints(searchActions, faultContext, faults.striker!, directory));
-    const faulting = Promise.all(faultTasks);
+    const faulting = Promise.all([
+      faults.run(),
+      // A run with a search has servers with failpoints, and so it has a striker.
+      searchActions.length > 0
+        ? searchFailpoints(searchActions, faultContext, faults.striker!, directory)
+        : undefined,
+    ]);
     const isSteady = needsSteadyWrites(request, context);
     const background = isSteady ? [writeSteadily(context)] : [];
     if (isSteady && spec.vary) background.push(monitor(context));
@@ -78,10 +85,10 @@ export async function runWorkload(
     if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
 
     context.stop();
-    await faulting;
+    const [, strikeCounts] = await faulting;
     const settles = await Promise.all(workers);
     await Promise.all(background);
-    return { faults, settles };
+    return { faults, settles, strikeCounts };
   } finally {
     clearInterval(progressTimer);
   }

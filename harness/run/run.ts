@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
+import { checkedToEnd } from "../../checkers/verdict.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
 import { messageOf, redact, redactData, plural } from "../../model/index.ts";
 import {
@@ -16,6 +17,7 @@ import { saveWatchLists } from "../clients/monitor.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
+import type { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { repairsOf } from "../faults/fault-injector.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
@@ -77,8 +79,9 @@ export interface RunEnvironment {
 export async function performRun(request: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   const { progress, model, search, report = true } = environment;
   try {
-    const directory = await recordRun(request, environment);
+    const { directory, strikeCounts } = await recordRun(request, environment);
     await checkRun(request, directory, progress, model);
+    if (directory.manifest.verdicts.some(({ name }) => name === checkedToEnd)) strikeCounts?.takeBack();
 
     if (report) {
       progress.stage("writing the report");
@@ -98,7 +101,7 @@ export async function performRun(request: PreparedRun, environment: RunEnvironme
 async function recordRun(
   request: PreparedRun,
   { results, progress, signal, origin, trace, search }: RunEnvironment,
-): Promise<RunDirectory> {
+): Promise<{ readonly directory: RunDirectory; readonly strikeCounts: StrikeCounts | undefined }> {
   const { cluster } = request;
   try {
     const directory = RunDirectory.create(results, {
@@ -111,10 +114,10 @@ async function recordRun(
 
     const seenMessages = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await startCluster(request, directory, progress);
-    await recordHistory(request, directory, progress, signal, context, seenMessages);
+    const strikeCounts = await recordHistory(request, directory, progress, signal, context, seenMessages);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
     await tryCleanup(() => cluster.stop(), warningsTo(directory));
-    return directory;
+    return { directory, strikeCounts };
   } catch (error) {
     await tryCleanup(() => cluster.stop(), progress.note);
     throw error;
@@ -150,7 +153,7 @@ const commandCharactersMax = 400;
 
 /** Null for a workload that a program has passed as an object, because no command can name it. */
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  const replay = `zabcheck replay ${shellQuote(path)}`;
+  const replay = `zabcheck replay ${shellQuote(path)}${spec.repairs === undefined ? "" : ` --repairs ${spec.repairs}`}`;
   // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
   // it.
   if (origin?.kind === "trace" || spec.faults === "failpoints") return replay;
@@ -219,14 +222,17 @@ async function recordHistory(
   interruption: AbortSignal,
   context: RunContext,
   seenMessages: SeenMessages | undefined,
-): Promise<void> {
+): Promise<StrikeCounts | undefined> {
   const { cluster, clients } = request;
+  let strikeCounts: StrikeCounts | undefined;
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    const { faults, settles } = await runWorkload(request, context, { directory, progress, seenMessages });
+    const worked = await runWorkload(request, context, { directory, progress, seenMessages });
+    const { faults, settles } = worked;
+    strikeCounts = worked.strikeCounts;
     progress.stage("healing, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
@@ -252,6 +258,7 @@ async function recordHistory(
     await collect(cluster, directory);
   }
   directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
+  return strikeCounts;
 }
 
 async function setUp(request: PreparedRun, context: RunContext): Promise<void> {

@@ -1,8 +1,8 @@
 import { groupBy } from "../../checkers/group-by.ts";
 import { defects } from "../../model/defects/index.ts";
-import { describeStatus } from "./summary-words.ts";
-import type { JobResult, PlannedJob } from "./journal.ts";
-import type { FailureGroup, GoneFailure, NightlyEnding, NightlySummary } from "./summary.ts";
+import { describeStatus, isChecked } from "./summary-words.ts";
+import type { PlannedJob } from "./journal.ts";
+import type { FailureGroup, GoneFailure, JobResult, NightlyEnding, NightlySummary } from "./summary.ts";
 
 /*
  * One defect can fail many jobs, so a summary condenses failures in two steps:
@@ -51,7 +51,7 @@ export function failuresOf(
   jobs: readonly PlannedJob[],
   results: ReadonlyMap<string, JobResult>,
   startedAt: string,
-  before: NightlySummary | undefined,
+  earlier: readonly NightlySummary[],
   ending: NightlyEnding,
 ): readonly FailureGroup[] {
   const groups = new Map<string, Failure[]>();
@@ -63,7 +63,7 @@ export function failuresOf(
       groups.set(key, [...(groups.get(key) ?? []), failure]);
     }
   }
-  return [...groups].map(([key, failures]) => groupOf(key, failures, startedAt, before)).toSorted(byUrgency);
+  return [...groups].map(([key, failures]) => groupOf(key, failures, startedAt, earlier)).toSorted(byUrgency);
 }
 
 function failuresOfJob(job: PlannedJob, result: JobResult, ending: NightlyEnding): readonly Failure[] {
@@ -111,10 +111,12 @@ function groupOf(
   key: string,
   failures: readonly Failure[],
   startedAt: string,
-  before: NightlySummary | undefined,
+  earlier: readonly NightlySummary[],
 ): FailureGroup {
   const worst = failures.toSorted((a, b) => urgencyRank(a.verdict) - urgencyRank(b.verdict))[0]!;
-  const knownGroup = before?.failures.find((group) => group.key === key);
+  const knownGroup = earlier
+    .flatMap((summary) => summary.failures)
+    .find((group) => group.key === key && group.verdict === worst.verdict);
   const { kind, name: workload, where: ensemble } = worst.job.topic;
   return {
     key,
@@ -151,7 +153,7 @@ export function goneSince(
   const planned = new Set(jobs.flatMap(possiblePlaces));
   // If one job of a place has not finished, the failure may only have been missed there.
   const leftOpen = new Set(
-    jobs.filter(({ id }) => results.get(id)?.status !== "done").flatMap(possiblePlaces),
+    jobs.filter(({ id }) => !results.has(id) || !isChecked(results.get(id)!)).flatMap(possiblePlaces),
   );
   return (before?.failures ?? [])
     .filter(({ where }) => planned.has(where) && !leftOpen.has(where))
@@ -161,7 +163,7 @@ export function goneSince(
 
 /**
  * The nightly run to compare with, chosen from the earlier nightly runs, which are in order. An interrupted
- * nightly run has not looked for most failures, so old failures would seem new next to it.
+ * nightly run has not looked for most failures, so it does not show which are gone.
  */
 export function nightlyRunBefore(earlierSummaries: readonly NightlySummary[]): NightlySummary | undefined {
   const isBrokenOff = ({ ending }: NightlySummary): boolean =>

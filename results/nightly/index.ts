@@ -2,4 +2,14 @@ export { causesOf, type FailureCause, failuresOf, goneSince, nightlyRunBefore } 
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";
-export { countsOf, describeStatus, notCovered, headline, headlineSoFar } from "./summary-words.ts";
+export {
+  countsOf,
+  describeStatus,
+  notCovered,
+  headline,
+  headlineSoFar,
+  isChecked,
+  isInconclusive,
+  remarksOn,
+  triageAdvice,
+} from "./summary-words.ts";

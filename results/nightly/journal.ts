@@ -1,6 +1,5 @@
 import type { Json } from "../../model/index.ts";
-import type { RunEvidence } from "../store/index.ts";
-import type { JobTopic, JobSummary } from "./summary.ts";
+import type { JobResult, JobTopic } from "./summary.ts";
 
 /** A job as the plan defines it. */
 export interface PlannedJob {
@@ -23,11 +22,6 @@ export interface PlannedNightlyRun {
   readonly seed: number;
   readonly startedAt: string;
   readonly jobs: readonly PlannedJob[];
-}
-
-/** The outcome of a job: its entry in the summary, and what its run has exercised. */
-export interface JobResult extends Omit<JobSummary, "topic" | "id" | "starts"> {
-  readonly evidence: RunEvidence | null;
 }
 
 /**

@@ -1,7 +1,9 @@
 import type { Outcome } from "../../checkers/verdict.ts";
 import { plural } from "../../model/plural.ts";
-import type { JobResult, NightlyState } from "./journal.ts";
-import type { JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
+import { describeSubstitution } from "../../model/releases.ts";
+import { describeMachineLimits } from "../text/machine-limits.ts";
+import type { NightlyState } from "./journal.ts";
+import type { JobResult, JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
 
 /** Sentences that all forms of a summary share. */
 
@@ -16,11 +18,11 @@ export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
 
 /** "2 violated", "1 hit a known defect", "3 unknown": only those that occur. */
 function failedCounts(jobs: readonly Pick<JobResult, "verdict" | "failed">[]): readonly string[] {
-  // A known defect outranks `unknown` in a job's verdict, but the unknown check still fails the nightly run.
+  // A known defect outranks `unknown` in a job's verdict.
   const inconclusive = jobs.filter(
     ({ verdict, failed }) => verdict === "known-defect" && failed.some((each) => each.verdict === "unknown"),
   );
-  const caveat = inconclusive.length === 0 ? "" : ` (${inconclusive.length} of them with an unknown check)`;
+  const caveat = inconclusive.length === 0 ? "" : ` (${inconclusive.length} of them not checked to the end)`;
   const words = { violated: "violated", "known-defect": `hit a known defect${caveat}`, unknown: "unknown" };
   return Object.entries(words).flatMap(([verdict, word]) => {
     const count = jobs.filter((job) => job.verdict === verdict).length;
@@ -36,12 +38,61 @@ export function headlineSoFar(total: number, { results, underWay }: NightlyState
   return `The nightly run was killed: ${counts}. Run the same command again to resume it.`;
 }
 
+/** True if a job has ended, and each of its checks has decided. */
+export function isChecked({
+  status,
+  verdict,
+  failed,
+}: Pick<JobResult, "status" | "verdict" | "failed">): boolean {
+  return status === "done" && [{ verdict }, ...failed].every((each) => each.verdict !== "unknown");
+}
+
+const checkedPercentMin = 80;
+
+/** True if too few jobs were checked for a pass. */
+export function isInconclusive({ jobs, ending }: Pick<NightlySummary, "jobs" | "ending">): boolean {
+  return ending === "ended early" || 100 * jobs.filter(isChecked).length < checkedPercentMin * jobs.length;
+}
+
 /** False for an outcome that leaves the exit code at 0. */
-export function failsNightlyRun(
-  outcome: Outcome,
-  { knownDefects }: Pick<NightlySummary, "knownDefects">,
-): boolean {
-  return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
+function failsNightlyRun(outcome: Outcome, summary: NightlySummary): boolean {
+  if (outcome === "unknown") return isInconclusive(summary);
+  return outcome === "known-defect" ? summary.knownDefects !== "report" : outcome === "violated";
+}
+
+/** What a reader must know besides the failures: how the servers differed from stock, and stale triage. */
+export function remarksOn({ jobs, triage }: Pick<NightlySummary, "jobs" | "triage">): readonly string[] {
+  const loaded = new Set(jobs.flatMap(({ repairs }) => repairs?.loaded ?? []));
+  const remarks = [
+    ...(loaded.size === 0
+      ? []
+      : [
+          `The servers had ${plural(loaded.size, "repair")} (--no-repairs turns them off): ${[...loaded].join(", ")}.`,
+        ]),
+    ...jobs.flatMap(({ repairs, topic }) =>
+      (repairs?.unfit ?? []).map(
+        ({ name, reason }) => `The repair of ${name} does not fit ${topic.where}: ${reason}.`,
+      ),
+    ),
+    ...jobs.flatMap(({ release = "" }) => describeSubstitution(release) ?? []),
+    ...describeMachineLimits(jobs),
+    ...(triage?.expired.map(
+      ({ issue, until }) => `${triage.file}: the entry for ${issue} expired after ${until}.`,
+    ) ?? []),
+    ...(triage?.unmatched.map(
+      ({ issue }) => `${triage.file}: the entry for ${issue} matched no failure of this nightly run.`,
+    ) ?? []),
+  ];
+  return [...new Set(remarks)];
+}
+
+/** How to accept the violations: a sentence, and the entries as JSON. Undefined if there are none. */
+export function triageAdvice({ triage }: NightlySummary): { sentence: string; entries: string } | undefined {
+  if (triage === undefined || triage.suggested.length === 0) return undefined;
+  return {
+    sentence: `To accept this for a while, name your issue, and add to the list in ${triage.file}:`,
+    entries: triage.suggested.map((entry) => JSON.stringify(entry)).join(",\n"),
+  };
 }
 
 /** The counts of the jobs, what has changed since the previous nightly run, and which jobs did not run. */
@@ -53,7 +104,11 @@ export function headline(summary: NightlySummary): string {
     comparedWith === null || fresh + gone.length === 0
       ? ""
       : `; ${fresh} ${fresh === 1 ? "failure is" : "failures are"} new, ${gone.length} gone since the previous nightly run`;
-  return `${countsOf(summary)}${news}.${endingSentence(summary)}`;
+  const tooFew =
+    summary.verdict === "unknown" && summary.ending === "finished"
+      ? ` A pass needs ${checkedPercentMin} % of the jobs checked to the end.`
+      : "";
+  return `${countsOf(summary)}${news}.${tooFew}${endingSentence(summary)}`;
 }
 
 /** Why a nightly run did not run all of its jobs, with a space before it for appending; "" if it ran all. */

@@ -1,8 +1,11 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
+import type { LoadedRepairs } from "../../model/index.ts";
+import { loadedRepairsSchema } from "../schemas/loaded-repairs.ts";
 import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
 import { outcomeSchema } from "../schemas/verdict.ts";
-import type { SynchronizationCounts } from "../store/index.ts";
+import type { RunEvidence, SynchronizationCounts } from "../store/index.ts";
+import { runEvidenceSchema } from "../schemas/run-evidence.ts";
 
 /**
  * The results of a nightly run: the content of `summary.json`, from which all other forms are made. A nightly
@@ -37,8 +40,31 @@ export interface NightlySummary {
    */
   readonly dropped?: readonly JobSummary[];
   readonly coverage: NightlyCoverage;
+  readonly triage?: TriageReport;
   /** The command that runs the plan again with the same seeds. */
   readonly command: string;
+}
+
+/** An entry in the user's triage file (docs/triage.md). */
+export interface AcceptedFailure {
+  /** The kinds of findings that it accepts. */
+  readonly findings: readonly string[];
+  /** The servers, as `JobTopic.where` names them. By default, any. */
+  readonly on?: string;
+  /** The workload, the model or the reproduction. By default, any. */
+  readonly in?: string;
+  readonly issue: string;
+  /** The last day on which it counts, in UTC. */
+  readonly until: string;
+}
+
+/** How the triage file fits a nightly run. */
+export interface TriageReport {
+  readonly file: string;
+  /** The entries that would accept the remaining violations. */
+  readonly suggested: readonly AcceptedFailure[];
+  readonly expired: readonly AcceptedFailure[];
+  readonly unmatched: readonly AcceptedFailure[];
 }
 
 export type NightlyEnding = "finished" | "out of time" | "ended early" | "the disk is full";
@@ -84,9 +110,17 @@ export interface JobSummary {
   readonly held: readonly string[];
   readonly vacuous: readonly string[];
   readonly machineLimits?: readonly MachineLimit[];
+  /** As the servers have named it. */
+  readonly release?: string;
+  readonly repairs?: LoadedRepairs;
   readonly operations: number;
   readonly seconds: number;
   readonly starts: number;
+}
+
+/** The outcome of a job: its entry in the summary, and what its run has exercised. */
+export interface JobResult extends Omit<JobSummary, "topic" | "id" | "starts"> {
+  readonly evidence: RunEvidence | null;
 }
 
 /** What a job tests. */
@@ -108,6 +142,8 @@ export interface FailedProperty {
   readonly summary: string;
   /** What a violated property guarantees. */
   readonly meaning?: string;
+  /** The kinds of the findings that have broken it, and that have no known cause. */
+  readonly findings?: readonly string[];
 }
 
 /** Failures of the same property in the same place. */
@@ -123,10 +159,7 @@ export interface FailureGroup {
   readonly summary: string;
   /** What a violated property guarantees. */
   readonly meaning?: string;
-  /**
-   * The start of the first nightly run in the current streak of this failure; for a new failure, the start of
-   * this nightly run.
-   */
+  /** The start of the first kept nightly run with this failure. */
   readonly since: string;
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];
@@ -219,22 +252,47 @@ const failedJobSchema = z.object({
   command: z.string().describe("the command that reproduces it"),
 });
 
-const jobSchema = z.object({
-  id: z.string(),
-  topic: topicSchema,
+/** The fields that the journal has too. */
+const outcomeFields = {
   status: z.enum(jobStatuses),
   verdict: outcomeSchema,
   detail: z.string(),
   directory: z.string().nullable(),
   command: z.string(),
-  failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
+  failed: z.array(
+    z.object({
+      name: z.string(),
+      verdict: failedOutcome,
+      summary: z.string(),
+      meaning,
+      findings: z.array(z.string()).exactOptional(),
+    }),
+  ),
   held: z.array(z.string()),
   vacuous: z.array(z.string()).describe("properties that nothing exercised"),
   machineLimits: machineLimitsSchema.exactOptional(),
+  release: z.string().exactOptional(),
+  repairs: loadedRepairsSchema.exactOptional(),
   operations: count,
   seconds: z.number().nonnegative(),
-  starts: count,
+};
+
+const jobSchema = z.object({ id: z.string(), topic: topicSchema, ...outcomeFields, starts: count });
+
+export const jobResultSchema: z.ZodType<JobResult> = z.object({
+  ...outcomeFields,
+  evidence: runEvidenceSchema.nullable(),
 });
+
+const entriesSchema = z.array(
+  z.object({
+    findings: z.array(z.string()),
+    on: z.string().exactOptional(),
+    in: z.string().exactOptional(),
+    issue: z.string(),
+    until: z.iso.date(),
+  }),
+);
 
 export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
   format: z.literal("zabcheck-nightly-summary"),
@@ -259,9 +317,7 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       verdict: failedOutcome,
       summary: z.string(),
       meaning,
-      since: z.iso
-        .datetime()
-        .describe("beginning of the first of the consecutive nightly runs with this failure"),
+      since: z.iso.datetime().describe("beginning of the first kept nightly run with this failure"),
       isNew: z.boolean(),
       jobs: z.array(failedJobSchema),
       baseline: z.string().exactOptional().describe("what a stock release did with the first job"),
@@ -310,6 +366,9 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
       .describe("the drawn settings of runs with a restart"),
     unplanned: z.array(z.string()),
   }),
+  triage: z
+    .object({ file: z.string(), suggested: entriesSchema, expired: entriesSchema, unmatched: entriesSchema })
+    .exactOptional(),
   command: z.string(),
 }) as z.ZodType<NightlySummary>;
 

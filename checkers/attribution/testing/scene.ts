@@ -23,7 +23,6 @@ export interface Scene {
   readonly s2?: Timeline<string>;
   readonly s3?: Timeline<string>;
   readonly history?: Timeline<Omit<Event, "index" | "time">>;
-  readonly relayed?: readonly string[];
   readonly fixed?: readonly string[];
   readonly disks?: readonly ServerDisk[];
   readonly repairs?: readonly Repair[];
@@ -73,7 +72,7 @@ export function repaired(server: string, fields: Partial<Repair> = {}): Omit<Eve
 }
 
 export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
-  const { release = "3.9.6", history = {}, relayed, disks, fixed, repairs } = scene;
+  const { release = "3.9.6", history = {}, disks, fixed, repairs } = scene;
   const zeroMs = Date.UTC(2026, 0, 1);
   const read = (["s1", "s2", "s3"] as const).map(async (server) => {
     const first = release === null ? "Hello" : `Server environment:zookeeper.version=${release}`;
@@ -88,7 +87,7 @@ export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
     index,
     time: Number(second) * 1e9,
   }));
-  return { events, logs: await Promise.all(read), zeroMs, relayed, disks, fixed, repairs };
+  return { events, logs: await Promise.all(read), zeroMs, disks, fixed, repairs };
 }
 
 /**

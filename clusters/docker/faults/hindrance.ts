@@ -22,6 +22,8 @@ export async function hindranceIn(
       if (reason !== undefined) return hindered(`${server} ${reason}`);
     }
   }
+  // A busy host makes servers slow, but does not make them exit.
+  for (const server of untouched) if (!(await ensemble.member(server).state()).running) return undefined;
   // All servers share the host, so one measurement is enough.
   const [server] = untouched;
   if (server === undefined) return undefined;

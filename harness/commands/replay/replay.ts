@@ -18,7 +18,7 @@ export function defineReplay(command: Command): void {
   const givenServerOptions = addRunFlags(command, serverOptions);
   command.options.find(({ long }) => long === "--cluster")!.description =
     "perform a recipe's trace on an ensemble: embedded or docker";
-  const givenSecrets = addRunFlags(command, secretOptions);
+  const givenSecrets = addRunFlags(command, [...secretOptions, "repairs"]);
   command
     .argument(
       "<run|trace>",

@@ -37,15 +37,25 @@ export class StrikeCounts {
 
   /** Adds this run's counts to the file, which other runs may have changed in the meantime. Call it once. */
   save(): FailpointCoverage {
+    return { run: coverageOf(this.#ofThisRun), build: coverageOf(this.#addToFile(1)) };
+  }
+
+  /** Undoes `save`, for a run that was not checked to its end. Later runs then strike its points again. */
+  takeBack(): void {
+    this.#addToFile(-1);
+  }
+
+  #addToFile(sign: 1 | -1): ReadonlyMap<string, number> {
     const all = readCounts(this.#path);
-    for (const [key, strikes] of this.#ofThisRun) all.set(key, (all.get(key) ?? 0) + strikes);
+    for (const [key, strikes] of this.#ofThisRun)
+      all.set(key, Math.max(0, (all.get(key) ?? 0) + sign * strikes));
     try {
       mkdirSync(dirname(this.#path), { recursive: true });
       writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
     } catch {
       // A full or read-only cache must not cost a finished run its verdict.
     }
-    return { run: coverageOf(this.#ofThisRun), build: coverageOf(all) };
+    return all;
   }
 }
 

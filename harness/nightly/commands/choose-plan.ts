@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { InputError, type Json, type JsonObject, defaultRelease, fieldsOf } from "../../../model/index.ts";
+import { InputError, type Json, type JsonObject, fieldsOf } from "../../../model/index.ts";
 import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../analysis/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
@@ -15,6 +15,8 @@ export interface PlanFlags {
   /** The releases for the plan `docker`, separated by commas. */
   readonly release?: string;
   readonly processors?: number;
+  /** False after `--no-repairs`. */
+  readonly repairs?: boolean;
   readonly record?: boolean;
   readonly logPatterns?: string;
 }
@@ -29,12 +31,18 @@ interface NamedPlan {
  * the same ones. `build` has the options about the user's servers, such as `--image` and `--set`. Throws
  * InputError.
  */
-export async function choosePlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
+export async function choosePlan(
+  planName: string,
+  flags: PlanFlags,
+  build: RunOptions,
+  ownRepairs: readonly string[] = [],
+): Promise<NamedPlan> {
   const loadedPlan = await loadPlan(planName, flags, build);
   let { written } = loadedPlan;
   if (flags.logPatterns !== undefined)
     written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
   if (Object.keys(build).length > 0) written = withBuild(written, build);
+  written = flags.repairs === false ? withoutRepairs(written) : withRepairs(written, ownRepairs);
   if (flags.record === true) written = { ...written, record: true };
   return { name: loadedPlan.name, written };
 }
@@ -67,8 +75,7 @@ async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): 
 
   // A built-in plan depends on how many jobs can run at once. A job on real servers takes two processors.
   const parallelJobs = Math.max(1, Math.floor((flags.processors ?? availableParallelism()) / 2));
-  // For the user's own build, one release serves as a placeholder, which `runWithBuild` replaces.
-  let written = await makeBuiltIn(flags.time, parallelJobs, isOwnBuild(build) ? [defaultRelease] : releases);
+  let written = await makeBuiltIn(flags.time, parallelJobs, releases);
   // The defects of other products say nothing about a build.
   if (isOwnBuild(build) && planName === "defects")
     written = { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) };
@@ -84,14 +91,7 @@ function isOwnBuild({ image, distribution }: RunOptions): boolean {
  * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
  */
 function withBuild(writtenPlan: WrittenPlan, build: RunOptions): WrittenPlan {
-  // The plan is still raw JSON here, so a field may be missing, a single value, or a list.
-  const runs = Array.isArray(writtenPlan["runs"]) ? writtenPlan["runs"].map(fieldsOf) : [];
-  const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
-  const plan = {
-    ...writtenPlan,
-    runs: runs.map((run) => (isInDocker(run) ? runWithBuild(run, build) : run)),
-  };
-
+  const plan = changeDockerRuns(writtenPlan, (run) => runWithBuild(run, build));
   const hasReproductions = [writtenPlan["reproductions"] ?? []].flat().length > 0;
   if (!hasReproductions || !isOwnBuild(build)) return plan;
   // Reproductions have their own settings, so they get only the options that identify the build.
@@ -111,4 +111,22 @@ function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
   if (build.set !== undefined) options["set"] = { ...fieldsOf(run["set"]), ...fieldsOf(build.set) };
   if (build.jvm !== undefined) options["jvm"] = [run["jvm"] ?? [], build.jvm as Json].flat();
   return options;
+}
+
+/** A run's own choice of `repairs` wins. */
+export function withRepairs(plan: WrittenPlan, own: readonly string[]): WrittenPlan {
+  return changeDockerRuns(plan, (run) => {
+    const ownRepair = [run["ownRepair"] ?? [], own].flat();
+    return { ...run, repairs: run["repairs"] ?? "all", ...(ownRepair.length > 0 && { ownRepair }) };
+  });
+}
+
+function withoutRepairs(plan: WrittenPlan): WrittenPlan {
+  return changeDockerRuns(plan, ({ ownRepair: _, ...run }) => ({ ...run, repairs: "none" }));
+}
+
+function changeDockerRuns(plan: WrittenPlan, change: (run: JsonObject) => JsonObject): WrittenPlan {
+  if (!Array.isArray(plan["runs"])) return plan;
+  const runs = plan["runs"].map(fieldsOf);
+  return { ...plan, runs: runs.map((run) => (clusterKindOf(run) === "docker" ? change(run) : run)) };
 }

@@ -1,4 +1,5 @@
 import type { FailureGroup, JobResult } from "../../../results/nightly/index.ts";
+import { readSchedule } from "../../run/option-files.ts";
 import { flagsOfRun } from "../../run/spec-flags.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { secretOptions } from "../../run/stored-spec.ts";
@@ -87,7 +88,7 @@ async function investigate(
 
   const found: { baseline?: string; shrunk?: string } = {};
   if (baseline !== undefined && clusterKindOf(spec) === "docker")
-    found.baseline = await compareWithBaseline(job, spec, baseline, property, (stock) =>
+    found.baseline = await compareWithBaseline(job, withStrikes(violation), baseline, property, (stock) =>
       perform("baseline", stock),
     );
 
@@ -99,6 +100,11 @@ async function investigate(
   const smallest = newestRun(nightlyRun.directory, search);
   if (smallest?.manifest.outcome === "violated") found.shrunk = replayCommand(nightlyRun.directory, smallest);
   return found;
+}
+
+/** A seed does not repeat what a search for failpoints has struck. The run's schedule does. */
+function withStrikes({ spec, directory }: Violation): RunSpec {
+  return spec.faults === "failpoints" ? { ...spec, schedule: readSchedule(directory) } : spec;
 }
 
 /** The sentence that says whether the property also breaks on the stock release. */
@@ -126,11 +132,11 @@ export async function compareWithBaseline(
     if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
       return `The stock release fails too: ${release} violates it in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
-    const verdict = failed.find(({ name }) => name === property)?.verdict;
-    if (verdict !== undefined)
-      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${verdict} for this property.`;
+    const open = failed.find(({ name, verdict }) => name === property || verdict === "unknown");
+    if (open !== undefined)
+      return `The comparison is inconclusive: on ${release}, run ${run} of the same job ends with the verdict ${open.verdict} for ${open.name}.`;
   }
-  return `Only your build fails: ${release} does not violate it in ${baselineRuns} runs of the same job.`;
+  return `${release} did not violate it in ${baselineRuns} runs of the same job. Real servers do not repeat a run exactly, so it may still have the defect.`;
 }
 
 function shrinkJob({ job, spec, directory, property }: Violation, timeMs: number): Job {

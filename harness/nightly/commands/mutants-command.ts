@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { defaultRelease, plural } from "../../../model/index.ts";
+import { plural } from "../../../model/index.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
@@ -11,11 +11,12 @@ import { type MutantScore, scoreMutants } from "../mutants/score.ts";
 import { openScoreSheet } from "../mutants/score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "../mutants/summary.ts";
 import { trialsIn } from "../mutants/trial.ts";
-import { jobsOf } from "../plan/jobs-of-plan.ts";
+import { isSmokeTest, jobsOf } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/parse-plan.ts";
 import { formatPlan } from "../plan/plan-file.ts";
 import type { WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
+import { withRepairs } from "./choose-plan.ts";
 
 interface MutantsFlags {
   readonly mutants?: string;
@@ -45,7 +46,10 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { results, fresh = false } = flags;
   const sheet = openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
   const { directory, seed } = sheet;
-  const jobs = jobsOf(await parsePlan(written, "docker"), seed);
+  // Most mutants need no fault, and telling them apart takes a run for each. So the short jobs come first.
+  const jobs = jobsOf(await parsePlan(written, "docker"), seed).toSorted(
+    (a, b) => Number(isSmokeTest(b)) - Number(isSmokeTest(a)),
+  );
   note(`${sheet.scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   note(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
   for (const score of sheet.scores) showScore(score, flags);
@@ -76,10 +80,8 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
 /** The runs of the plan `docker`. Its explorations are left out, because a model cannot catch a mutant. */
 async function planForOneMutant(timeMs: number): Promise<WrittenPlan> {
   const parallelJobs = 1;
-  const { explorations: _, ...written } = await shippedPlans["docker"]!(timeMs, parallelJobs, [
-    defaultRelease,
-  ]);
-  return written;
+  const { explorations: _, ...written } = await shippedPlans["docker"]!(timeMs, parallelJobs);
+  return withRepairs(written, []);
 }
 
 function showScore(score: MutantScore, { quiet, json }: MutantsFlags): void {

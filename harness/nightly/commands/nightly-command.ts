@@ -24,6 +24,7 @@ import { openNightlyRun, type NightlyRun } from "../scheduler/nightly.ts";
 import { retain } from "../scheduler/retention.ts";
 import { earlierSummaries } from "../summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../summary/text.ts";
+import { type TriageFile, readTriage } from "../summary/triage.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { type PlanFlags, choosePlan } from "./choose-plan.ts";
 import { makeDisplay, type Display } from "./display.ts";
@@ -40,15 +41,16 @@ export interface NightlyFlags extends PlanFlags, Verbosity {
   readonly queue?: QueueAddress;
   readonly baseline?: string;
   readonly mutants?: string;
+  readonly triage?: string;
   readonly knownDefects?: KnownDefects;
   readonly results: string;
   readonly json?: boolean;
 }
 
 /**
- * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known
- * defect with `--known-defects fail`, 2 if something is unknown or did not run, 64 for an invalid plan, and
- * 70 if nothing could start or the disk is full.
+ * Runs `zabcheck nightly PLAN`. The exit code is 1 after a violation that is not accepted, 3 after a known
+ * defect with `--known-defects fail`, 2 if too few jobs were checked, 64 for an invalid plan, and 70 if
+ * nothing could start or the disk is full.
  */
 export async function nightlyCommand(
   planName: string,
@@ -66,7 +68,8 @@ export async function nightlyCommand(
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
 
-  const { name, written } = await choosePlan(planName, flags, build);
+  const triage = readTriage(flags.triage);
+  const { name, written } = await choosePlan(planName, flags, build, triage.repairs);
   const parsed = await parsePlan(written, name);
   refuseIgnored(given, parsed, name);
   if (flags.print === true) {
@@ -86,7 +89,7 @@ export async function nightlyCommand(
   );
 
   const command = repeatCommand(planName, nightlyRun.seed, flags, given);
-  const summary = await executePlan(nightlyRun, state, display, command, flags);
+  const summary = await executePlan(nightlyRun, state, display, { command, triage }, flags);
   printResult(summary, nightlyRun, flags);
   process.exitCode = exitCodeOfNightlyRun(summary);
 }
@@ -166,26 +169,26 @@ function refuseIgnored(
     .some(({ options }) => clusterKindOf(options) === "docker");
   if (!hasDockerRuns)
     given.refuse(
-      [...buildFlags, ...settingFlags, "--baseline", "--log-patterns"],
+      [...buildFlags, ...settingFlags, "--baseline", "--log-patterns", "--no-repairs"],
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
 }
 
 /**
- * Runs the jobs, writes the summary, follows up on the failures, and deletes old passing runs. `command` is
+ * Runs the jobs, writes the summary, follows up on the failures, and deletes old runs. `command` is
  * the one that repeats this nightly run. The display is closed at the end.
  */
 async function executePlan(
   nightlyRun: NightlyRun,
   state: OwnedNightlyState | undefined,
   display: Display,
-  command: string,
+  { command, triage }: { readonly command: string; readonly triage: TriageFile },
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, directory, name } = nightlyRun;
   const { results } = flags;
-  const makeRoom = (): void => deleteEarlierPassingRuns(nightlyRun, results, display);
+  const makeRoom = (): void => deleteEarlierRuns(nightlyRun, results, display);
   try {
     const earlier = earlierSummaries(results, nightlyRun, display.note);
     const budgetMs = flags.time ?? plan.time;
@@ -210,7 +213,7 @@ async function executePlan(
     await Promise.allSettled([jobs]);
     await tryCleanup(close, display.note);
     const outcome = await jobs;
-    let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
+    let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects, triage);
     // The summary is written before the follow-up too, because that takes long and may be killed.
     writeSummary(directory, summary);
 
@@ -229,7 +232,7 @@ async function executePlan(
     }
     await tryCleanup(() => {
       const { runs } = retain(results, name, plan.keep, Date.now());
-      if (runs > 0) display.note(`${runs} old passing runs were deleted`);
+      if (runs > 0) display.note(`${runs} old runs were deleted`);
     }, display.note);
     return summary;
   } finally {
@@ -237,11 +240,11 @@ async function executePlan(
   }
 }
 
-/** Frees as much of the disk as retention allows, but spares the runs of this nightly run. */
-function deleteEarlierPassingRuns({ name, directory }: NightlyRun, results: string, display: Display): void {
-  const { runs } = retain(results, name, { size: 0 }, Date.now(), (run) => run.startsWith(directory));
+/** Frees the disk, but spares new violations, and the runs of this nightly run. */
+function deleteEarlierRuns({ name, directory }: NightlyRun, results: string, display: Display): void {
+  const { runs } = retain(results, name, { days: 0 }, Date.now(), (run) => run.startsWith(directory));
   if (runs > 0)
-    display.note(`the disk is nearly full: ${runs} passing runs of earlier nightly runs were deleted`);
+    display.note(`the disk is nearly full: ${runs} earlier runs without a new violation were deleted`);
 }
 
 function refuseLimitsWithQueue({ queue, memory, processors }: NightlyFlags): void {

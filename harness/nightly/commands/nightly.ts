@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { defaultRelease, previousRelease, knownRelease, releases } from "../../../model/index.ts";
+import { defaultRelease, knownRelease, releases } from "../../../model/index.ts";
 import { addRunFlags } from "../../commands/run/flags.ts";
 import {
   integerBetween,
@@ -41,10 +41,7 @@ function addPlanOptions(command: Command): void {
       "time limit for the whole plan; determines the size of the plan 'docker'",
       parseDurationMs,
     )
-    .option(
-      "--release <list>",
-      `releases for the plan docker (default: ${defaultRelease},${previousRelease},3.6.4)`,
-    )
+    .option("--release <list>", `releases for the plan docker (default: ${defaultRelease})`)
     .option(
       "--memory <size>",
       "for all jobs together (default: the plan's, or three quarters of the machine's)",
@@ -62,7 +59,7 @@ function addPlanOptions(command: Command): void {
     )
     .option(
       "--baseline <release>",
-      "repeat each failing job on this stock release, to see whether only your build fails",
+      "repeat each failing job on this stock release, to see whether it fails too",
       (given) => (knownRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
     .option(
@@ -77,6 +74,8 @@ function addPlanOptions(command: Command): void {
 
 function addExecutionOptions(command: Command): void {
   command
+    .option("--no-repairs", "do not repair known defects in the servers (docs/triage.md)")
+    .option("--triage <file>", "accepted failures, and your own repairs (default: zabcheck-triage.json)")
     .option("--fresh", "start a new nightly run even if the last one was not finished")
     .option(
       "--queue <url>",
@@ -103,7 +102,7 @@ Examples:
 
 const fullHelp = `${shortHelp}
   zabcheck nightly docker --time 30m --release 3.9.3
-  zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.10.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
+  zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.11.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
   zabcheck nightly mutants --mutants m04,m14
   zabcheck nightly docker --print > plan.json      # a starting point
   zabcheck nightly plan.json

@@ -2,6 +2,7 @@ import { type Outcome, worst } from "../../../checkers/index.ts";
 import {
   failuresOf,
   goneSince,
+  isInconclusive,
   nightlyRunBefore,
   type JobResult,
   type JobSummary,
@@ -14,6 +15,7 @@ import { noTimeLeft, notRun } from "../scheduler/job-result.ts";
 import type { NightlyRunOutcome } from "../scheduler/job-scheduler.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 import { coverageOf } from "../summary/coverage.ts";
+import { Triage, type TriageFile, noTriage } from "../summary/triage.ts";
 
 /** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
 export function summarize(
@@ -22,11 +24,18 @@ export function summarize(
   earlierSummaries: readonly NightlySummary[],
   command: string,
   knownDefects: KnownDefects = "fail",
+  triageFile: TriageFile = noTriage,
 ): NightlySummary {
   const { jobs, startedAt, name, seed } = nightlyRun;
-  const { results, starts, ending } = outcome;
+  const { starts, ending } = outcome;
+  const triage = new Triage(triageFile, startedAt);
+  const results = new Map<string, JobResult>();
+  for (const { id, topic } of jobs) {
+    const result = outcome.results.get(id);
+    if (result !== undefined) results.set(id, triage.apply(topic, result));
+  }
   const before = nightlyRunBefore(earlierSummaries);
-  const failures = failuresOf(jobs, results, startedAt, before, ending);
+  const failures = failuresOf(jobs, results, startedAt, earlierSummaries, ending);
   const summaries: JobSummary[] = [];
   const dropped: JobSummary[] = [];
   for (const job of jobs) {
@@ -35,7 +44,7 @@ export function summarize(
     if (result === undefined) dropped.push(summarizeJob(job, notRun(job, noTimeLeft), startCount));
     else summaries.push(summarizeJob(job, result, startCount));
   }
-  const deciding = decidingOutcome({ jobs: summaries, knownDefects });
+  const deciding = decidingOutcome({ jobs: summaries, ending, knownDefects });
   return {
     format: "zabcheck-nightly-summary",
     formatVersion: 2,
@@ -46,7 +55,7 @@ export function summarize(
     endedAt: new Date().toISOString(),
     ending,
     // A known defect that is only reported must not hide the outcome that fails the nightly run.
-    verdict: deciding === "holds" ? worst(summaries.map(({ verdict }) => verdict)) : deciding,
+    verdict: deciding === "holds" ? decidingOutcome({ jobs: summaries, ending }) : deciding,
     knownDefects,
     failures,
     gone: goneSince(before, failures, jobs, results),
@@ -54,6 +63,7 @@ export function summarize(
     jobs: summaries,
     dropped,
     coverage: coverageOf(jobs, results, earlierSummaries),
+    triage: triage.report(),
     command,
   };
 }
@@ -65,14 +75,10 @@ function summarizeJob({ id, topic }: Job, result: JobResult, starts: number): Jo
 }
 
 /** The outcome that decides a nightly run's exit code. */
-export function decidingOutcome({
-  jobs,
-  knownDefects,
-}: Pick<NightlySummary, "jobs" | "knownDefects">): Outcome {
-  const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
-    verdict,
-    ...failed.map((property) => property.verdict),
-    ...(status === "done" ? [] : ["unknown" as const]),
+export function decidingOutcome(summary: Pick<NightlySummary, "jobs" | "ending" | "knownDefects">): Outcome {
+  const decided = summary.jobs.map(({ verdict }) => verdict).filter((verdict) => verdict !== "unknown");
+  return worst([
+    ...decidingOutcomes(decided, summary.knownDefects),
+    isInconclusive(summary) ? "unknown" : "holds",
   ]);
-  return worst(decidingOutcomes(outcomes, knownDefects));
 }

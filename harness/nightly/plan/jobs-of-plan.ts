@@ -12,6 +12,8 @@ import { PairwiseSeeds } from "./pairwise.ts";
 import type { NightlyPlan, RunMatrix } from "./plan.ts";
 
 const smokeTestMsMax = 10_000;
+/** Failpoints find the most, so one run for each mix of their actions comes before all other jobs. */
+const firstFailpointRuns = 4;
 
 /** A run that the plan allows, before the runs are put in order. */
 interface PossibleRun {
@@ -40,11 +42,13 @@ export function jobsOf(
   nightlySeed: number,
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
-  const runs = interleave(groupRuns(plan, nightlySeed, exercised));
+  const runs = withPairwiseSettings(interleave(groupRuns(plan, nightlySeed, exercised)));
+  const first = runs.filter(({ topic }) => topic.faults === "failpoints").slice(0, firstFailpointRuns);
   return withUniqueIds([
+    ...first,
     ...plan.explorations.map((plannedExploration) => explorationJob(plannedExploration, nightlySeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan)),
-    ...withPairwiseSettings(runs),
+    ...runs.filter((job) => !first.includes(job)),
   ]);
 }
 
@@ -137,7 +141,7 @@ export function specOfJob({ runs }: NightlyPlan, { topic, words }: Job): RunSpec
 }
 
 /** A short run without faults finds a broken build soonest. */
-function isSmokeTest({ topic, expectedMs }: Job): boolean {
+export function isSmokeTest({ topic, expectedMs }: Job): boolean {
   return (
     topic.faults === "none" && topic.where !== "embedded" && expectedMs <= dockerOverheadMs + smokeTestMsMax
   );

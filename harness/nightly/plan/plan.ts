@@ -21,7 +21,7 @@ export interface NightlyPlan {
   readonly processors?: number;
   /** How often to start a job that cannot start. */
   readonly attempts: number;
-  /** How long, and up to which total size, passing runs are kept. Failed runs are always kept. */
+  /** How long, and up to which total size, runs are kept. See `retain`. */
   readonly keep: { readonly days?: number; readonly size?: number };
   readonly runs: readonly RunMatrix[];
   readonly explorations: readonly PlannedExploration[];

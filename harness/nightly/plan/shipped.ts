@@ -1,5 +1,5 @@
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
-import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { defaultRelease } from "../../../model/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
@@ -62,13 +62,11 @@ function kindsOf(kinds: readonly string[], run: number): readonly string[] {
   return Array.from({ length: count }, (_, k) => kinds[(first + k) % kinds.length]!);
 }
 
-/** The two newest lines, and an old one that is still widely used. */
-const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
 /** Short runs with different settings find more than long ones. */
 const runMs = 40_000;
 /** Long enough that each targeted fault has its turn, and that failpoints strike in several recoveries. */
-const longerMs: { readonly [faults: string]: number } = { targeted: 90_000, failpoints: 60_000 };
+const longerMs: { readonly [faults: string]: number } = { targeted: 90_000, failpoints: 90_000 };
 /** The length of a quiet run, which is one without faults. */
 const quietMs = 6000;
 /** The share of the time for quiet runs. Most defects need no fault, and no busy machine hides them there. */
@@ -103,23 +101,22 @@ const servers = 3;
 const dockerParts = [
   // Snapshots are frequent, so that failpoints meet them. A drawn setting overrides this flag.
   {
-    share: 0.45,
+    share: 0.6,
     workloads: ["api"],
     faults: ["failpoints"],
     servers,
     rate: 400,
     jvm: ["-Dzookeeper.snapCount=100"],
   },
-  { share: 0.15, workloads: ["api"], faults: ["targeted"], servers, rate: 600 },
+  { share: 0.1, workloads: ["api"], faults: ["targeted"], servers, rate: 600 },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
-  { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["targeted"] },
+  { share: 0.1, workloads: ["register", "set", "sessions"], faults: ["targeted"] },
   {
-    share: 0.2,
+    share: 0.15,
     workloads: workloadNames,
     faults: ["all-but-disk"],
     rate: 1000,
   },
-  // Every release has open defects that these faults provoke.
   { share: 0.05, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
 ];
 
@@ -130,7 +127,7 @@ const dockerParts = [
 async function dockerPlan(
   timeMs: number = dockerTimeMs,
   parallel: number,
-  releases: readonly string[] = usualReleases,
+  releases: readonly string[] = [defaultRelease],
 ): Promise<WrittenPlan> {
   const { explorations, totalMs: explorationsMs } = explorationsWithin(modelShare * timeMs);
   // The time goes to the explorations, then to quiet runs, and the rest to runs with faults. `quietBudgetMs`

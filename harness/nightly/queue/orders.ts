@@ -4,7 +4,7 @@ import { z } from "zod";
 import { InputError } from "../../../model/index.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobOutcome } from "../scheduler/job-result.ts";
-import { resultSchema } from "../scheduler/journal.ts";
+import { jobResultSchema } from "../../../results/nightly/index.ts";
 import { jobSchema, type NightlyRun } from "../scheduler/nightly.ts";
 
 /** The messages between a plan and its workers in Redis, and their keys. */
@@ -43,7 +43,7 @@ const orderSchema = z.object({
 });
 
 const deliverySchema: z.ZodType<JobDelivery> = z.object({
-  outcome: z.object({ kind: z.enum(["ended", "could not start"]), result: resultSchema }),
+  outcome: z.object({ kind: z.enum(["ended", "could not start"]), result: jobResultSchema }),
   host: z.string(),
   archive: z
     .object({ key: z.string().regex(/^zabcheck:archive:[\w.+~/-]+$/), chunks: z.int().nonnegative() })

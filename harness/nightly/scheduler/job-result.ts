@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
+import { outcomeOfSeverity, worst, type Outcome, type Verdict } from "../../../checkers/verdict.ts";
 import { omitUndefined } from "../../../checkers/omit-undefined.ts";
 import type { Manifest } from "../../../results/index.ts";
 import type { FailedProperty, JobResult } from "../../../results/nightly/index.ts";
@@ -123,20 +123,39 @@ function buildResult(
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
     command: commandToRepeat(job, nightlyRun, run),
     // If several properties fail for one cause, only the first is listed. The run's report has the others.
-    failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
+    failed: verdicts
+      .filter((verdict) => !isConsequence(verdict))
+      .flatMap(failedProperty)
+      .map((property) => withKinds(property, verdicts)),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
     vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     machineLimits: manifest?.machineLimits,
+    release: /^zookeeper (\d[\d.]+)/.exec(manifest?.cluster.version ?? "")?.[1],
+    repairs: manifest?.build?.repairs,
     operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
   });
 }
 
+/** Adds what a triage entry must name: the new findings of a violated property and of its consequences. */
+function withKinds(property: FailedProperty, verdicts: readonly Verdict[]): FailedProperty {
+  const kinds = verdicts
+    .filter(({ name, sameCauseAs }) => name === property.name || sameCauseAs === property.name)
+    .flatMap(({ findings = [] }) => findings)
+    .filter(
+      ({ severity, causes, isUnchecked }) =>
+        outcomeOfSeverity[severity] === "violated" && !causes && !isUnchecked,
+    )
+    .map(({ kind }) => (kind === "other" ? property.name : kind));
+  return kinds.length === 0 ? property : { ...property, findings: [...new Set(kinds)] };
+}
+
 /** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
 function commandToRepeat(job: Job, nightlyRun: string, run: KeptRun | undefined): string {
   if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
-  return replayCommand(nightlyRun, run);
+  const repairs = run.manifest.kind === "run" ? run.manifest.spec["repairs"] : undefined;
+  return `${replayCommand(nightlyRun, run)}${typeof repairs === "string" ? ` --repairs ${repairs}` : ""}`;
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */

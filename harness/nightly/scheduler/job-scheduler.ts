@@ -91,7 +91,7 @@ class JobScheduler {
   readonly #failedStartCounts: Map<string, number>;
   readonly #running = new Map<Job, Promise<void>>();
   readonly #stop = new AbortController();
-  #waiting: { readonly job: Job; readonly notBeforeMs: number }[] = [];
+  #waiting: { readonly job: Job; readonly notBeforeMs: number; readonly failedStart?: JobResult }[] = [];
   /** Why the run ends before all jobs are done. No job starts after this is set. */
   #ending: NightlyEnding | undefined;
 
@@ -259,7 +259,7 @@ class JobScheduler {
     this.#writeJournal({ event: "postponed", at: now(), job: job.id, reason: result.detail });
     observer.postponed(job, result.detail);
     const waitMs = Math.min(backoffMsMax, backoffMs * 2 ** (failures - 1));
-    this.#waiting.push({ job, notBeforeMs: performance.now() + waitMs });
+    this.#waiting.push({ job, notBeforeMs: performance.now() + waitMs, failedStart: result });
   }
 
   #record(job: Job, result: JobResult): void {
@@ -295,7 +295,12 @@ class JobScheduler {
   #finishSession(): NightlyRunOutcome {
     const { nightlyRun } = this.#options;
     const ending = this.#ending ?? "finished";
-    if (!this.#isResumable()) this.#writeJournal({ event: "finished", at: now() });
+    if (!this.#isResumable()) {
+      // A job that could not start must not look like one for which there was no time.
+      for (const { job, failedStart } of this.#waiting)
+        if (failedStart !== undefined) this.#record(job, failedStart);
+      this.#writeJournal({ event: "finished", at: now() });
+    }
     const results = new Map(this.#results);
 
     // A nightly run that has dropped most of its plan must not look like a pass. With fewer than half of its

@@ -2,17 +2,11 @@ import { appendFileSync, closeSync, fsyncSync, openSync, readFileSync } from "no
 import { z } from "zod";
 import { type Owner, ownerSchema } from "../../../clusters/index.ts";
 import { redactData } from "../../../model/secrets.ts";
+import { whileWriting } from "../../../results/index.ts";
 import {
-  machineLimitsSchema,
-  outcomeSchema,
-  runEvidenceSchema,
-  whileWriting,
-} from "../../../results/index.ts";
-import {
-  jobStatuses,
+  jobResultSchema,
   journalLines,
   stateOfNightlyRun,
-  type JobResult,
   type JournalLine as Line,
   type NightlyState as State,
 } from "../../../results/nightly/index.ts";
@@ -20,35 +14,13 @@ import {
 export type OwnedJournalLine = Line<Owner>;
 export type OwnedNightlyState = State<Owner>;
 
-export const resultSchema: z.ZodType<JobResult> = z.object({
-  status: z.enum(jobStatuses),
-  verdict: outcomeSchema,
-  detail: z.string(),
-  directory: z.string().nullable(),
-  command: z.string(),
-  failed: z.array(
-    z.object({
-      name: z.string(),
-      verdict: z.enum(["violated", "known-defect", "unknown"]),
-      summary: z.string(),
-      meaning: z.string().exactOptional(),
-    }),
-  ),
-  held: z.array(z.string()),
-  vacuous: z.array(z.string()),
-  machineLimits: machineLimitsSchema.exactOptional(),
-  operations: z.int().nonnegative(),
-  seconds: z.number().nonnegative(),
-  evidence: runEvidenceSchema.nullable(),
-});
-
 const at = z.iso.datetime();
 const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
   z.object({ event: z.literal("session"), at, owner: ownerSchema }),
   z.object({ event: z.literal("started"), at, job: z.string() }),
   z.object({ event: z.literal("running"), at, job: z.string(), owner: ownerSchema }),
   z.object({ event: z.literal("postponed"), at, job: z.string(), reason: z.string() }),
-  z.object({ event: z.literal("ended"), at, job: z.string(), result: resultSchema }),
+  z.object({ event: z.literal("ended"), at, job: z.string(), result: jobResultSchema }),
   z.object({ event: z.literal("finished"), at }),
 ]);
 

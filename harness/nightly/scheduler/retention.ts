@@ -3,11 +3,16 @@ import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
+import { exitOutcome } from "../../terminal/known-defects.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 
 const dayMs = 86_400_000;
 
-interface PassedRun {
+/** What a run is worth keeping for, from the least to the most. */
+const worth = { passed: 0, undecided: 1, violated: 2 };
+
+interface StoredRun {
+  readonly worth: number;
   readonly directory: string;
   readonly startedMs: number;
   readonly bytes: number;
@@ -19,9 +24,9 @@ export interface RemovedResults {
 }
 
 /**
- * Deletes passing runs of a plan's nightly runs: first those that are older than the plan allows, then the
- * oldest ones until the rest fits into the size limit. Everything else stays: runs that are violated, unknown
- * or incomplete, that repeat or shrink another run, and the journal, logs and summary of every nightly run.
+ * Deletes the runs of a plan that are too old, and then more until the rest fits into its size: the least
+ * valuable first, and among those the oldest. A violation without a known cause never gets too old, and those
+ * of the newest nightly run always stay. So do the journal, logs and summary of every nightly run.
  * Runs for which `isSpared` is true are neither deleted nor counted towards the size.
  */
 export function retain(
@@ -31,14 +36,17 @@ export function retain(
   nowMs: number,
   isSpared: (directory: string) => boolean = () => false,
 ): RemovedResults {
-  const runs = nightlyRunsOfPlan(results, name)
-    .flatMap(passedRuns)
+  const nightlyRuns = nightlyRunsOfPlan(results, name);
+  const runs = nightlyRuns
+    .flatMap(storedRuns)
     .filter(({ directory }) => !isSpared(directory))
-    .toSorted((a, b) => a.startedMs - b.startedMs);
+    .toSorted((a, b) => a.worth - b.worth || a.startedMs - b.startedMs);
   let remainingBytes = runs.reduce((sum, run) => sum + run.bytes, 0);
-  const removedRuns: PassedRun[] = [];
+  const removedRuns: StoredRun[] = [];
   for (const run of runs) {
-    const tooOld = keep.days !== undefined && nowMs - run.startedMs > keep.days * dayMs;
+    const isViolated = run.worth === worth.violated;
+    if (isViolated && run.directory.startsWith(nightlyRuns.at(-1)!)) continue;
+    const tooOld = !isViolated && keep.days !== undefined && nowMs - run.startedMs > keep.days * dayMs;
     const tooLarge = keep.size !== undefined && remainingBytes > keep.size;
     if (!tooOld && !tooLarge) continue;
     rmSync(run.directory, { recursive: true, force: true });
@@ -48,23 +56,33 @@ export function retain(
   return { runs: removedRuns.length, bytes: removedRuns.reduce((sum, run) => sum + run.bytes, 0) };
 }
 
-/** The runs of a nightly run that have verdicts and hold. */
-function passedRuns(nightlyRun: string): readonly PassedRun[] {
+/** The runs of a nightly run that have ended. */
+function storedRuns(nightlyRun: string): readonly StoredRun[] {
   // runs/JOB/WORKLOAD/RUN
   return subfolders(join(nightlyRun, nightlyFiles.runs))
     .flatMap(subfolders)
     .flatMap(subfolders)
     .flatMap((directory) => {
       const manifest = manifestOf(directory);
-      if (manifest === undefined || !isExpendable(manifest)) return [];
-      return [{ directory, startedMs: Date.parse(manifest.startedAt), bytes: sizeOf(directory) }];
+      if (manifest === undefined || manifest.status === "running" || manifest.status === "checking")
+        return [];
+      return [
+        {
+          directory,
+          worth: worthOf(manifest),
+          startedMs: Date.parse(manifest.startedAt),
+          bytes: sizeOf(directory),
+        },
+      ];
     });
 }
 
-function isExpendable(manifest: Manifest): boolean {
+function worthOf(manifest: Manifest): number {
+  const outcome = exitOutcome(manifest);
   const isEvidenceOfAnother =
     manifest.kind === "run" && ["replay", "shrink"].includes(manifest.origin?.kind ?? "");
-  return manifest.status === "complete" && manifest.outcome === "holds" && !isEvidenceOfAnother;
+  if (outcome === "violated" || isEvidenceOfAnother) return worth.violated;
+  return outcome === "holds" && manifest.status === "complete" ? worth.passed : worth.undecided;
 }
 
 /** Undefined if the manifest is missing or damaged. Such a run may have failed, so it is kept. */

@@ -1,5 +1,6 @@
 import { getOrCreate, sumBy } from "../../../checkers/collections.ts";
 import { groupBy } from "../../../checkers/group-by.ts";
+import { checkedToEnd } from "../../../checkers/verdict.ts";
 import type { RunEvidence } from "../../../results/index.ts";
 import type {
   NightlyCoverage,
@@ -18,7 +19,7 @@ import { gapsOf, isVaried } from "./coverage-gaps.ts";
  * kind of server (`where`).
  */
 
-/** A job that has run a workload to its end. */
+/** A job that has run a workload to its end, unharmed by a known defect. */
 interface DoneRun {
   readonly job: Job;
   readonly result: JobResult;
@@ -32,7 +33,10 @@ export function coverageOf(
 ): NightlyCoverage {
   const runs = jobs.flatMap((job): readonly DoneRun[] => {
     const result = results.get(job.id);
-    const isDoneRun = job.topic.kind === "run" && result?.status === "done";
+    const isDoneRun =
+      job.topic.kind === "run" &&
+      result?.status === "done" &&
+      !result.failed.some(({ name }) => name === checkedToEnd);
     return isDoneRun ? [{ job, result }] : [];
   });
   const ofThisRun = { cells: cellsOf(runs), figures: figuresOf(runs), ...ofRealServers(runs) };

@@ -3,31 +3,33 @@ import {
   describeStatus,
   type FailedProperty,
   headline,
+  remarksOn,
+  isChecked,
+  isInconclusive,
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** An alias, so that the formatter does not treat the XML as HTML. */
 const xml = markup;
 
 /**
  * A nightly run as JUnit XML for CI systems, with a test case for each job. A violation is a failure, and so
- * is a known defect unless known defects are only reported. An undecided job is an error, and a job that did
- * not run is skipped. (The escapes of `markup` are also valid in XML.)
+ * is a known defect unless known defects are only reported. An undecided job is skipped, or is an error if
+ * there are too many. (The escapes of `markup` are also valid in XML.)
  */
 export function junitOf(summary: NightlySummary): string {
-  const { plan, startedAt, knownDefects = "fail", dropped = [] } = summary;
+  const { plan, startedAt, dropped = [] } = summary;
   const jobs = [...summary.jobs, ...dropped].map((job): Case => ({
     job,
-    result: resultOf(job, knownDefects),
+    result: resultOf(job, summary),
   }));
   const suites = new Map<string, Case[]>();
   for (const each of jobs) {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
     suites.set(suite, [...(suites.get(suite) ?? []), each]);
   }
-  const output = [headline(summary), ...describeMachineLimits(summary.jobs)].join("\n");
+  const output = [headline(summary), ...remarksOn(summary)].join("\n");
   const document = xml`<testsuites name="zabcheck nightly ${plan}" ${countAttributes(jobs)} time="${totalSeconds(jobs)}">
 ${[...suites].map(([name, cases]) => testsuite(name, cases, startedAt))}  <system-out>${output}</system-out>
 </testsuites>`;
@@ -41,16 +43,12 @@ interface Case {
   readonly result: Result;
 }
 
-function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" | "report"): Result {
-  if (status === "not run") return "skipped";
-  if (verdict === "violated") return "failure";
-  if (verdict === "holds") return "passed";
-  if (verdict === "unknown") return "error";
-
-  if (knownDefects === "fail") return "failure";
-  // The known defect is only reported. But its verdict outranks `unknown`, and may hide an undecided check.
-  const isUndecided = status !== "done" || failed.some((property) => property.verdict === "unknown");
-  return isUndecided ? "error" : "passed";
+function resultOf(job: JobSummary, summary: NightlySummary): Result {
+  const { status, verdict } = job;
+  if (verdict === "violated" || (verdict === "known-defect" && summary.knownDefects !== "report"))
+    return "failure";
+  if (isChecked(job)) return "passed";
+  return status !== "not run" && isInconclusive(summary) ? "error" : "skipped";
 }
 
 function countAttributes(cases: readonly Case[]): Html {
@@ -80,7 +78,7 @@ function outcome(job: JobSummary, result: Result): Html {
   const { detail, failed } = job;
   switch (result) {
     case "skipped":
-      return xml`<skipped message="${detail}" />`;
+      return xml`<skipped message="${detail || propertyLines(job).join(" ")}" />`;
     case "passed":
       // A job that passed can still list known defects.
       return failed.length === 0 ? xml`` : xml`<system-out>${propertyLines(job).join("\n")}</system-out>`;

@@ -4,10 +4,11 @@ import {
   type CoverageCell,
   type FailureGroup,
   headline,
+  remarksOn,
+  triageAdvice,
   notCovered,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { describeMachineLimits } from "../../../results/text/index.ts";
 
 const mark = { holds: "✅", violated: "❌", "known-defect": "⚠️", unknown: "❔" } as const;
 /** The number of commands that are shown for each group. The page of a CI job has little room. */
@@ -33,8 +34,10 @@ export function markdownOf(summary: NightlySummary): string {
     `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
     headline(summary),
   ];
-  for (const sentence of describeMachineLimits(summary.jobs)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
+  for (const sentence of remarksOn(summary)) blocks.push(`⚠️ ${escapeMarkdown(sentence)}`);
   for (const group of failures) blocks.push(failureSection(group));
+  const advice = triageAdvice(summary);
+  if (advice !== undefined) blocks.push(escapeMarkdown(advice.sentence), codeBlock(advice.entries));
   if (gone.length > 0) blocks.push(goneList(gone));
   if (coverage.cells.length > 0) blocks.push(coverageTable(coverage.cells));
   const gaps = notCovered(coverage);

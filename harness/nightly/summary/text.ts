@@ -6,6 +6,8 @@ import {
   type FailureCause,
   type FailureGroup,
   headline,
+  remarksOn,
+  triageAdvice,
   nightlyFiles,
   notCovered,
   type NightlySummary,
@@ -19,7 +21,6 @@ import {
   type TerminalSummary,
 } from "../../terminal/summary.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
-import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** The number of causes that are spelled out without `--verbose`. The page has all of them. */
 const causesMax = 3;
@@ -29,9 +30,15 @@ const indent = " ".repeat("VIOLATED  ".length);
 
 /** What a nightly run prints at its end. */
 export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
+  const advice = triageAdvice(summary);
+  // An entry breaks only between its values, so that it can be pasted.
+  const adviceLines =
+    advice === undefined
+      ? []
+      : [advice.sentence, ...advice.entries.match(/.{1,95}(?:",|\],|},?$)|.+/gm)!.map((line) => `  ${line}`)];
   return {
-    brief: () => briefLines(summary),
-    full: () => fullLines(summary),
+    brief: () => [...briefLines(summary), ...adviceLines],
+    full: () => [...fullLines(summary), ...adviceLines],
     outcome: summary.verdict,
     about: `nightly ${summary.plan}: ${headline(summary)}`,
     next: [
@@ -60,7 +67,8 @@ function nextCommand({ failures }: NightlySummary, directory: string): string {
  *     gone      synced-reads, lock on embedded
  *     not covered yet: embedded: a deposed leader
  */
-function fullLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
+function fullLines(summary: NightlySummary): readonly string[] {
+  const { failures, gone, coverage } = summary;
   const lines: string[] = [];
   for (const failure of failures) {
     lines.push(`${verdictMarks[failure.verdict]}  ${titleOf(failure, failure.since)}`);
@@ -68,7 +76,7 @@ function fullLines({ failures, gone, coverage, jobs }: NightlySummary): readonly
     if (failure.baseline !== undefined) lines.push(`${indent}${failure.baseline}`);
     lines.push(`${indent}reproduce: ${commandFor(failure)}`);
   }
-  lines.push(...describeFailpoints(coverage), ...describeMachineLimits(jobs));
+  lines.push(...describeFailpoints(coverage), ...remarksOn(summary));
   for (const { property, where } of gone) lines.push(`gone      ${property}, ${where}`);
   for (const gap of notCovered(coverage)) lines.push(`not covered yet: ${gap}`);
   return lines;
@@ -84,12 +92,13 @@ function fullLines({ failures, gone, coverage, jobs }: NightlySummary): readonly
  *               32 acknowledged writes were lost: ...
  *               the same jobs also: synced-reads, acknowledged-on-disk
  */
-function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
+function briefLines(summary: NightlySummary): readonly string[] {
+  const { failures, gone, coverage, jobs } = summary;
   const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
   const lines = [...describeFailpoints(coverage)];
   lines.push(...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)));
   lines.push(...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))));
-  for (const sentence of describeMachineLimits(jobs)) lines.push(...marked("skipped", sentence));
+  for (const sentence of remarksOn(summary)) lines.push(...marked("note", sentence));
   lines.push(...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))));
   lines.push(...namesLine("gone", "", failureLabels(gone)));
 

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
 import { causesOf, type FailureCause } from "../../nightly/failures.ts";
-import { failsNightlyRun } from "../../nightly/summary-words.ts";
+import { triageAdvice } from "../../nightly/summary-words.ts";
 import type { FailureGroup } from "../../nightly/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
@@ -22,7 +22,10 @@ export function Causes({
   const causes = causesOf(failures);
   // The other causes are known defects that are only reported. A nightly run in progress has no summary yet,
   // so every cause counts as failing.
-  const failing = causes.filter(({ verdict }) => failsNightlyRun(verdict, summary ?? {})).length;
+  const failing = causes.filter(
+    ({ verdict }) => verdict !== "known-defect" || summary?.knownDefects !== "report",
+  ).length;
+  const advice = summary === null ? undefined : triageAdvice(summary);
   return (
     <section id="causes">
       <h2>
@@ -41,6 +44,14 @@ export function Causes({
           isCompared={comparedWith !== null}
         />
       ))}
+      {advice === undefined ? null : (
+        <div>
+          <p class="note">
+            <Data text={advice.sentence} max={600} isSentence />
+          </p>
+          <CommandLine command={advice.entries} />
+        </div>
+      )}
       {gone.map(({ key, property, where, since }) => (
         <p key={key} class="failure">
           <span class="badge holds">gone</span> <Data text={`${property}, ${where}`} />{" "}

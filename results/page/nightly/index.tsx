@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
 import { countsOf, notCovered } from "../../nightly/summary-words.ts";
 import type { NightlyCoverage } from "../../nightly/summary.ts";
-import { describeMachineLimits } from "../../text/machine-limits.ts";
+import { remarksOn } from "../../nightly/summary-words.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
@@ -103,7 +103,7 @@ function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild
             <Jobs jobs={running} listing={listing} />
           </section>
         )}
-        {describeMachineLimits(jobs.flatMap(({ result }) => result ?? [])).map((sentence) => (
+        {remarksOn(summary ?? { jobs: jobs.flatMap(({ result }) => result ?? []) }).map((sentence) => (
           <p key={sentence}>
             <Data text={sentence} max={600} isSentence />
           </p>

@@ -55,7 +55,8 @@ async function loadJournal(
     store.text(id, "journal.jsonl"),
   ]);
   const { results, underWay, starts } = stateOfNightlyRun(journalLines(journal));
-  const before = nightlyRunBefore(earlier.map(({ summary }) => summary));
+  const summaries = earlier.map(({ summary }) => summary);
+  const before = nightlyRunBefore(summaries);
   const jobs = plannedRun.jobs.map(({ id, topic }): ShownJob => {
     const result = results.get(id);
     if (result === undefined) {
@@ -65,7 +66,7 @@ async function loadJournal(
   });
   return {
     // With the ending "ended early", a job that was not run, or was stopped, does not count as a failure.
-    failures: failuresOf(plannedRun.jobs, results, startedAt, before, "ended early"),
+    failures: failuresOf(plannedRun.jobs, results, startedAt, summaries, "ended early"),
     // A failure is gone only when all of its jobs have looked for it.
     gone: [],
     comparedWith: before?.startedAt ?? null,

@@ -94,7 +94,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
     },
     finish(before) {
       note({ event: "finished", at: startedAt });
-      const failures = failuresOf(jobs, results, startedAt, before, "finished");
+      const failures = failuresOf(jobs, results, startedAt, before ? [before] : [], "finished");
       const summary: NightlySummary = {
         format: "zabcheck-nightly-summary",
         formatVersion: 2,

@@ -1,0 +1,123 @@
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { z } from "zod";
+import { groupBy } from "../../../checkers/group-by.ts";
+import { worst } from "../../../checkers/verdict.ts";
+import { InputError } from "../../../model/index.ts";
+import type {
+  AcceptedFailure,
+  FailedProperty,
+  JobResult,
+  JobTopic,
+  TriageReport,
+} from "../../../results/nightly/index.ts";
+import { fields, firstIssue, readJsonFile, readTextFile } from "../../input/json-file.ts";
+
+const defaultFile = "zabcheck-triage.json";
+const hint = "expected a list of entries as in docs/triage.md";
+const suggestedMs = 30 * 86_400_000;
+
+const text = z.string().min(1);
+const repairSchema = fields({ repair: text, issue: text.exactOptional() });
+const acceptedSchema = fields({
+  findings: z.array(text).min(1),
+  on: text.exactOptional(),
+  in: text.exactOptional(),
+  issue: text,
+  until: z.iso.date("expected its last day, such as 2027-01-31"),
+});
+
+/** The user's decisions about failures (docs/triage.md). */
+export interface TriageFile {
+  readonly file: string;
+  readonly accepted: readonly AcceptedFailure[];
+  /** The absolute paths of files with Byteman rules. */
+  readonly repairs: readonly string[];
+}
+
+export const noTriage: TriageFile = { file: defaultFile, accepted: [], repairs: [] };
+
+/** Reads that file, or else the one in the working directory, if there is one. Throws InputError. */
+export function readTriage(given: string | undefined): TriageFile {
+  if (given === undefined && !existsSync(defaultFile)) return noTriage;
+  const file = given ?? defaultFile;
+  const parse = <Value>(schema: z.ZodType<Value>, value: unknown, place: string): Value => {
+    const parsed = schema.safeParse(value);
+    if (!parsed.success) throw new InputError(`${place}: ${firstIssue(parsed.error)}`, hint);
+    return parsed.data;
+  };
+  const accepted: AcceptedFailure[] = [];
+  const repairs: string[] = [];
+  for (const [at, entry] of parse(z.array(z.looseObject({})), readJsonFile(file, hint), file).entries()) {
+    const place = `${file}: entry ${at + 1}`;
+    if ("repair" in entry) repairs.push(resolve(dirname(file), parse(repairSchema, entry, place).repair));
+    else accepted.push(parse(acceptedSchema, entry, place));
+  }
+  for (const path of repairs) readTextFile(path, `${file} names it as a repair`);
+  return { file, accepted, repairs };
+}
+
+/** Applies a triage file to the jobs of one nightly run. */
+export class Triage {
+  readonly #file: TriageFile;
+  readonly #startedAt: string;
+  readonly #current: readonly AcceptedFailure[];
+  readonly #matched = new Set<AcceptedFailure>();
+  readonly #unaccepted: { readonly topic: JobTopic; readonly kind: string }[] = [];
+
+  constructor(file: TriageFile, startedAt: string) {
+    this.#file = file;
+    this.#startedAt = startedAt;
+    this.#current = file.accepted.filter(({ until }) => dayOf(Date.parse(startedAt)) <= until);
+  }
+
+  /** A violated property whose findings are all accepted becomes a known defect, named after the issue. */
+  apply(topic: JobTopic, result: JobResult): JobResult {
+    if (!result.failed.some(({ verdict }) => verdict === "violated")) return result;
+    const properties = result.failed.map((property) => this.#applyTo(topic, property));
+    const failed = [...groupBy(properties, ({ name, verdict }) => `${name} ${verdict}`).values()].map(
+      ([first]) => first!,
+    );
+    return { ...result, failed, verdict: worst(failed.map(({ verdict }) => verdict)) };
+  }
+
+  #applyTo(topic: JobTopic, property: FailedProperty): FailedProperty {
+    const { name, verdict, summary, findings = [name] } = property;
+    if (verdict !== "violated") return property;
+    const fitting = this.#current.filter(
+      (entry) => (entry.on ?? topic.where) === topic.where && (entry.in ?? topic.name) === topic.name,
+    );
+    const entries = findings.flatMap((kind) => {
+      const entry = fitting.find((each) => each.findings.includes(kind));
+      if (entry === undefined) this.#unaccepted.push({ topic, kind });
+      else this.#matched.add(entry);
+      return entry ?? [];
+    });
+    if (entries.length < findings.length) return property;
+    const { issue, until } = entries[0]!;
+    return { name: issue, verdict: "known-defect", summary: `Accepted until ${until}: ${summary}` };
+  }
+
+  /** Call it after the last job. */
+  report(): TriageReport {
+    const { file, accepted } = this.#file;
+    const places = groupBy(this.#unaccepted, ({ topic }) => `${topic.name} ${topic.where}`);
+    const suggested = [...places.values()].map((group) => ({
+      findings: [...new Set(group.map(({ kind }) => kind))].sort(),
+      on: group[0]!.topic.where,
+      in: group[0]!.topic.name,
+      issue: "YOUR-ISSUE",
+      until: dayOf(Date.parse(this.#startedAt) + suggestedMs),
+    }));
+    return {
+      file,
+      suggested,
+      expired: accepted.filter((entry) => !this.#current.includes(entry)),
+      unmatched: this.#current.filter((entry) => !this.#matched.has(entry)),
+    };
+  }
+}
+
+function dayOf(timeMs: number): string {
+  return new Date(timeMs).toISOString().slice(0, "YYYY-MM-DD".length);
+}
