@@ -1,5 +1,5 @@
 import type { LoadedRepairs } from "../model/defects/index.ts";
-import type { PlannedRestore } from "../model/server-disk.ts";
+import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
   Breakpoint,
   MessageEvent,
@@ -12,7 +12,7 @@ import type {
 } from "../model/index.ts";
 import type { Fault, FaultKind, Link } from "../model/fault.ts";
 import type { ServerName } from "../model/server-names.ts";
-import type { Failpoints } from "./failpoints.ts";
+import type { CopiedState, Failpoints } from "./failpoints.ts";
 
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.
@@ -206,8 +206,15 @@ export interface Cluster {
   heal(): Promise<void>;
   /** Copies logs and data directories into a folder, with one sub-folder for each server. */
   collect(directory: string): Promise<void>;
-  /** Lets the servers' own classes restore collected snapshots, and stores the results in a folder. */
-  restore?(plans: readonly PlannedRestore[], directory: string): Promise<void>;
+  /**
+   * Lets the servers' own classes restore collected snapshots, and stores the results in a folder. Returns
+   * the crash states with what those classes have loaded from them.
+   */
+  restore?(
+    plans: readonly PlannedRestore[],
+    directory: string,
+    copies: readonly CopiedState[],
+  ): Promise<readonly CrashState[]>;
   /** Stops and removes everything. Idempotent. Clients must be closed first. */
   stop(): Promise<void>;
   /**

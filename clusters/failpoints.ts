@@ -1,4 +1,4 @@
-import type { DiskFailure, ServerName } from "../model/index.ts";
+import type { CrashState, DiskFailure, ServerName } from "../model/index.ts";
 
 /**
  * `file` creates, renames, truncates or deletes a file. `send` goes to a server, `reply` to a client.
@@ -50,6 +50,12 @@ export interface Failpoints {
   revive(server: ServerName): Promise<void>;
   /** Repairs the servers that refuse to start for a known reason (see `Cluster.repairs`). */
   repair(): Promise<void>;
+}
+
+export interface CopiedState {
+  readonly state: CrashState;
+  /** By name. States that share a version of a file share its Buffer. */
+  readonly files: Readonly<Record<string, Buffer>>;
 }
 
 /** True if other servers, or a later process, can see what the call does. */

@@ -3,9 +3,9 @@ import { defaultRelease, knownRelease, previousRelease } from "./releases.ts";
 
 test.each([
   ["3.9.3", "3.9.3"],
-  ["3.9.99", defaultRelease],
-  ["3.10.0-SNAPSHOT", defaultRelease],
-  ["3.8.99", previousRelease],
+  ["3.9.99", previousRelease],
+  ["3.11.0-SNAPSHOT", defaultRelease],
+  ["3.8.99", "3.8.7"],
   ["3.5.3-beta", "3.5.3"],
   ["3.4.2", undefined],
   ["3.3.6", undefined],

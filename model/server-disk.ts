@@ -206,6 +206,19 @@ export interface PlannedRestore {
   readonly logs: readonly { readonly path: string; readonly start: number; readonly end: number }[];
 }
 
+/** A server's data as a kill at a failpoint would have left it. */
+export interface CrashState {
+  readonly server: string;
+  /** On the server's clock. */
+  readonly timeMs: number;
+  /** "FileTxnLog.commit before FileChannel.force". */
+  readonly place: string;
+  /** The last transaction that the server had acknowledged, or 0. */
+  readonly acknowledged: Zxid;
+  /** The last zxid with which its classes start, or their exception. Absent if they gave no result. */
+  readonly loaded?: Zxid | string | undefined;
+}
+
 /** What a server's own classes have made of a `PlannedRestore`. */
 export type RestoreResult =
   /** The tree has the znodes that can be reached from the root, and the sessions. */

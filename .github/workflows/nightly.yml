@@ -41,6 +41,7 @@ jobs:
           - release harness-large
           - release harness
         include:
+          - { series: docker --time 5h, node: 20 }
           - { series: defects, node: 22 }
           - { series: soak --minutes 240, node: 24 }
     # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
@@ -52,7 +53,25 @@ jobs:
       # Tests mount a tiny disk in a user namespace, and capture packets.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq tcpdump && sudo setcap cap_net_raw+ep /usr/bin/tcpdump
+      - if: startsWith(matrix.series, 'docker')
+        uses: actions/cache/restore@v4
+        with:
+          path: |
+            zabcheck-results/nightly-docker/2*/summary.json
+            ~/.cache/zabcheck/failpoints
+          key: nights
+          restore-keys: nights-
       - run: .ci/run ${{ matrix.series }}
+      - if: always() && startsWith(matrix.series, 'docker')
+        uses: actions/cache/save@v4
+        with:
+          path: |
+            zabcheck-results/nightly-docker/2*/summary.json
+            ~/.cache/zabcheck/failpoints
+          key: nights-${{ github.run_id }}
+      - if: failure() && startsWith(matrix.series, 'docker')
+        uses: actions/upload-artifact@v4
+        with: { name: docker, path: zabcheck-results/nightly-docker/latest/ }
       - if: failure() && matrix.series == 'defects'
         uses: actions/upload-artifact@v4
         with: { name: defects, path: zabcheck-results/nightly-defects/latest/ }

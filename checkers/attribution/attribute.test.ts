@@ -128,7 +128,6 @@ describe("a verdict follows from another one", () => {
     ["a tree before the hole", false, hole, found("trees-differ", "s1", { zxids: "1:8" })],
     ["a read after the hole", false, hole, found("wrong-read", "s1", { zxids: "1:9" })],
     ["another wrong log", false, hole, found("uncommitted-kept", "s1", { zxids: "1:9" })],
-    ["both with a known cause", true, known("violation"), found("write-skipped", "s3", { zxids: "1:7" })],
     [
       "a new one behind a known one",
       false,

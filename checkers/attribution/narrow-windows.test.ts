@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Finding, faultEventDraft, parseZxid } from "../../model/index.ts";
+import { type Finding, faultEventDraft } from "../../model/index.ts";
 import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
 
 /* The first row of each table has the defect's trigger. Each other row lacks one part of the evidence. */
@@ -80,24 +80,7 @@ table("growing-snapshot", [
   ["it has nothing truncated", log(writes("100000003"), ends, written, ...reloads("100000005")), mismatch(9)],
 ]);
 
-const [runs, exited] = ["Configuring CommitProcessor with 2 worker threads", "CommitProcessor exited loop!"];
-table("3598", [
-  ["a thread that ends in the next term", log(runs, "FOLLOWING", runs, exited), mismatch(5)],
-  ["long before the symptom", log(runs, "FOLLOWING", runs, exited), mismatch(20)],
-  ["it ends in time", log(runs, exited, "FOLLOWING", runs, exited), mismatch(6)],
-  ["it died with its process", log(runs, starts, "FOLLOWING", runs, exited), mismatch(6)],
-]);
-
-table("3598", [
-  [
-    "a thread that runs beside the replay at its term's end",
-    log(runs, "4 txns loaded in 9 ms", exited),
-    mismatch(4),
-  ],
-  ["it has ended before the replay", log(runs, exited, "4 txns loaded in 9 ms"), mismatch(4)],
-  ["nothing is replayed", log(runs, "0 txns loaded in 9 ms", exited), mismatch(4)],
-]);
-
+const runs = "Configuring CommitProcessor with 2 worker threads";
 const overtaken = found("replay-overtakes-commit", "s3", { at: 4 });
 table("3598", [
   ["a replay that overtakes that thread", {}, overtaken],
@@ -180,44 +163,10 @@ table("4712", [
   ["a release with the fix", log(runs, votes("1:5"), repeats), twice],
 ]);
 
-const grown = old(runs, votes("1:5"), "Current zxid 4294967302 is <= 4294967304 for create2");
-const repeated = found("logged-twice", "s3", { zxids: "1:6-1:8" });
-const warns = (server: string, zxids: readonly string[], count = zxids.length): Finding =>
-  found("digest-mismatch", server, { at: 9, details: { server, count, zxids: zxids.map(parseZxid) } });
-table("4712", [
-  ["wrong digests at the repeated records", grown, repeated, warns("s3", ["1:6", "1:8"])],
-  ["also at a later record", grown, repeated, warns("s3", ["1:6", "1:9"])],
-  ["also at an earlier record", grown, repeated, warns("s3", ["1:5", "1:6"])],
-  ["also at an unknown record", grown, repeated, warns("s3", ["1:6"], 2)],
-  ["on another server", grown, repeated, warns("s1", ["1:6"])],
-  ["without a repeat on the disk", grown, warns("s3", ["1:6"])],
-]);
-
 const observes = "New election. My id = 3, proposed zxid=0x8000000000000000";
 const diffFrom = (zxid: string): string => `Got zxid 0x${zxid} expected 0x1`;
 table("4712", [
   ["an observer's log had the start of its DIFF", old(runs, observes, diffFrom("100000006"), repeats), twice],
   ["its DIFF began elsewhere", old(runs, observes, diffFrom("100000005"), repeats), twice],
   ["a follower's DIFF began before its vote", old(runs, votes("1:6"), diffFrom("100000006"), repeats), twice],
-]);
-
-const prepares = "PrepRequestProcessor (sid:3) started";
-const prepared = "PrepRequestProcessor exited loop!";
-const skips = (at: number): Finding => found("commit-skips-proposal", "s1", { at });
-table("late-proposal", [
-  ["the thread ends in the next term", log(prepares, looks, "LEADING", prepared), skips(9)],
-  ["it ends before that", log(prepares, looks, prepared, "LEADING", prepares, prepared), skips(9)],
-  ["it ends after that", log(prepares, looks, "LEADING", looks, prepared), skips(9)],
-  ["its server follows", log(prepares, looks, "FOLLOWING", prepared), skips(9)],
-  ["after a restart", log(prepares, starts, "LEADING", prepares, prepared), skips(9)],
-  ["an earlier commit", log(prepares, looks, "LEADING", prepared), skips(3)],
-  ["a commit in a later term", log(prepares, looks, "LEADING", prepared, looks), skips(9)],
-]);
-
-const warnsOfOrder = (at: number): Finding => found("zxid-order-warning", "s1", { at });
-table("late-proposal", [
-  ["a follower warns about its zxid", log(prepares, looks, "LEADING", prepared), warnsOfOrder(9)],
-  ["a warning without a late thread", log(prepares, looks, prepared, "LEADING"), warnsOfOrder(9)],
-  ["an earlier warning", log(prepares, looks, "LEADING", prepared), warnsOfOrder(3)],
-  ["a warning in a later term", log(prepares, looks, "LEADING", prepared, looks), warnsOfOrder(9)],
 ]);

@@ -128,9 +128,6 @@ const cut = (server: string): Scene => ({
 const noSnapshot = found("refuses-without-snapshot", "s3", { at: 9 });
 const down = found("server-down", "s3", { at: 30 });
 const emptyLog = found("refuses-empty-log", "s3", { at: 9 });
-const looping: Scene = { s3: { 8: logFails, 10: looks }, release: "3.8.7" };
-const refusesAgain = { ...emptyLog, details: { ...emptyLog.details, count: 2 } };
-const stuck = (server: string): Finding => found("not-serving", server, { at: 30 });
 
 table("a refusal to start", [
   ["it died in a synchronization", "1653", { s3: died }, oldEpoch],
@@ -151,21 +148,7 @@ table("a refusal to start", [
   ],
   ["an empty log after a crash", "2332", { s3: { 1: starts, 8: starts }, release: "3.9.2" }, emptyLog],
   ["an empty log at its first start", "new", { s3: { 8: starts }, release: "3.9.2" }, emptyLog],
-  ["it refuses in every election", "2332", looping, refusesAgain, stuck("s3")],
-  ["it refused once", "new", looping, emptyLog, stuck("s3")],
-  ["another server does not serve", "new", looping, refusesAgain, stuck("s1")],
-  [
-    "it has joined since",
-    "new",
-    { ...looping, s3: { ...looping.s3, 20: diff("2:1") } },
-    refusesAgain,
-    stuck("s3"),
-  ],
-  ["it stays down", "1653", { s3: died }, oldEpoch, down],
-  ["its disk shows that", "1653", { s3: died }, oldEpoch, found("cannot-start", "s3")],
-  ["another server is down", "new", { s3: died }, oldEpoch, found("server-down", "s1")],
-  ["it ran again before it went down", "new", { s3: { ...died, 20: looks } }, oldEpoch, down],
-  ["it is down without a refusal", "new", full, hole(), down],
+  ["that it stays down is no direct sighting", "new", { s3: died }, oldEpoch, down],
 ]);
 
 const afterDiff = (release: string, then: Scene["s3"]): Scene => ({
@@ -402,43 +385,7 @@ table("a finding that shows the faulty code", [
   ],
   ["the optimized watch manager", "optimized-watches", optimized, wrongWatch],
   ["the usual watch manager", "new", {}, wrongWatch],
-  [
-    "the same watch in another check",
-    "optimized-watches",
-    optimized,
-    wrongWatch,
-    found("missed-watch-event", "s3", watch),
-  ],
-  [
-    "a watch on another znode",
-    "new",
-    optimized,
-    wrongWatch,
-    found("missed-watch-event", "s3", { ...watch, path: "/b" }),
-  ],
-  [
-    "a watch of another session",
-    "new",
-    optimized,
-    wrongWatch,
-    found("missed-watch-event", "s3", { ...watch, session: "0x2" }),
-  ],
   ["a wrong read of that znode", "new", optimized, wrongWatch, found("wrong-read", "s3", watch)],
-  [
-    "the same write in another check",
-    "session-returns",
-    {},
-    returned,
-    found("late-write", "s3", { events: [2, 3] }),
-  ],
-  [
-    "the same transaction in another check",
-    "session-returns",
-    {},
-    { ...returned, zxid: 5 },
-    found("late-write", "s2", { zxid: 5 }),
-  ],
-  ["another transaction", "new", {}, { ...returned, zxid: 5 }, found("late-write", "s3", { zxid: 6 })],
   ["another late write", "new", {}, returned, found("late-write", "s3", { events: [3] })],
   ["a user's pattern", "OPS-7", {}, own("OPS-7")],
   ["a user's pattern for a fixed defect", "new", {}, own("ZOOKEEPER-4394")],

@@ -219,7 +219,7 @@ test.each<readonly [string, object, readonly Given[]]>([
       znodes: ownZnodes + 1,
       starts: "yes",
       reason: undefined,
-      release: "3.9.6",
+      release: "3.10.0",
     },
     [{ disk: { ...s1([a], { ...withTree, currentEpoch: 1, acceptedEpoch: 2 }), id: 7 } }],
   ],
@@ -260,7 +260,7 @@ test.each<readonly [string, object, readonly Given[]]>([
   ],
   [
     "logs alone",
-    { starts: "unknown", lastZxid: undefined, release: "3.9.6", reason: expect.any(String) },
+    { starts: "unknown", lastZxid: undefined, release: "3.10.0", reason: expect.any(String) },
     [{ disk: s1([11], { snapshots: [] }) }],
   ],
   [
@@ -290,12 +290,12 @@ test.each<readonly [string, object, readonly Given[]]>([
   ],
   [
     "digests in a log",
-    { release: "3.9.6" },
+    { release: "3.10.0" },
     [{ disk: s1([digested(a)], { snapshots: [zx(11)] }) }, { disk: s1([], { snapshots: [] }) }],
   ],
   [
     "a configuration in a snapshot",
-    { release: "3.9.6" },
+    { release: "3.10.0" },
     [{ disk: s1([], { snapshots: [zx(11), { ...snap(12, []), configuration: "" }] }) }],
   ],
 ])("the overview of a server from %s", async (_, expected, servers) => {

@@ -10,7 +10,6 @@ import {
 } from "../../model/index.ts";
 import { attribute } from "../attribution/index.ts";
 import { predictStart } from "../diagnosis/start.ts";
-import type { ReadServerLog } from "../server-logs/index.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
 import { disk, record, snapshot } from "../transaction-logs/testing/server-disks.ts";
 import { AclReplay } from "./acl-replay.ts";

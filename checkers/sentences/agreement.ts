@@ -71,6 +71,14 @@ export interface AgreementDetails {
   "snapshot-differs-from-log": { server: string; file: string; difference: TreeDifference };
   "restore-failed": { server: string; file: string; zxid: Zxid; exception: string };
   "restore-differs": { server: string; file: string; zxid: Zxid; difference: TreeDifference };
+  "crash-prevents-start": { server: string; place: string; copy: string; exception: string };
+  "crash-loses-acknowledged": {
+    server: string;
+    place: string;
+    copy: string;
+    acknowledged: Zxid;
+    loaded: Zxid;
+  };
   "trees-differ": { servers: readonly string[]; zxid: Zxid; difference?: TreeDifference | undefined };
   "digests-differ": { servers: Pair<string>; digests: Pair<string>; record: RecordReference; file: string };
   "snapshots-differ": { servers: Pair<string>; file: string; difference: TreeDifference };
@@ -106,6 +114,11 @@ export const agreementSentences: Sentences<AgreementDetails> = {
     `${server} cannot start from ${fileName(file)}: at ${formatZxid(zxid)}, its classes throw ${exception}`,
   "restore-differs": ({ server, file, zxid, difference }) =>
     `if ${server} starts from ${fileName(file)} and its log up to ${formatZxid(zxid)}, ${describeTreeDifference(difference)}`,
+  "crash-prevents-start": ({ server, place, copy, exception }) =>
+    `if ${server} dies in ${place}, it cannot start: ${exception}; its files are in restores/${copy}`,
+  "crash-loses-acknowledged": ({ server, place, copy, acknowledged, loaded }) =>
+    `if ${server} dies in ${place}, it starts at ${formatZxid(loaded)}, though it has acknowledged ` +
+    `${formatZxid(acknowledged)}; its files are in restores/${copy}`,
   "snapshot-differs-from-log": ({ server, file, difference }) => {
     const on = difference.on.map((name) =>
       name === "log" ? "the tree built from the log" : `the tree of ${fileName(file)}`,

@@ -8,11 +8,18 @@ import { extract, pack } from "tar-stream";
 /** The user and group of the official image. */
 const owner = { uid: 1000, gid: 1000 };
 
-/** A tar archive of small files, by path without a leading slash. A path that ends in a slash is a folder. */
+/**
+ * A tar archive of small files, by path without a leading slash. A path that ends in a slash is a folder.
+ * Paths with the same Buffer become hard links.
+ */
 export async function archiveOf(files: Readonly<Record<string, string | Buffer>>): Promise<Buffer> {
   const archive = pack();
+  const stored = new Map<unknown, string>();
   for (const [name, content] of Object.entries(files)) {
+    const linkname = stored.get(content);
+    if (linkname === undefined && typeof content !== "string") stored.set(content, name);
     if (name.endsWith("/")) archive.entry({ name, type: "directory", mode: 0o755, ...owner });
+    else if (linkname !== undefined) archive.entry({ name, type: "link", linkname, mode: 0o644, ...owner });
     else archive.entry({ name, mode: 0o644, ...owner }, content);
   }
   archive.finalize();

@@ -4,8 +4,8 @@ import type { Fault, FaultKind, Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import {
   type Breakpoint,
+  type CrashState,
   InputError,
-  type LoadedRepairs,
   type MessageEvent,
   OperationError,
   type PlannedRestore,
@@ -26,7 +26,7 @@ import type {
   ServerBuild,
   ServerTiming,
 } from "../cluster.ts";
-import type { Failpoints } from "../failpoints.ts";
+import type { CopiedState, Failpoints } from "../failpoints.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import { realClock } from "../real-clock.ts";
@@ -41,7 +41,7 @@ import { DockerServer } from "./docker-server.ts";
 import { connectEngine, type Engine } from "./engine.ts";
 import { ensembleVersion } from "./ensemble-version.ts";
 import { Entrance } from "./entrance.ts";
-import { type DockerFailpoints, openFailpoints, sitesOfImage } from "./failpoints/index.ts";
+import { type DockerFailpoints, crashStateRules, openFailpoints, sitesOfImage } from "./failpoints/index.ts";
 import { FaultControl } from "./fault-control.ts";
 import { FaultProbes } from "./fault-probes.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
@@ -63,7 +63,7 @@ import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
-import { fitRepairs } from "./repair-rules.ts";
+import { type FittedRepairs, fitRepairs } from "./repair-rules.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
@@ -72,7 +72,7 @@ import { UndoJournal } from "./undo-journal.ts";
 import { sweep } from "./undo-killed-runs.ts";
 
 const startTimeoutDefaultMs = 60_000;
-const pollMs = 50;
+const pollMs = 200;
 
 /**
  * Creates an ensemble of real servers in containers, without starting it. First removes the leftovers of runs
@@ -109,7 +109,7 @@ export class DockerCluster implements Cluster {
   readonly #images: Images;
   /** The Byteman rules of repairs and mutants, without those of faults. */
   readonly #buildRules: string;
-  readonly #loadedRepairs: LoadedRepairs | undefined;
+  readonly #loadedRepairs: FittedRepairs | undefined;
   readonly #progress: ProgressListener;
   readonly #scratch: string;
   readonly #journal: UndoJournal;
@@ -153,8 +153,7 @@ export class DockerCluster implements Cluster {
       progress(`the repair of ${name} does not fit: ${reason}`);
     const bytemanRules = [fitted?.rules, options.bytemanRules].filter(Boolean).join("\n");
     const completed = await withAllSettings(engine, { ...options, bytemanRules }, images.servers[0]!);
-    const loadedRepairs = fitted && { loaded: fitted.loaded, unfit: fitted.unfit };
-    return new DockerCluster(engine, completed, images, bytemanRules, loadedRepairs);
+    return new DockerCluster(engine, completed, images, bytemanRules, fitted);
   }
 
   private constructor(
@@ -162,7 +161,7 @@ export class DockerCluster implements Cluster {
     options: DockerClusterOptions,
     images: Images,
     buildRules: string,
-    loadedRepairs: LoadedRepairs | undefined,
+    loadedRepairs: FittedRepairs | undefined,
   ) {
     this.#buildRules = buildRules;
     this.#loadedRepairs = loadedRepairs;
@@ -195,7 +194,9 @@ export class DockerCluster implements Cluster {
   get build(): ServerBuild | undefined {
     if (this.kind === "system") return undefined;
     const build = buildOf(this.#options, this.#settings(), this.#images.ids);
-    return this.#loadedRepairs === undefined ? build : { ...build, repairs: this.#loadedRepairs };
+    if (this.#loadedRepairs === undefined) return build;
+    const { loaded, unfit } = this.#loadedRepairs;
+    return { ...build, repairs: { loaded, unfit } };
   }
 
   /** Undefined if the servers have only our settings for tests. */
@@ -368,6 +369,8 @@ export class DockerCluster implements Cluster {
     // The gateway has the first address. The members follow, and then the entrance.
     const addressOf = (index: number): string => addressIn(network.subnet, index + 2);
     const entrance = addressOf(names.length);
+    const copyRules =
+      this.#failpoints && this.#loadedRepairs?.survivesCrashes ? crashStateRules(this.#failpoints.sites) : "";
     const plannedMembers = await planMembers({
       engine: this.#engine,
       options: this.#options,
@@ -379,7 +382,7 @@ export class DockerCluster implements Cluster {
       voters: this.voters.length,
       spares: this.spares.length,
       addressOf,
-      ownRules: (server) => this.#failpoints?.rulesOf(server, entrance) ?? "",
+      ownRules: (server) => copyRules + (this.#failpoints?.rulesOf(server, entrance) ?? ""),
       disks: this.#disks,
       preparations: this.#preparations,
       messages: this.#interposer !== undefined,
@@ -502,9 +505,14 @@ export class DockerCluster implements Cluster {
     await inParallel(started, (member) => member.collect(`${directory}/${member.name}`));
   }
 
-  async restore(plans: readonly PlannedRestore[], directory: string): Promise<void> {
-    const imageOf = ({ server }: PlannedRestore): string => this.#member(server).image;
-    for (const image of new Set(plans.map(imageOf))) {
+  async restore(
+    plans: readonly PlannedRestore[],
+    directory: string,
+    copies: readonly CopiedState[],
+  ): Promise<readonly CrashState[]> {
+    const imageOf = ({ server }: { readonly server: string }): string => this.#member(server).image;
+    const states: CrashState[] = [];
+    for (const image of new Set([...plans, ...copies.map(({ state }) => state)].map(imageOf))) {
       const build = {
         image,
         toolsImage: this.#images.tools,
@@ -513,8 +521,10 @@ export class DockerCluster implements Cluster {
         rules: this.#buildRules,
       };
       const ownRestores = plans.filter((plan) => imageOf(plan) === image);
-      await restoreSnapshots(this.#engine, build, ownRestores, directory);
+      const ownCopies = copies.filter(({ state }) => imageOf(state) === image);
+      states.push(...(await restoreSnapshots(this.#engine, build, ownRestores, directory, ownCopies)));
     }
+    return states;
   }
 
   async stop(): Promise<void> {

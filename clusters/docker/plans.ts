@@ -8,6 +8,7 @@ import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } fro
 import type { MemberPlan } from "./containers.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
+import { copyScriptFile } from "./failpoints/index.ts";
 import { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
 import {
@@ -142,6 +143,7 @@ function serverFiles(request: MembersRequest, member: DockerServer): Record<stri
   if (preparations.has("false-clock")) Object.assign(files, falseClockFiles);
   if (loadsByteman(options))
     files[bytemanRulesFile] = `${options.bytemanRules}\n${request.ownRules(member.name)}`;
+  if (options.failpoints !== undefined) files[copyScriptFile] = toolText("copy-data.sh");
   return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
 }
 

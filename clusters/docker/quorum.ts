@@ -4,8 +4,9 @@ import { OperationError } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
 import type { DockerServer } from "./docker-server.ts";
 
-const pollMs = 50;
-const pollsPerLivenessCheck = 10;
+/** Each poll opens connections, which takes processor time from the servers that start. */
+const pollMs = 200;
+const pollsPerLivenessCheck = 4;
 /** A slow server answers within this time. */
 const statusTimeoutMs = 1_000;
 

@@ -7,6 +7,7 @@ import {
   type ServerDefect,
   defaultRelease,
   hasDefect,
+  serverDefects,
 } from "../../model/index.ts";
 import { cachedFolder } from "../host-tools/cache.ts";
 import type { Engine } from "./engine.ts";
@@ -25,6 +26,20 @@ export interface RepairRules {
   readonly defect?: ServerDefect;
 }
 
+export interface FittedRepairs extends LoadedRepairs {
+  readonly rules: string;
+  /**
+   * False if the servers lack a fix or a repair without which their crash states would fail for a known
+   * reason.
+   */
+  readonly survivesCrashes: boolean;
+}
+
+const curableRefusals = serverDefects.filter(
+  ({ impact, repair, fixedIn }) =>
+    impact === "cannot restart" && (repair !== undefined || fixedIn.length > 0),
+);
+
 /**
  * Chooses the repairs that an image needs, and whose rules fit all images. In a server, Byteman would skip a
  * rule that does not fit without a word, and apply the other half of the repair. Throws OperationError.
@@ -33,7 +48,7 @@ export async function fitRepairs(
   engine: Engine,
   { servers, upgrade, tools }: Images,
   repairs: readonly RepairRules[],
-): Promise<LoadedRepairs & { readonly rules: string }> {
+): Promise<FittedRepairs> {
   const files = distinctRules(repairs);
   const reports: string[] = [];
   for (const image of new Set(servers.concat(upgrade ?? [])))
@@ -41,14 +56,18 @@ export async function fitRepairs(
   const releases = reports.map(
     (report) => releaseOfJars(report.split("\n").map((line) => basename(line))) ?? defaultRelease,
   );
+  const isInBuild = (defect: ServerDefect): boolean => releases.some((release) => hasDefect(release, defect));
   const needed = repairs
-    .filter(({ defect }) => defect === undefined || releases.some((release) => hasDefect(release, defect)))
+    .filter(({ defect }) => defect === undefined || isInBuild(defect))
     .map((repair) => ({ ...repair, reason: complaintIn(reports.join("\n"), files.indexOf(repair.rules)) }));
   const fitting = needed.filter(({ reason }) => reason === undefined);
   return {
     loaded: fitting.map(({ name }) => name),
     unfit: needed.flatMap(({ name, reason }) => (reason === undefined ? [] : { name, reason })),
     rules: distinctRules(fitting).join("\n"),
+    survivesCrashes: curableRefusals
+      .filter(isInBuild)
+      .every(({ id }) => fitting.some(({ defect }) => defect?.id === id)),
   };
 }
 

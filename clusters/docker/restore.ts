@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, extname, join } from "node:path";
+import { basename, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { type PlannedRestore, redact } from "../../model/index.ts";
+import { type CrashState, type PlannedRestore, redact } from "../../model/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
 import { filesOf } from "./archive.ts";
@@ -9,6 +9,7 @@ import { type Settings, configurationOf, ensembleSettings, jvmFlagsWith } from "
 import { logOf } from "./container-log.ts";
 import { toolText } from "./data-files.ts";
 import { type Engine, connectEngine } from "./engine.ts";
+import type { CopiedState } from "../failpoints.ts";
 import { bytemanFlag, bytemanRulesFile } from "./faults/index.ts";
 import { imageOfRelease } from "./images/server-image.ts";
 import { serverTools, stageImage } from "./images/tools-image.ts";
@@ -34,21 +35,25 @@ const restoreMsMax = 1000;
 /**
  * Restores copies of snapshots in one JVM (tools/restore.btm), and stores the results in `folder`
  * (`restoreFiles`). The image starts as it does for a server, so nothing has to know its class path. If that
- * fails, the folder has only the JVM's output.
+ * fails, the folder has only the JVM's output. It also loads the crash states, and returns them with their
+ * results.
  */
 export async function restoreSnapshots(
   engine: Engine,
   build: RestoringBuild,
   plans: readonly PlannedRestore[],
   folder: string,
-): Promise<void> {
+  copies: readonly CopiedState[] = [],
+): Promise<readonly CrashState[]> {
+  const count = plans.length + copies.length;
   const { image, toolsImage, settings, jvmFlags = [], rules = "" } = build;
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
-  const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${plans.length}`]);
+  const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${count}`]);
   mkdirSync(folder, { recursive: true });
   // A seeded defect prints "MUTANT NAME fired" when it first takes effect. `tryOut` returns only the end of
   // the output, so those lines are collected from the whole log.
   let mutantLines: readonly string[] = [];
+  let results: Record<string, Buffer> = {};
   const { output } = await tryOut(engine, temporaryLabels("restore"), {
     image,
     env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
@@ -57,32 +62,33 @@ export async function restoreSnapshots(
       [bytemanRulesFile]: `${rules}\n${toolText("restore.btm")}`,
       "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
       [`${resultsFolder.slice(1)}/`]: "",
-      ...dataDirectories(plans),
+      ...dataDirectories(plans, copies),
     },
-    timeoutMs: startMsMax + plans.length * restoreMsMax,
+    timeoutMs: startMsMax + count * restoreMsMax,
     afterwards: async (container) => {
       mutantLines = (await logOf(container)).match(/^MUTANT .*\n/gm) ?? [];
       const archive = await container.getArchive({ path: resultsFolder });
-      const results = await filesOf(archive, () => true, resultsFolder);
-      storeResults(results, plans, folder);
+      results = await filesOf(archive, () => true, resultsFolder);
     },
   });
   writeFileSync(join(folder, "output.txt"), redact(mutantLines.join("") + output), { flag: "a" });
-}
 
-/** restore.btm names each result by the number of its plan, from 1. A restored tree is "1.tree". */
-function storeResults(
-  results: Record<string, Buffer>,
-  plans: readonly PlannedRestore[],
-  folder: string,
-): void {
-  for (const [name, bytes] of Object.entries(results)) {
-    const plan = plans[Number.parseInt(basename(name)) - 1];
-    if (plan === undefined || bytes.length === 0) continue;
-    const { tree, error } = restoreFiles(folder, plan);
-    if (extname(name) === ".tree") writeFileSync(tree, gzipSync(bytes, { level: 1 }));
-    else writeFileSync(error, redact(bytes.toString()));
+  // restore.btm names each result by the number of its directory, from 1.
+  const resultOf = (index: number, ending: string): Buffer | undefined => {
+    const bytes = results[`${resultsFolder.slice(1)}/${index + 1}.${ending}`];
+    return bytes?.length === 0 ? undefined : bytes;
+  };
+  for (const [index, plan] of plans.entries()) {
+    const tree = resultOf(index, "tree");
+    const error = resultOf(index, "error");
+    if (tree !== undefined) writeFileSync(restoreFiles(folder, plan).tree, gzipSync(tree, { level: 1 }));
+    if (error !== undefined) writeFileSync(restoreFiles(folder, plan).error, redact(String(error)));
   }
+  return copies.map(({ state }, index) => {
+    const zxid = resultOf(plans.length + index, "zxid");
+    const refusal = resultOf(plans.length + index, "refusal");
+    return { ...state, loaded: zxid === undefined ? refusal && redact(String(refusal)) : Number(zxid) };
+  });
 }
 
 /** Restores with a stock release. Throws OperationError without an Engine, or without the release's image. */
@@ -105,9 +111,13 @@ export async function restoreWithRelease(
 
 /**
  * A data directory for each plan, named by the plan's number from 1. It has the snapshot, and logs with the
- * original bytes of only the records to replay. The keys are paths in the container, as for `archiveOf`.
+ * original bytes of only the records to replay. The crash states follow. The keys are paths in the container,
+ * as for `archiveOf`.
  */
-function dataDirectories(plans: readonly PlannedRestore[]): Record<string, string | Buffer> {
+function dataDirectories(
+  plans: readonly PlannedRestore[],
+  copies: readonly CopiedState[],
+): Record<string, string | Buffer> {
   const files: Record<string, string | Buffer> = {};
   for (const [index, { snapshot, logs }] of plans.entries()) {
     const folder = `opt/zabcheck/restore/${index + 1}/version-2/`;
@@ -117,6 +127,11 @@ function dataDirectories(plans: readonly PlannedRestore[]): Record<string, strin
       const bytes = path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path);
       files[folder + basename(path, ".gz")] = Buffer.concat([logHeader(), bytes.subarray(start, end)]);
     }
+  }
+  for (const [index, copy] of copies.entries()) {
+    const folder = `opt/zabcheck/restore/${plans.length + index + 1}/`;
+    files[`${folder}myid`] = files[`${folder}version-2/`] = "";
+    for (const [name, bytes] of Object.entries(copy.files)) files[`${folder}version-2/${name}`] = bytes;
   }
   return files;
 }

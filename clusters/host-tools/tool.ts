@@ -62,7 +62,7 @@ export function lastErrors(output: string): string {
   const lines = stripVTControlCharacters(output)
     .split("\n")
     .map((line) => line.trim())
-    .filter((line) => line !== "" && line !== "[ERROR]");
+    .filter((line) => line !== "" && line !== "[ERROR]" && !line.endsWith("processing the POMs:"));
   // Maven writes "[ERROR] ...", apt "E: ..." or "W: ...", and git "error: ..." or "fatal: ...".
   const errors = lines.filter((line) => /^(\[ERROR\]|E:|W:|error|fatal)/i.test(line));
   const chosen = errors.length > 0 ? errors.slice(0, 1) : lines.slice(-2);

@@ -6,6 +6,7 @@ import {
   checkReadOnlyMode,
   checkRepairs,
   checkSessionPasswords,
+  checkCrashStates,
   checkRestores,
   checkWireProtocol,
   checkZookeeper,
@@ -58,6 +59,9 @@ const table: readonly Row[] = [
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
   row("restores", ["disks", "restores"], (_, { disks, restores }) =>
     checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),
+  ),
+  row("crash-states", ["crashStates", "serverLogs"], (_, { crashStates, serverLogs }) =>
+    checkCrashStates(crashStates, serverLogs.zeroMs),
   ),
   row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
   row("watch-leaks", ["watchLists"], (events, { watchLists: { folder, servers } }) =>

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { z } from "zod";
 import type {
   ZookeeperOptions,
   CauseEvidence,
@@ -9,6 +10,7 @@ import type {
 } from "../../checkers/index.ts";
 import { timingOf } from "../../clusters/index.ts";
 import {
+  type CrashState,
   type Event,
   type Repair,
   type ServerName,
@@ -20,6 +22,7 @@ import {
 import { programOf } from "../../model/recipes/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
+import { firstIssue, readJsonFile } from "../input/json-file.ts";
 import { findCheckers } from "../workloads/checks.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
 import { type ComparedDisks, compareDisks, commonLogOf } from "./analyze-disks.ts";
@@ -68,6 +71,7 @@ export interface EvidenceKinds {
   readonly disks: ComparedDisks;
   /** The folder with the trees that the build has restored from the servers' snapshots. */
   readonly restores: string;
+  readonly crashStates: readonly CrashState[];
   readonly watchLists: { readonly folder: string; readonly servers: readonly ServerName[] };
   readonly messages: MessageInput;
   /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */
@@ -162,6 +166,7 @@ export function evidenceInRun(
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
+    crashStates: readCrashStates(join(directory, runFiles.crashStates)),
     requests: history.requests && {
       ...present(history.requests),
       ...(hasDisks ? serversOf(manifest, present(disks)) : { hasUnknownRights: true }),
@@ -170,6 +175,20 @@ export function evidenceInRun(
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
+}
+
+const crashStateSchema = z.object({
+  server: z.string(),
+  timeMs: z.number(),
+  place: z.string(),
+  acknowledged: z.number(),
+  loaded: z.union([z.number(), z.string()]).optional(),
+});
+
+function readCrashStates(path: string): AvailableEvidence["crashStates"] {
+  if (!existsSync(path)) return undefined;
+  const parsed = z.array(crashStateSchema).safeParse(readJsonFile(path, "only a run writes this file"));
+  return parsed.success ? parsed.data : new Missing(`${runFiles.crashStates}: ${firstIssue(parsed.error)}`);
 }
 
 /** What a run knows about servers that it has started itself. */

@@ -8,15 +8,12 @@ import { rowOf } from "./table.ts";
 
 const rows = serverDefects.map((defect) => rowOf(defect)).filter(isFinding);
 
-test.each(rows)(
-  "docs/findings/$issue.md is up to date, and explains the defect",
-  async ({ issue, confirmed }) => {
-    expect(findings.map(({ id }) => id)).toContain(issue);
-    await expect(findingPage(confirmed!.name), "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
-      `../../docs/findings/${issue}.md`,
-    );
-  },
-);
+test.each(rows)("the page of $issue is up to date, and explains the defect", async ({ issue, confirmed }) => {
+  expect(findings.map(({ id }) => id)).toContain(issue);
+  await expect(findingPage(confirmed!.name), "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
+    `../../docs/findings/${issue}.md`,
+  );
+});
 
 test("docs/findings has no file about an unconfirmed defect", () => {
   const files = readdirSync(new URL("../../docs/findings", import.meta.url));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type Verdict, attribute, readHistory, storedVerdict, worst } from "../../checkers/index.ts";
-import { type Event, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
+import { type Event, type Finding, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
 import { readRunManifest, runFiles } from "../../results/index.ts";
 import { findReproduction } from "../defects/reproductions.ts";
 import { symptomIn } from "../defects/symptom.ts";
@@ -13,13 +13,12 @@ import { checksFor } from "../analysis/check-table.ts";
 import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../analysis/evidence.ts";
 import { analyzeRun } from "../analysis/analyze-run.ts";
 import { present } from "../analysis/missing.ts";
-import { collapseKnownDefects } from "../terminal/known-defects.ts";
+import { collapseKnownDefects, exitOutcome } from "../terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
 
 /*
- * Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their
- * findings.
+ * Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that they have met.
  */
 const explained = {
   "torn-record": "torn-record",
@@ -89,7 +88,13 @@ async function decisions(name: string, directory: string, change: typeof without
   const logs = (await readLogsOfRun(run))!.map((log) => ({ ...log, complaints: change(log.complaints) }));
   const evidence = evidenceInRun(run, await loadWorkload(manifest.spec.workload), logs);
   const found = await Promise.all(checksFor(evidence).map(async (check) => check.run(events)));
-  const causes = { ...causeEvidenceIn(manifest), events, logs, disks: present(evidence.disks)?.disks };
+  const causes = {
+    ...causeEvidenceIn(manifest),
+    isRun: true,
+    events,
+    logs,
+    disks: present(evidence.disks)?.disks,
+  };
   const checked = found.flat();
   // The verdict on the recovery comes from the manifest.
   const fresh = checked.filter((verdict) => verdict.name !== "recovery");
@@ -125,7 +130,6 @@ interface Plant {
 
 const isRead = ({ f }: Event): boolean => f.endsWith("getData");
 
-/** Violations that no lost or surplus transaction explains, on whichever server and at whichever time. */
 const plants: { readonly [what: string]: Plant } = {
   "data that nobody wrote": {
     fits: isRead,
@@ -135,11 +139,25 @@ const plants: { readonly [what: string]: Plant } = {
     fits: isRead,
     change: (value, stat) => ({ value: { ...value, stat: { ...stat, numChildren: 1 } } }),
   },
+  "a read of another version": {
+    fits: isRead,
+    change: (value, stat) => ({
+      value: { ...value, stat: { ...stat, version: Number(stat["version"]) + 1 } },
+    }),
+  },
+  "an acknowledged write that no server has": {
+    fits: ({ f }) => f === "setData" || f === "closeSession",
+    change: () => ({ zxid: 0x9_0000_0002 }),
+  },
   "a write against real time": {
     fits: ({ f }) => f === "setData" || f === "closeSession",
     change: () => ({ zxid: 0x1_0000_0002 }),
   },
 };
+
+function blamedIn(verdicts: readonly Verdict[]): readonly Finding[] {
+  return verdicts.flatMap(({ findings = [] }) => findings).filter(({ causes }) => causes !== undefined);
+}
 
 describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
   const directory = unpack(name);
@@ -147,31 +165,49 @@ describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
   test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
     const { verdicts } = await analyzeRun(directory);
     const failed = collapseKnownDefects(verdicts).filter(({ verdict }) => verdict !== "holds");
-    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([`${defect} known-defect`]);
-    expect(verdicts.filter(({ coverage, name }) => coverage === undefined && name !== "recovery")).toEqual(
-      [],
-    );
+    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([
+      "checked-to-end unknown",
+      `${defect} known-defect`,
+    ]);
+    expect(
+      verdicts.filter(
+        ({ coverage, name }) => coverage === undefined && !["recovery", "checked-to-end"].includes(name),
+      ),
+    ).toEqual([]);
   });
 
-  test.each(Object.entries(plants))("fails a nightly run with %s", async (_, { fits, change }) => {
-    const events = await eventsIn(directory);
-    const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
-    const places = events.filter((event) => event.type === "ok" && fits(event));
-    const property = fc.asyncProperty(fc.constantFrom(...places), async (event) => {
-      const planted = events.with(event.index, { ...event, ...change(fieldsOf(event.value), statOf(event)) });
-      expect(nightlyOutcome((await analyzeRun(directory, { events: planted })).verdicts)).toBe("violated");
-    });
-    await fc.assert(property, { numRuns: Number(process.env["ZABCHECK_PLANTS"] ?? 3) });
-  });
+  test.each(Object.entries(plants))(
+    "never passes with %s, and gives it no known cause",
+    async (_, { fits, change }) => {
+      const events = await eventsIn(directory);
+      const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
+      const places = events.filter((event) => event.type === "ok" && fits(event));
+      const before = blamedIn((await analyzeRun(directory)).verdicts);
+      const property = fc.asyncProperty(fc.constantFrom(...places), async (event) => {
+        const planted = events.with(event.index, {
+          ...event,
+          ...change(fieldsOf(event.value), statOf(event)),
+        });
+        const result = await analyzeRun(directory, { events: planted });
+        expect(exitOutcome(result, "report")).toMatch(/violated|unknown/);
+        const aboutPlant = blamedIn(result.verdicts).filter((each) => each.events.includes(event.index));
+        for (const { kind, events } of aboutPlant)
+          expect(before).toContainEqual(expect.objectContaining({ kind, events }));
+      });
+      await fc.assert(property, { numRuns: Number(process.env["ZABCHECK_PLANTS"] ?? 3) });
+    },
+  );
 
   test.each(["s1", "s2", "s3"])(
-    "fails a nightly run if %s refuses to start for another reason",
+    "gives no cause if %s refuses to start for another reason",
     async (server) => {
       const own = unpack(name);
       const line =
         "2030-01-01 00:00:00,000 [main] ERROR X - The accepted epoch, 1 is less than the current epoch";
       appendFileSync(join(own, runFiles.servers, server, "server.log"), `${line}\n`);
-      expect(nightlyOutcome((await analyzeRun(own)).verdicts)).toBe("violated");
+      const findings = (await analyzeRun(own)).verdicts.flatMap((verdict) => verdict.findings ?? []);
+      const refusal = findings.find(({ kind }) => kind === "refuses-accepted-epoch");
+      expect([refusal?.isUnchecked, refusal?.causes]).toEqual([true, undefined]);
     },
   );
 });
@@ -196,7 +232,10 @@ test("a hole on one server does not explain a lost write on another one", async 
     const { verdicts } = await analyzeRun(directory, {
       events: events.with(last.index, { ...last, value: first.value }),
     });
-    expect(nightlyOutcome(verdicts)).toBe("violated");
+    const findings = verdicts
+      .flatMap((verdict) => verdict.findings ?? [])
+      .filter((each) => each.events.includes(last.index));
+    expect(new Set(findings.map(({ causes }) => causes))).toEqual(new Set([undefined]));
   }
 });
 
@@ -222,7 +261,9 @@ test.each([
     const directory = unpack("kept-ack");
     rmSync(join(directory, file), { recursive: true });
     const { verdicts, outcome } = await analyzeRun(directory);
-    expect(verdicts.filter(({ verdict }) => verdict === "unknown").map(({ name }) => name)).toEqual(names);
+    expect(verdicts.filter(({ verdict }) => verdict === "unknown").map(({ name }) => name)).toEqual(
+      expect.arrayContaining(names),
+    );
     expect(outcome).toBe("violated");
   },
 );

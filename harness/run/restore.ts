@@ -1,17 +1,24 @@
-import { appendFileSync, mkdirSync, readdirSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { planRestores } from "../../checkers/index.ts";
-import { type Cluster, filesBelow, readServerDisks } from "../../clusters/index.ts";
-import { messageOf, plural, redact } from "../../model/index.ts";
-import type { RunDirectory } from "../../results/index.ts";
+import { faultOfCrashState, planRestores } from "../../checkers/index.ts";
+import {
+  type Cluster,
+  type CopiedState,
+  copiesFolder,
+  filesBelow,
+  readCopies,
+  readServerDisks,
+} from "../../clusters/index.ts";
+import { type CrashState, messageOf, plural, redact } from "../../model/index.ts";
+import { type RunDirectory, writeAtomically } from "../../results/index.ts";
 import type { Progress } from "../terminal/progress.ts";
 
 /** Servers write the snapshots of 0:0 and 1:0 before their first transaction. */
 const laterSnapshot = /^snapshot\.(?!(0|100000000)\b)/;
 
 /**
- * Lets the build restore the collected snapshots. If it cannot, the check `restores` is `unknown`, and the
- * others still run.
+ * Lets the build restore the collected snapshots and crash states. If it cannot, their checks are `unknown`,
+ * and the others still run.
  */
 export async function restoreCollected(
   cluster: Cluster,
@@ -22,15 +29,41 @@ export async function restoreCollected(
   const servers = directory.file("servers");
   const folder = directory.file("restores");
   try {
-    if (![...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)))) return;
-    const plans = readServerDisks(readdirSync(servers).map((name) => join(servers, name))).flatMap(
-      planRestores,
+    const names = readdirSync(servers);
+    const copies = names.flatMap((name) => readCopies(name, join(servers, name)));
+    // Without a result, they must not pass.
+    storeCrashStates(
+      copies.map(({ state }) => state),
+      copies,
+      directory,
     );
-    if (plans.length === 0) return;
-    progress.stage(`restoring ${plural(plans.length, "snapshot")}`);
-    await cluster.restore(plans, folder);
+    for (const name of names) rmSync(join(servers, name, copiesFolder), { recursive: true, force: true });
+    const hasSnapshots = [...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)));
+    const plans = hasSnapshots
+      ? readServerDisks(names.map((name) => join(servers, name))).flatMap(planRestores)
+      : [];
+    if (plans.length + copies.length === 0) return;
+    const crashes = copies.length === 0 ? "" : ` and ${plural(copies.length, "crash state")}`;
+    progress.stage(`restoring ${plural(plans.length, "snapshot")}${crashes}`);
+    storeCrashStates(await cluster.restore(plans, folder, copies), copies, directory);
   } catch (error) {
     mkdirSync(folder, { recursive: true });
     appendFileSync(join(folder, "output.txt"), `${redact(messageOf(error))}\n`);
+  }
+}
+
+/** Keeps the files only of the states that have failed. */
+function storeCrashStates(
+  states: readonly CrashState[],
+  copies: readonly CopiedState[],
+  directory: RunDirectory,
+): void {
+  if (states.length === 0) return;
+  writeAtomically(directory.file("crashStates"), JSON.stringify(states));
+  for (const { server, timeMs } of states.filter(faultOfCrashState)) {
+    const { files } = copies.find(({ state }) => state.server === server && state.timeMs === timeMs)!;
+    const folder = join(directory.file("restores"), `${server}-${timeMs}`, "version-2");
+    mkdirSync(folder, { recursive: true });
+    for (const [name, bytes] of Object.entries(files)) writeFileSync(join(folder, name), bytes);
   }
 }

@@ -204,6 +204,10 @@ const restoreKinds = {
   "restore-failed": "conduct",
   /** They restore other znodes, ACLs or sessions than the znode model does from the same files. */
   "restore-differs": "conduct",
+  /** They cannot start from a copy that was taken at a failpoint. */
+  "crash-prevents-start": "conduct",
+  /** They start from it without a transaction that the server had acknowledged. */
+  "crash-loses-acknowledged": "conduct",
 } as const;
 
 export const serverKinds: typeof restoreKinds &

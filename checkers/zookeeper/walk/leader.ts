@@ -29,7 +29,9 @@ export interface ClaimedOutcome {
   readonly path: string;
 }
 
-/** What a faulty leader can overlook in a transaction in flight: a new ACL, or the end of ephemeral children. */
+/**
+ * What a faulty leader can overlook in a transaction in flight: a new ACL, or the end of ephemeral children.
+ */
 type StaleView = "stale-acl" | "stale-children";
 const staleViews: readonly StaleView[] = ["stale-acl", "stale-children"];
 

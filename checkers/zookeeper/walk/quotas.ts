@@ -17,7 +17,9 @@ export class Quotas {
   readonly #compare: Comparison;
   readonly #servers: KnownServers;
   readonly #inFlight: InFlight;
-  /** By a quota's path and a response of `refuses`: the last write before which its count gave that response. */
+  /**
+   * By a quota's path and a response of `refuses`: the last write before which its count gave that response.
+   */
   readonly #lastGiven = new Map<string, Zxid>();
   /** True if `refuses` would have said the opposite before a write that may still be in flight. */
   mayBeStale = false;

@@ -21,7 +21,7 @@ export function agreed<Item>(items: readonly Item[], answerOf: (item: Item) => K
 }
 
 /** Between them, these releases have each feature and lack it. */
-const anyRelease = [defaultRelease, "3.4.13", "3.10.0"].map((release) => serverTraits(release));
+const anyRelease = ["3.9.6", "3.4.13", defaultRelease].map((release) => serverTraits(release));
 
 /** These errors are about the session, the connection or the load. They say nothing about the tree. */
 export const sessionErrors: ReadonlySet<string> = new Set([

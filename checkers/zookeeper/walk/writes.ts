@@ -212,7 +212,11 @@ export class Writes {
       step.op === "multi" ? { op: part.op, path, result: { outcome: text } } : { outcome: text };
     const errors = [right, outcome];
     const isCreate = part.op === "create";
-    const isAboutLife = errors.includes("NoNode") || errors.includes("NodeExists");
+    // A leader checks the parent's ACL before it looks for the child.
+    const isAboutAcl =
+      errors.includes("NoAuth") &&
+      (errors.includes("NodeExists") || (part.op === "delete" && right === "NoAuth"));
+    const isAboutLife = !isAboutAcl && (errors.includes("NoNode") || errors.includes("NodeExists"));
     const decisive = isAboutLife ? "life" : (partByError[right] ?? partByError[outcome] ?? "life");
     const isAboutRequest = errors.includes("InvalidACL") || errors.includes("BadArguments");
     const isAboutParent = isCreate

@@ -5,6 +5,7 @@ import { repairAll, startDead } from "../faults/repair.ts";
 import { FailpointListener } from "./listener.ts";
 import { failpointRules } from "./rules.ts";
 
+export { copyScriptFile, crashStateRules } from "./rules.ts";
 export { sitesOfImage } from "./sites.ts";
 
 export interface DockerFailpoints extends Failpoints {

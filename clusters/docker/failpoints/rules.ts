@@ -1,6 +1,7 @@
-import type { DiskFailure, ServerName } from "../../../model/index.ts";
+import { type DiskFailure, type ServerName, placeOf } from "../../../model/index.ts";
 import type { Endpoint } from "../../cluster.ts";
 import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput } from "../../failpoints.ts";
+import { toolText } from "../data-files.ts";
 import { formatRule } from "../faults/byteman.ts";
 
 /*
@@ -82,6 +83,40 @@ function siteRule(site: FailpointSite, siteName: string, listener: Endpoint, per
     actions: reportAndWait(siteName, listener),
   });
 }
+
+/** A process copies its data at most once in this time at each call stack, and at most this often in all. */
+const copying = { periodMs: 7000, copiesMax: 1000 };
+
+/** The rules that copy a server's data at the sites that touch its disk (crash-states.ts). */
+export function crashStateRules(sites: readonly FailpointSite[]): string {
+  const onDisk = sites.filter((site) => isInputOutput(site) && site.kind !== "send");
+  const rules = onDisk.map((site, number) => {
+    const name = `copy ${number}`;
+    const isDue = `!request.isEmpty() && ${atMostOnceIn(copying.periodMs, timerKey.ofCallStack)}`;
+    const words = `System.currentTimeMillis() + " " + linked("acknowledged") + " ${placeOf(breakpointAt(site))}"`;
+    // Unlike `waitFor`, this read ignores an interrupt.
+    const copy = `Runtime.getRuntime().exec("sh /${copyScriptFile} " + ${words}).getInputStream().read() < 0`;
+    return formatRule({
+      name,
+      className: site.className,
+      method: site.method,
+      location: locationOf(site),
+      bindings: [
+        `request : String = (${isSampled(site, name)}) ? formatStack("${name}", ${framesMax}) : ""`,
+        'lock : java.util.concurrent.locks.ReentrantLock = linked("copy lock")',
+      ],
+      condition: "lock != null",
+      actions: [
+        "lock.lock()",
+        `${isDue} && incrementCounter("copies") <= ${copying.copiesMax} && ${copy}`,
+        "lock.unlock()",
+      ],
+    });
+  });
+  return [toolText("acknowledged.btm"), ...rules].join("\n");
+}
+
+export const copyScriptFile = "opt/zabcheck/copy-data.sh";
 
 /** `ALL` means every such call in the method, and not only the first. */
 function locationOf(site: FailpointSite): string {

@@ -5,7 +5,9 @@ import { type Download, download } from "./download.ts";
 
 /** A Java program or library. */
 export interface JarsWanted extends Pick<Download, "name" | "otherwise"> {
-  /** Each as "group:artifact:version", or with ":classifier" after that. They come with their dependencies. */
+  /**
+   * Each as "group:artifact:version", or with ":classifier" after that. They come with their dependencies.
+   */
   readonly artifacts: readonly string[];
   /** These come without. */
   readonly alone?: readonly string[];

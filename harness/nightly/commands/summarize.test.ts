@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type FaultEvidence, type RunEvidence } from "../../../results/index.ts";
 import {
+  type AcceptedFailure,
   headline,
   nightlySummarySchema,
   type NightlySummary,
@@ -10,7 +11,7 @@ import { job as jobNamed } from "../testing/jobs.ts";
 import type { Job } from "../plan/job.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
-import { summarize } from "./summarize.ts";
+import { decidingOutcome, summarize } from "./summarize.ts";
 
 const fault: FaultEvidence = {
   ...{ id: 0, family: "kill", label: "kill leader", outcome: "applied" },
@@ -47,6 +48,7 @@ function nightlyRun(
   earlier: readonly NightlySummary[] = [],
   ending: NightlySummary["ending"] = "finished",
   knownDefects: NightlySummary["knownDefects"] = "fail",
+  accepted: readonly AcceptedFailure[] = [],
 ): NightlySummary {
   const startedAt = new Date(Date.UTC(2026, 0, 1 + nightlyRuns++)).toISOString();
   const of: NightlyRun = {
@@ -59,7 +61,11 @@ function nightlyRun(
     results: new Map(results.flatMap(([each, result]) => (result === undefined ? [] : [[each.id, result]]))),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
-  const summary = summarize(of, outcome, earlier, "plan.json", knownDefects);
+  const summary = summarize(of, outcome, earlier, "plan.json", knownDefects, {
+    file: "t.json",
+    accepted,
+    repairs: [],
+  });
   expect(nightlySummarySchema.safeParse(summary).error).toBeUndefined();
   return summary;
 }
@@ -124,7 +130,9 @@ test("the headline shows the unknown check of a job that has also hit a known de
     "report",
   );
   expect(summary.verdict).toBe("unknown");
-  expect(headline(summary)).toBe("0 of 1 job holds, 1 hit a known defect (1 of them with an unknown check).");
+  expect(headline(summary)).toBe(
+    "0 of 1 job holds, 1 hit a known defect (1 of them not checked to the end). A pass needs 80 % of the jobs checked to the end.",
+  );
 });
 
 test("lists the jobs that the scheduler dropped, and does not count them as failures", () => {
@@ -271,4 +279,47 @@ test("names workloads and faults that the plan leaves out", () => {
   expect(unplanned).toContain("the workload leader-election");
   expect(unplanned).toContain("the fault pause");
   expect(unplanned).not.toContain("the fault kill");
+});
+
+test("a failure that comes back is not new", () => {
+  const first = nightlyRun([[job("a"), done(broken("order"))]]);
+  const second = nightlyRun([[job("a"), done()]], [first]);
+  const { failures } = nightlyRun([[job("a"), done(broken("order"))]], [first, second]);
+  expect(failures).toMatchObject([{ isNew: false, since: first.startedAt }]);
+});
+
+test.each([
+  [4, "holds"],
+  [3, "unknown"],
+])("one undecided job beside %i that hold: %s", (count, verdict) => {
+  const holding = Array.from({ length: count }, (_, i) => [job(`h${i}`), done()] as const);
+  expect(nightlyRun([...holding, [job("u"), done({ verdict: "unknown" })]]).verdict).toBe(verdict);
+});
+
+test("a job that a known defect has harmed counts as no coverage", () => {
+  const failed = [{ name: "checked-to-end", verdict: "unknown", summary: "" }] as const;
+  expect(nightlyRun([[job("a"), done({ verdict: "known-defect", failed })]]).coverage.cells).toEqual([]);
+});
+
+const finding = (...findings: string[]): JobResult =>
+  done({ verdict: "violated", failed: [{ name: "order", verdict: "violated", summary: "", findings }] });
+
+test("the suggested entry accepts its failure, and nothing else", () => {
+  const { suggested } = nightlyRun([[job("a"), finding("lost-write")]]).triage!;
+  const outcome = (of: Job, result: JobResult): string =>
+    decidingOutcome(nightlyRun([[of, result]], [], "finished", "report", suggested));
+  expect(outcome(job("a"), finding("lost-write"))).toBe("holds");
+  expect(outcome(job("a"), finding("lost-write", "wrong-read"))).toBe("violated");
+  expect(outcome(job("a", "lock"), finding("lost-write"))).toBe("violated");
+  expect(outcome(job("a", "register", "zookeeper 3.9.5"), finding("lost-write"))).toBe("violated");
+});
+
+test("an entry counts on its last day, and is reported after it or without a match", () => {
+  const until = new Date(Date.UTC(2026, 0, 1 + nightlyRuns)).toISOString().slice(0, 10);
+  const entry = { findings: ["lost-write"], issue: "OPS-7", until };
+  const idle = { findings: ["wrong-read"], issue: "OPS-8", until: "2099-01-01" };
+  const next = (): NightlySummary =>
+    nightlyRun([[job("a"), finding("lost-write")]], [], "finished", "report", [entry, idle]);
+  expect(next()).toMatchObject({ verdict: "known-defect", triage: { expired: [], unmatched: [idle] } });
+  expect(next()).toMatchObject({ verdict: "violated", triage: { expired: [entry] } });
 });

@@ -212,18 +212,16 @@ test("what earlier nightly runs have exercised least comes first in each round",
   expect(order).toEqual([...round, ...round]);
 });
 
-test("each run has its own faults, and a nightly run for one release alternates between targeted faults and all others", async () => {
+test("each run has its own faults, and a nightly run begins with failpoints", async () => {
   const plan = await parsePlan(await shippedPlans["docker"]!(1_800_000, 1, ["3.8.4"]), "shipped");
   const expanded = jobsOf(plan, 1);
   const seeds = new Set(expanded.map(({ topic }) => topic.seed));
   expect(seeds.size).toBe(expanded.length);
   expect(new Set(expanded.map(({ topic }) => topic.where))).toEqual(new Set(["zookeeper 3.8.4"]));
-  expect(expanded[0]?.topic.faults).toBe("none");
-  const targeted = expanded
-    .filter(({ topic }) => topic.faults !== "none")
-    .map(({ topic }) => topic.faults === "targeted");
-  const half = targeted.slice(0, targeted.length / 2).filter(Boolean).length;
-  expect(Math.abs(half - targeted.filter(Boolean).length / 2)).toBeLessThanOrEqual(1);
+  expect(expanded.slice(0, 5).map(({ topic }) => topic.faults)).toEqual([
+    ...Array(4).fill("failpoints"),
+    "none",
+  ]);
 });
 
 test("every job has a unique and stable name that is valid for a file", async () => {
@@ -330,7 +328,7 @@ test("searches for failpoints have three voters, whatever their seeds draw", asy
   for (const search of searches) expect(commandOfJob(search)).toContain("--servers 3");
 });
 
-test("the docker plan is three releases with every workload and every fault, as many rounds as its time has room for", async () => {
+test("the docker plan is one release with every workload and every fault, as many rounds as its time has room for", async () => {
   const of = async (hours: number, parallel = 1): Promise<NightlyPlan> =>
     parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");
   const total = (plan: NightlyPlan): number =>
@@ -339,7 +337,7 @@ test("the docker plan is three releases with every workload and every fault, as 
     const plan = await of(hours);
     const expanded = jobsOf(plan, 1).filter(({ topic }) => topic.kind === "run");
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
-    if (hours > 1) expect(pairs.size).toBe(3 * workloadNames.length);
+    if (hours > 1) expect(pairs.size).toBe(workloadNames.length);
     expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
       new Set(["none", "all-but-disk", "disks", "failpoints", "targeted"]),
     );

@@ -22,7 +22,8 @@ function keep(name: string, daysAgo: number, change: Partial<RunManifest> = {}, 
   const run = join(nightlyRun, "runs", name, "register", `${stamp}-7`);
   mkdirSync(run, { recursive: true });
   mkdirSync(join(nightlyRun, "logs"), { recursive: true });
-  writeFileSync(join(run, "manifest.json"), JSON.stringify(manifest({ startedAt, ...change })));
+  const verdicts = [{ name: "order", verdict: change.outcome ?? "holds", detail: "" }];
+  writeFileSync(join(run, "manifest.json"), JSON.stringify(manifest({ startedAt, verdicts, ...change })));
   writeFileSync(join(run, "history.jsonl"), "x".repeat(bytes));
   for (const file of ["summary.json", "journal.jsonl", join("logs", `${name}.log`)])
     writeFileSync(join(nightlyRun, file), "");
@@ -32,16 +33,13 @@ function keep(name: string, daysAgo: number, change: Partial<RunManifest> = {}, 
 const violated: Partial<RunManifest> = { outcome: "violated" };
 const failing: readonly (readonly [string, Partial<RunManifest>])[] = [
   ["a violated run", violated],
-  ["an unknown run", { outcome: "unknown" }],
   ["a run that was cut off", { status: "running", outcome: null }],
-  ["a run that failed", { status: "failed", outcome: null }],
-  ["a run that was ended early", { status: "interrupted" }],
   ["a replay", { origin: { kind: "replay", of: "elsewhere" } }],
   ["a run that was shrunk", { origin: { kind: "shrink", of: "elsewhere" } }],
 ];
 
 for (const [name, change] of failing) {
-  test(`${name} stays, however old it is and however little may be kept`, () => {
+  test(`${name} of the newest nightly run stays, however old it is and however little may be kept`, () => {
     const run = keep("job", 1000, change);
     expect(retain(results, "test", { days: 1, size: 1 }, now).runs).toBe(0);
     expect(existsSync(run)).toBe(true);
@@ -57,12 +55,15 @@ test("deletes old passing runs, and keeps the results of their nightly runs", ()
     expect(existsSync(join(nightlyRun, file))).toBe(true);
 });
 
-test("deletes the oldest passing runs until the rest is small enough, without counting failed ones", () => {
-  const bad = keep("bad", 9, violated, 1_000_000);
-  const runs = [3, 2, 1].map((days) => keep(`run-${days}`, days, {}, 10_000));
-  const { runs: removed, bytes } = retain(results, "test", { size: 25_000 }, now);
-  expect([removed, bytes > 10_000]).toEqual([1, true]);
-  expect([bad, ...runs].map((run) => existsSync(run))).toEqual([true, false, true, true]);
+test("to fit the size, it deletes passing runs first, then undecided ones, and old violations last", () => {
+  const runs = [violated, { outcome: "unknown" } as const, {}, {}].map((change, i) =>
+    keep(`run-${i}`, 9 - i, change, 100_000),
+  );
+  const left = [350_000, 250_000, 150_000, 0].map((size) => {
+    retain(results, "test", { size }, now);
+    return runs.map((run) => Number(existsSync(run))).join("");
+  });
+  expect(left).toEqual(["1101", "1100", "1000", "0000"]);
 });
 
 test("does not touch other plans, other runs and running jobs", () => {
@@ -74,7 +75,7 @@ test("does not touch other plans, other runs and running jobs", () => {
   expect(existsSync(run)).toBe(true);
 });
 
-test("never deletes a failed run, and the rest always fits", () => {
+test("never deletes the newest violations, and the rest always fits", () => {
   const run = fc.record({
     daysAgo: fc.integer({ min: 0, max: 60 }),
     fails: fc.boolean(),
@@ -95,10 +96,13 @@ test("never deletes a failed run, and the rest always fits", () => {
       }));
       retain(results, "test", keeping, now);
       const left = made.filter(({ path }) => existsSync(path));
-      for (const { path, fails } of made) if (fails) expect(existsSync(path)).toBe(true);
+      const newest = Math.min(...made.map(({ daysAgo }) => daysAgo));
+      const spared = made.filter(({ fails, daysAgo }) => fails && daysAgo === newest);
+      expect(left).toEqual(expect.arrayContaining(spared));
       const passed = left.filter(({ fails }) => !fails);
       expect(passed.every(({ daysAgo }) => daysAgo <= keeping.days)).toBe(true);
-      expect(passed.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThanOrEqual(keeping.size);
+      const rest = left.filter((each) => !spared.includes(each));
+      expect(rest.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThanOrEqual(keeping.size);
     }),
     { numRuns: 40 },
   );

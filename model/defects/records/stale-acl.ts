@@ -18,7 +18,7 @@ export const staleAcl: ServerDefect = {
       affected: ["3.9.6"],
       unaffected: ["3.9.7"],
       shows: { finds: ["stale-acl"] },
-      run: { workload: "api", servers: 1, rate: 1000 },
+      run: { workload: "api", servers: 1, rate: 3000, clients: 20, options: { pipeline: 30 } },
       steps: ["wait 10s", "end"],
     },
   ],

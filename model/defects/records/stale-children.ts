@@ -18,8 +18,8 @@ export const staleChildren: ServerDefect = {
     {
       affected: ["3.10.0"],
       shows: { finds: ["stale-children"] },
-      run: { workload: "api", servers: 1, rate: 1000 },
-      steps: ["wait 10s", "end"],
+      run: { workload: "api", servers: 1, rate: 3000, clients: 30, options: { lateUpgrade: 1 } },
+      steps: ["wait 20s", "end"],
     },
   ],
 };
