@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder, InputError, missingPackets, sessionEventDraft } from "../../model/index.ts";
+import {
+  HistoryBuilder,
+  InputError,
+  missingPackets,
+  serverTraits,
+  sessionEventDraft,
+} from "../../model/index.ts";
 import { checkZookeeper, checksRequest, readEvents } from "./index.ts";
+import { ScriptedHistory } from "./testing/scripts/scripted-history.ts";
 
 const invoking = (process: number | string, f: string) => new HistoryBuilder().invoke(process, f, {}).events;
 
@@ -57,4 +64,17 @@ test("gaps in a capture are counted", () => {
   expect(checkZookeeper(history.events, { partial: { hasOneClock: true } })[0]?.counts).toMatchObject({
     gaps: 2,
   });
+});
+
+test.each([
+  [1001, "3.9.7", 0],
+  [1000, "3.9.7", 1],
+  [1001, "3.9.6", 1],
+])("a refused multiRead of %i reads on %s: %i violations", (reads, release, count) => {
+  const { events } = new ScriptedHistory([
+    "c1 create /a",
+    `c1 multiRead ${Array(reads).fill("getData /a").join(", ")} -> BadArguments`,
+  ]);
+  const verdicts = checkZookeeper(events, { traits: [serverTraits(release)] });
+  expect(verdicts.filter(({ verdict }) => verdict === "violated")).toHaveLength(count);
 });

@@ -25,11 +25,18 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with repairs"),
     const unfit = join(results, "unfit.btm");
     writeFileSync(mutant, skipping("commit"));
     writeFileSync(unfit, skipping("renamed"));
-    const words = "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --repairs all --fixed kept-ack";
-    expect(await main([...words.split(" "), "--mutant", mutant, "--own-repair", unfit, "--results", results]), stderr).toBe(1);
+    const words =
+      "run register --cluster docker --faults failpoints --time 4s --rate 200 --seed 2 --set snapCount=20 --repairs all --fixed kept-ack";
+    expect(
+      await main([...words.split(" "), "--mutant", mutant, "--own-repair", unfit, "--results", results]),
+      stderr,
+    ).toBe(1);
 
     const { build, verdicts } = readRunManifest(join(results, "latest"));
-    expect(build?.repairs).toMatchObject({ loaded: expect.arrayContaining(["lost-child"]), unfit: [{ name: unfit }] });
+    expect(build?.repairs).toMatchObject({
+      loaded: expect.arrayContaining(["lost-child"]),
+      unfit: [{ name: unfit }],
+    });
     // The release has fixed the first, and the user the second.
     for (const id of ["stale-acl", "kept-ack"]) expect(build?.repairs?.loaded).not.toContain(id);
     const kinds = verdicts.find(({ name }) => name === "crash-states")?.findings?.map(({ kind }) => kind);

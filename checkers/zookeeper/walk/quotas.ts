@@ -2,6 +2,7 @@ import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { sumBy } from "../../collections.ts";
 import { isServerManaged } from "../history/server-managed.ts";
+import type { WritePart } from "../history/steps.ts";
 import type { Comparison } from "./comparison.ts";
 import type { InFlight } from "./in-flight.ts";
 import type { Known, KnownServers } from "./servers.ts";
@@ -70,6 +71,17 @@ export class Quotas {
       return /byteHardLimit=\d/.test(limits.data ?? "") ? undefined : false;
     }
     return false;
+  }
+
+  /** True if a release that validates quotas may refuse this write: its data do not have the usual form. */
+  mayBeMalformed(part: WritePart): boolean {
+    if (!("data" in part) || this.#servers.have("validatesMore") === false) return false;
+    const [isQuota, limited] =
+      /^\/zookeeper\/quota(\/.+)?\/zookeeper_(?:limits|stats)$/.exec(part.path) ?? [];
+    return (
+      isQuota !== undefined &&
+      (limited === undefined || !/^count=-?\d{1,9},bytes=-?\d{1,9}$/.test(part.data ?? ""))
+    );
   }
 
   #isFull(path: string, limit: number): Known {

@@ -16,6 +16,8 @@ import type { Quotas } from "./quotas.ts";
 import type { Known, KnownServers } from "./servers.ts";
 import type { KnownZnode } from "./znode.ts";
 
+const multiReadsMax = 1000;
+
 /** A read, or one part of a multiRead, with its response. */
 interface Read {
   readonly op: string;
@@ -46,11 +48,19 @@ export class Reads {
     if (step.readsTree || op === "getACL" || op === "getAllChildrenNumber") this.#checkRead(step, step);
     else if (error !== undefined) {
       const mayFail = error === "NoWatcher" && (op === "checkWatches" || op === "removeWatches");
-      if (!mayFail) this.#compare.differs({ path, expected: { outcome: "ok" }, found: { outcome: error } });
+      if (!mayFail && !this.#exceedsLimit(step))
+        this.#compare.differs({ path, expected: { outcome: "ok" }, found: { outcome: error } });
     } else if (op === "multiRead") this.#checkMultiRead(step);
     else if (op === "getEphemerals") this.#checkEphemerals(step);
     else if (op === "whoAmI") this.#checkIdentities(step);
     else if (op === "sync") this.#expect(path, "path", path, step.result.path ?? path);
+  }
+
+  /** Only the default limit on the number of reads is known, and not that on the size of the response. */
+  #exceedsLimit({ op, error, request }: Step): boolean {
+    if (op !== "multiRead" || error !== "BadArguments" || this.#servers.have("validatesMore") === false)
+      return false;
+    return (request["operations"] as readonly unknown[]).length > multiReadsMax;
   }
 
   #expect(path: string, field: string, expected: number | string, found: number | string): boolean {

@@ -170,7 +170,7 @@ export class Writes {
     const compare = this.#compare;
     const exceedsQuota = this.#quotas.refuses(part);
     // A path that is not valid has a valid hash.
-    const isHidden = outcome === "BadArguments" && hasHashedName(path);
+    const isHidden = outcome === "BadArguments" && (hasHashedName(path) || this.#quotas.mayBeMalformed(part));
     if (
       isHidden ||
       this.#servers.mayRefuseWith(outcome) ||

@@ -85,7 +85,7 @@ function siteRule(site: FailpointSite, siteName: string, listener: Endpoint, per
 }
 
 /** A process copies its data at most once in this time at each call stack, and at most this often in all. */
-const copying = { periodMs: 7000, copiesMax: 1000 };
+const copying = { periodMs: 12_000, copiesMax: 1000 };
 
 /** The rules that copy a server's data at the sites that touch its disk (crash-states.ts). */
 export function crashStateRules(sites: readonly FailpointSite[]): string {

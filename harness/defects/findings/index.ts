@@ -13,6 +13,7 @@ export * from "./read-only.ts";
 export * from "./session-returns.ts";
 export * from "./skipped-answer.ts";
 export * from "./snapshot-in-place.ts";
+export * from "./stale-children.ts";
 export * from "./start-zxid.ts";
 export * from "./sync-disk-error.ts";
 export * from "./torn-record.ts";

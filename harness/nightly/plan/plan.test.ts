@@ -347,8 +347,8 @@ test("the docker plan is one release with every workload and every fault, as man
   }
   expect(jobsOf(await of(8, 2), 1).length).toBeGreaterThan(1.8 * jobsOf(await of(8), 1).length);
   // A short nightly run takes as many workloads as fit, and the next one takes others.
-  const short = await of(5 / 60);
-  expect(total(short)).toBeLessThanOrEqual(5 / 60);
+  const short = await of(15 / 60);
+  expect(total(short)).toBeLessThanOrEqual(15 / 60);
   const first = jobsOf(short, 1).map(({ topic }) => topic.name);
   const next = jobsOf(short, 2, ({ name }) => Number(first.includes(name))).map(({ topic }) => topic.name);
   expect(next.filter((name) => !first.includes(name)).length).toBeGreaterThan(0);

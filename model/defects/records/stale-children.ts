@@ -18,7 +18,15 @@ export const staleChildren: ServerDefect = {
     {
       affected: ["3.10.0"],
       shows: { finds: ["stale-children"] },
-      run: { workload: "api", servers: 1, rate: 3000, clients: 30, options: { lateUpgrade: 1 } },
+      // Many sessions end, and each end stays in flight for long. TTL znodes would meet `late-collection`.
+      run: {
+        workload: "api",
+        servers: 1,
+        rate: 3000,
+        clients: 100,
+        set: { flushDelay: 100, extendedTypesEnabled: false },
+        options: { lateUpgrade: 1 },
+      },
       steps: ["wait 20s", "end"],
     },
   ],

@@ -33,6 +33,8 @@ export interface ServerFeatures {
   readonly eventsNeedRead: boolean;
   /** The same for the changes that setWatches reports, except deletions (3.8.7, 3.9.6). */
   readonly missedEventsNeedRead: boolean;
+  /** Malformed data of a quota, and a multiRead of more than 1,000 reads, get BadArguments (3.9.7). */
+  readonly validatesMore: boolean;
   /** A version that wraps round skips -1 (3.10, ZOOKEEPER-4743). */
   readonly versionSkipsMinusOne: boolean;
 }
@@ -59,6 +61,7 @@ export function serverFeatures(version: string): ServerFeatures {
     watchModesCoexist: since("3.9.0"),
     eventsNeedRead: since("3.8.4", "3.9.2"),
     missedEventsNeedRead: since("3.8.7", "3.9.6"),
+    validatesMore: since("3.9.7"),
     versionSkipsMinusOne: since("3.10.0"),
   };
 }
