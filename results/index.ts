@@ -5,4 +5,4 @@ export * from "./text/index.ts";
 export { renderHistory, renderRun } from "./site/index.ts";
 export * from "./schemas/verdict.ts";
 export * from "./store/index.ts";
-export { type MachineLimit, machineLimitsSchema } from "./schemas/machine-limits.ts";
+export type { MachineLimit } from "./schemas/machine-limits.ts";

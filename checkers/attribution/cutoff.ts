@@ -1,7 +1,7 @@
 import { type Finding, plural } from "../../model/index.ts";
 import { ListedEvents } from "../recorded-events.ts";
 import { endOfTime } from "../time-units.ts";
-import { type Verdict, checkedToEnd } from "../verdict.ts";
+import type { Verdict, checkedToEnd } from "../verdict.ts";
 import type { Facts } from "./facts.ts";
 import type { Sighting } from "./symptoms.ts";
 
@@ -41,14 +41,14 @@ export class Cutoff {
   }
 
   /** Keeps the run from passing, even if known defects are only reported. */
-  verdict(findings: readonly Finding[]): Verdict {
+  verdict(findings: readonly Finding[]): Verdict & { readonly name: typeof checkedToEnd } {
     const { id, repair } = this.#first.defect;
     const onsetNs = onsetOf(this.#first);
     const count = findings.filter((finding) => this.hides(finding)).length;
     const when = onsetNs > 0 ? ` at ${(onsetNs / 1e9).toFixed(1)} s` : "";
     const advice = repair === undefined ? "" : " With --repairs all, the servers get a repair for it.";
     return {
-      name: checkedToEnd,
+      name: "checked-to-end",
       meaning: "No known defect harms the servers, so that every finding can be judged.",
       verdict: "unknown",
       detail: `What follows ${id}${when} is not checked (${plural(count, "finding")}).${advice}`,

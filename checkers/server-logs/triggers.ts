@@ -165,7 +165,7 @@ export class TermTriggers {
 }
 
 /** Triggers whose end a later entry shows. `end` writes it into the objects that `begin` has returned. */
-export class OpenTriggers {
+class OpenTriggers {
   readonly #open: { untilMs?: number | undefined }[] = [];
 
   begin(kind: TriggerKind, timeMs: number | undefined, zxids?: ZxidRange): LoggedTrigger {

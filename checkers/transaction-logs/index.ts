@@ -1,6 +1,6 @@
 export { checkTransactionLogs, type TransactionLogOptions } from "./check.ts";
 
-export { committedLog, unbrokenLog, type CommittedLog } from "./committed.ts";
+export { committedLog, type CommittedLog } from "./committed.ts";
 
 export { configuredVoters, type MemberConfiguration, parseConfiguration } from "./configuration.ts";
 export { fileName } from "../sentences/index.ts";

@@ -13,5 +13,5 @@ export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { parseSettings } from "./configuration.ts";
 export { restoreWithRelease } from "./restore.ts";
-export type { RepairRules } from "./repair-rules.ts";
+export type { RepairRules } from "./options.ts";
 export { copiesFolder, readCopies } from "./failpoints/crash-states.ts";

@@ -1,10 +1,17 @@
-import { type Breakpoint, InputError } from "../../model/index.ts";
+import { type Breakpoint, InputError, type ServerDefect } from "../../model/index.ts";
 import type { FailpointOptions } from "../failpoints.ts";
 import type { Settings } from "./configuration.ts";
 import { requireRelease } from "./images/names.ts";
-import type { RepairRules } from "./repair-rules.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
+
+/** Byteman rules that remove a defect from the servers. Several repairs may have the same rules. */
+export interface RepairRules {
+  readonly name: string;
+  readonly rules: string;
+  /** Only a release with this defect gets them. Absent for the user's own. */
+  readonly defect?: ServerDefect;
+}
 
 export interface DockerClusterOptions {
   /**

@@ -15,16 +15,9 @@ import { oneLine } from "./faults/effect.ts";
 import { releaseOfJars } from "./images/class-path.ts";
 import type { Images } from "./images/of-ensemble.ts";
 import { serverTools } from "./images/tools-image.ts";
+import type { RepairRules } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { tryOut } from "./try-out.ts";
-
-/** Byteman rules that remove a defect from the servers. Several repairs may have the same rules. */
-export interface RepairRules {
-  readonly name: string;
-  readonly rules: string;
-  /** Only a release with this defect gets them. Absent for the user's own. */
-  readonly defect?: ServerDefect;
-}
 
 export interface FittedRepairs extends LoadedRepairs {
   readonly rules: string;

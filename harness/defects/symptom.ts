@@ -50,9 +50,10 @@ function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): s
     return verdicts.find((verdict) => sumOfCounts(verdict, sign.counts) >= sign.atLeast)?.detail;
 
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
-  const found = findings.find((finding) =>
-    "finds" in sign ? matchesSign(finding, sign) : isBlamedOn(finding, id, sign.causes),
-  );
+  const found =
+    "finds" in sign
+      ? findings.find((finding) => matchesSign(finding, sign))
+      : sightingIn(findings, id, sign.causes);
   return found && describeFinding(found);
 }
 
@@ -60,9 +61,17 @@ function sumOfCounts({ counts = {} }: Verdict, names: readonly string[]): number
   return sumBy(names, (name) => counts[name] ?? 0);
 }
 
-function isBlamedOn({ causes = [], severity }: Finding, id: string, mildest: Finding["severity"]): boolean {
+function sightingIn(
+  findings: readonly Finding[],
+  id: string,
+  mildest: Finding["severity"],
+): Finding | undefined {
   // `severities` begins with the worst.
-  return causes.includes(id) && severities.indexOf(severity) <= severities.indexOf(mildest);
+  const isSevere = ({ severity }: Finding): boolean =>
+    severities.indexOf(severity) <= severities.indexOf(mildest);
+  const sightings = findings.filter(({ causes = [] }) => causes.includes(id));
+  const hasHarmFollowed = findings.some((finding) => finding.isUnchecked === true && isSevere(finding));
+  return sightings.find(isSevere) ?? (hasHarmFollowed ? sightings[0] : undefined);
 }
 
 function matchesSign({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {

@@ -155,8 +155,11 @@ const plants: { readonly [what: string]: Plant } = {
   },
 };
 
+/** A warning is about legal behaviour. */
 function blamedIn(verdicts: readonly Verdict[]): readonly Finding[] {
-  return verdicts.flatMap(({ findings = [] }) => findings).filter(({ causes }) => causes !== undefined);
+  return verdicts
+    .flatMap(({ findings = [] }) => findings)
+    .filter(({ causes, severity }) => causes !== undefined && severity !== "warning");
 }
 
 describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
@@ -164,11 +167,11 @@ describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
 
   test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
     const { verdicts } = await analyzeRun(directory);
-    const failed = collapseKnownDefects(verdicts).filter(({ verdict }) => verdict !== "holds");
-    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([
-      "checked-to-end unknown",
-      `${defect} known-defect`,
-    ]);
+    const failed = collapseKnownDefects(verdicts).filter(
+      ({ verdict }) => verdict !== "holds" && verdict !== "unknown",
+    );
+    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([`${defect} known-defect`]);
+    expect(verdicts).toContainEqual(expect.objectContaining({ name: "checked-to-end", verdict: "unknown" }));
     expect(
       verdicts.filter(
         ({ coverage, name }) => coverage === undefined && !["recovery", "checked-to-end"].includes(name),

@@ -22,6 +22,12 @@ interface WorkloadEnvironment {
   readonly seenMessages: SeenMessages | undefined;
 }
 
+interface WorkloadResult {
+  readonly faults: FaultRunner;
+  readonly settles: readonly (Settle | void)[];
+  readonly strikeCounts: StrikeCounts | undefined;
+}
+
 /**
  * Lets the clients work under the faults until the time is up. Returns what the recovery needs: the faults,
  * and each client's `Settle`, which finishes its work once the ensemble has healed.
@@ -34,11 +40,7 @@ export async function runWorkload(
   request: PreparedRun,
   context: RunContext,
   { directory, progress, seenMessages }: WorkloadEnvironment,
-): Promise<{
-  readonly faults: FaultRunner;
-  readonly settles: readonly (Settle | void)[];
-  readonly strikeCounts: StrikeCounts | undefined;
-}> {
+): Promise<WorkloadResult> {
   const { cluster, spec, searchActions, clients, workload } = request;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);

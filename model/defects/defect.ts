@@ -178,7 +178,7 @@ export interface DecisiveSteps {
 
 /** Something that a checked run can have. */
 export type Sign =
-  /** The run blames a finding of at least this severity on the defect. */
+  /** The run blames a finding on the defect. That one, or one that follows, has at least this severity. */
   | { readonly causes: Severity }
   /** This check is violated. */
   | { readonly violates: string }

@@ -34,12 +34,12 @@ export class HistoryWindow {
   readonly #size: number;
   /** The total `weightOf` the events. */
   #weight = 0;
-  /** The processes whose open invocation was forgotten. */
-  readonly #orphans = new Set<Event["process"]>();
+  /** The processes whose open invocation was forgotten, with its index. */
+  readonly #orphans = new Map<Event["process"], number>();
   /**
    * The processes whose open invocation is one of `longLivedWatchOps`, and may have lost some of its events.
    */
-  readonly #interrupted = new Set<Event["process"]>();
+  readonly #interrupted = new Map<Event["process"], number>();
 
   /** `size` is in events. A large event counts as several. */
   constructor(size: number) {
@@ -52,10 +52,10 @@ export class HistoryWindow {
 
   add(event: Event): void {
     // A completion without its invocation would make the history invalid.
-    const completesForgotten = this.#orphans.delete(event.process);
+    const completesForgotten = takeIfCompleted(this.#orphans, event);
     if (completesForgotten) return;
     // Without its response, a request explains events, but demands none.
-    this.events.push(this.#interrupted.delete(event.process) ? { ...event, type: "info" } : event);
+    this.events.push(takeIfCompleted(this.#interrupted, event) ? { ...event, type: "info" } : event);
     this.#weight += weightOf(event);
   }
 
@@ -83,7 +83,7 @@ export class HistoryWindow {
     for (const operation of operations) {
       const { invocation, completion } = operation;
       if (completion === undefined && longLivedWatchOps.has(invocation.f)) {
-        this.#interrupted.add(invocation.process);
+        this.#interrupted.set(invocation.process, invocation.index);
         this.forgotten.watches++;
         chosenEvents.push(invocation);
         continue;
@@ -114,8 +114,13 @@ export class HistoryWindow {
   #evict({ invocation, completion, watch }: OldOperation): void {
     this.forgotten.operations++;
     if (watch !== "none" || longLivedWatchOps.has(invocation.f)) this.forgotten.watches++;
-    if (completion === undefined) this.#orphans.add(invocation.process);
+    if (completion === undefined) this.#orphans.set(invocation.process, invocation.index);
   }
+}
+
+/** A retained event can be added again, so not every event of such a process is the completion. */
+function takeIfCompleted(open: Map<Event["process"], number>, { process, index }: Event): boolean {
+  return index > (open.get(process) ?? Infinity) && open.delete(process);
 }
 
 /** The index from which the last events fill this capacity. */

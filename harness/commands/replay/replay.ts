@@ -83,7 +83,7 @@ async function replayTarget(
     return replayRun(target.directory, flags, secrets);
   }
 
-  given.refuse(secretOptions.map(flagOfOption), "a counterexample");
+  given.refuse([...secretOptions.map(flagOfOption), "--repairs"], "a counterexample");
   // Options for the servers, such as --cluster, ask for an ensemble.
   const wantsEnsemble = Object.keys(servers).length > 0;
   if (wantsEnsemble) {

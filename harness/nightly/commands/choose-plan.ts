@@ -122,7 +122,10 @@ export function withRepairs(plan: WrittenPlan, own: readonly string[]): WrittenP
 }
 
 function withoutRepairs(plan: WrittenPlan): WrittenPlan {
-  return changeDockerRuns(plan, ({ ownRepair: _, ...run }) => ({ ...run, repairs: "none" }));
+  return changeDockerRuns(plan, (run) => {
+    const { ownRepair: _, ...stock } = run;
+    return { ...stock, repairs: "none" };
+  });
 }
 
 function changeDockerRuns(plan: WrittenPlan, change: (run: JsonObject) => JsonObject): WrittenPlan {

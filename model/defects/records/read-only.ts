@@ -12,7 +12,7 @@ export const readOnly: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: { violates: "acknowledged-writes" },
+      shows: { finds: ["uncommitted-zxid"] },
       quotes: /Read-only server started/,
       // A read-only server has only local sessions.
       run: {

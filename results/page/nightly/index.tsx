@@ -1,8 +1,7 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { countsOf, notCovered } from "../../nightly/summary-words.ts";
+import { countsOf, notCovered, remarksOn } from "../../nightly/summary-words.ts";
 import type { NightlyCoverage } from "../../nightly/summary.ts";
-import { remarksOn } from "../../nightly/summary-words.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
