@@ -61,7 +61,7 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
  */
 const checksOf: { readonly [impact in Impact]?: readonly string[] } = {
   "lost writes": ["acknowledged-on-disk", "acknowledged-writes"],
-  "dirty reads": ["acknowledged-writes"],
+  "dirty reads": ["acknowledged-writes", "reads-from-snapshot"],
   "replicas diverge": [
     "final-agreement",
     "digests",
@@ -84,7 +84,8 @@ test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
     const { defect, reproduction } = findReproduction(name);
     const all = readTrackRecord(name).series;
     const series = all.filter(
-      (each) => each.on === on && !each.isControl && each.recipe === recipeOf(reproduction, false),
+      (each) =>
+        each.on === on && !each.isControl && !each.repair && each.recipe === recipeOf(reproduction, false),
     );
     expect(defect).toBe(serverDefect(issue));
     expect(shown).toBeGreaterThan(0);

@@ -3,7 +3,14 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Verdict, attribute, readHistory, storedVerdict, worst } from "../../checkers/index.ts";
+import {
+  type Verdict,
+  attribute,
+  checkZookeeper,
+  readHistory,
+  storedVerdict,
+  worst,
+} from "../../checkers/index.ts";
 import { type Event, type Finding, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
 import { readRunManifest, runFiles } from "../../results/index.ts";
 import { findReproduction } from "../defects/reproductions.ts";
@@ -270,3 +277,13 @@ test.each([
     expect(outcome).toBe("violated");
   },
 );
+
+test("a nightly run on 3.10.0 found a write that overtakes another through an observer's master", async () => {
+  const { events } = await readHistory(
+    join(import.meta.dirname, "../analysis/testing/runs/observer-master.jsonl.gz"),
+  );
+  const violations = checkZookeeper(events)
+    .flatMap(({ findings = [] }) => findings)
+    .filter(({ severity }) => severity === "violation");
+  expect(violations).toMatchObject([{ kind: "late-write", events: [2053, 2101, 2164, 2224] }]);
+});

@@ -57,10 +57,11 @@ export class Reads {
   }
 
   /** Only the default limit on the number of reads is known, and not that on the size of the response. */
-  #exceedsLimit({ op, error, request }: Step): boolean {
+  #exceedsLimit(step: Step): boolean {
+    const { op, error } = step;
     if (op !== "multiRead" || error !== "BadArguments" || this.#servers.have("validatesMore") === false)
       return false;
-    return (request["operations"] as readonly unknown[]).length > multiReadsMax;
+    return (step.request["operations"] as readonly unknown[]).length > multiReadsMax;
   }
 
   #expect(path: string, field: string, expected: number | string, found: number | string): boolean {

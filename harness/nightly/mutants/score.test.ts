@@ -156,6 +156,10 @@ test("gives smaller groups the replay of the run that failed", async () => {
   expect((await scored(["A", "ab"], 2000, "a")).trials).toEqual(["a: A ab", "A: A", "A: ab", "b: ab"]);
 });
 
+test("gives the others the ordinary job again if the cause is clear", async () => {
+  expect((await scored(["A", "x"], 1000, "a")).trials).toEqual(["a: A x", "a: x"]);
+});
+
 test("halves the mutants that have taken effect before", async () => {
   const { trials } = await scored(["aB", "ab1", "ab2", "ab3"], 2000);
   expect(trials.slice(2)).toEqual(["b: aB ab1", "b: ab2 ab3", "b: aB", "b: ab1"]);

@@ -46,6 +46,8 @@ export interface MutantTrial extends Pick<
 /** Mutants that wait to be tried together. */
 interface Attempt {
   readonly job: Job;
+  /** Runs instead of the job, while the cause of a failure is sought. */
+  readonly replay?: Job | undefined;
   readonly group: readonly string[];
 }
 
@@ -83,8 +85,8 @@ export async function scoreMutants(
   const leftMs = (file: string): number => timeMs - 1000 * survivors.get(file)!.seconds;
 
   /** Runs one attempt and updates the scores. Returns the smaller attempts that must follow. */
-  const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
-    const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
+  const tryGroup = async ({ job, replay, group }: Attempt): Promise<readonly Attempt[]> => {
+    const trial = await tryMutants(replay ?? job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
     for (const file of trial.fired) everFired.add(file);
     const { countsFor, again } = splitGroup(group, trial, firedInCountedRun);
@@ -98,7 +100,9 @@ export async function scoreMutants(
         onScore(score);
       }
     }
-    return again.map((part) => ({ job: trial.replay ?? job, group: part }));
+    // A failure cuts a search for failpoints short. So once its cause is clear, the others get a whole one.
+    const nextReplay = countsFor.length > 0 ? undefined : (trial.replay ?? replay);
+    return again.map((part) => ({ job, replay: nextReplay, group: part }));
   };
 
   for (const job of jobs) {
