@@ -26,9 +26,7 @@ export function readCopies(server: ServerName, collected: string): readonly Copi
       const versions = new Map(lines.map((line) => [basename(line), line.split(" ")[0]!]));
       // The server may have been copying while its folder was collected.
       if (place === undefined || ![...versions.values()].every((each) => contents.has(each))) return [];
-      const files = afterPurge([...versions.keys()]).map(
-        (file) => [file, contents.get(versions.get(file)!)!] as const,
-      );
+      const files = afterPurge([...versions].map(([file, version]) => [file, contents.get(version)!]));
       const state = { server, timeMs: Number(timeMs), acknowledged: Number(acknowledged), place };
       return { state, files: Object.fromEntries(files) };
     });
@@ -36,15 +34,23 @@ export function readCopies(server: ServerName, collected: string): readonly Copi
 
 const snapshotsKept = 10;
 
-/** Leaves out the old files that autopurge would delete, because a run has hundreds. */
-function afterPurge(names: readonly string[]): readonly string[] {
+type NamedFile = readonly [name: string, bytes: Buffer];
+
+/**
+ * Leaves out the old files that autopurge would delete, because a run has hundreds. A power cut empties all
+ * recent snapshots, so empty ones do not count.
+ */
+export function afterPurge(files: readonly NamedFile[]): readonly NamedFile[] {
   const zxidOf = (name: string): number => Number.parseInt(name.split(".")[1]!, 16);
-  const newestFirst = (prefix: string): readonly string[] =>
-    names.filter((name) => name.startsWith(prefix)).sort((a, b) => zxidOf(b) - zxidOf(a));
-  const [oldestKept, ...oldSnapshots] = newestFirst("snapshot.").slice(snapshotsKept - 1);
-  if (oldestKept === undefined) return names;
-  const oldLogs = newestFirst("log.")
-    .filter((name) => zxidOf(name) <= zxidOf(oldestKept))
-    .slice(1);
-  return names.filter((name) => !oldSnapshots.includes(name) && !oldLogs.includes(name));
+  const newestFirst = (prefix: string): readonly number[] =>
+    files
+      .filter(([name, bytes]) => name.startsWith(prefix) && bytes.length > 0)
+      .map(([name]) => zxidOf(name))
+      .sort((a, b) => b - a);
+  const firstSnapshot = newestFirst("snapshot.")[snapshotsKept - 1] ?? 0;
+  const firstLog = newestFirst("log.").find((zxid) => zxid <= firstSnapshot) ?? 0;
+  return files.filter(([name]) => {
+    if (name.startsWith("snapshot.")) return zxidOf(name) >= firstSnapshot;
+    return !name.startsWith("log.") || zxidOf(name) >= firstLog;
+  });
 }

@@ -26,7 +26,7 @@ export const unsyncedEpoch: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: { violates: "acknowledged-writes" },
+      shows: { violates: "reads-from-snapshot" },
       quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
