@@ -31,12 +31,13 @@ export async function restoreCollected(
   try {
     const names = readdirSync(servers);
     const copies = names.flatMap((name) => readCopies(name, join(servers, name)));
-    // Without a result, they must not pass.
-    storeCrashStates(
-      copies.map(({ state }) => state),
-      copies,
-      directory,
-    );
+    // If the build gives no result, or no copy was taken, the verdict must say so.
+    if (cluster.failpoints !== undefined)
+      storeCrashStates(
+        copies.map(({ state }) => state),
+        copies,
+        directory,
+      );
     for (const name of names) rmSync(join(servers, name, copiesFolder), { recursive: true, force: true });
     const hasSnapshots = [...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)));
     const plans = hasSnapshots
@@ -45,7 +46,8 @@ export async function restoreCollected(
     if (plans.length + copies.length === 0) return;
     const crashes = copies.length === 0 ? "" : ` and ${plural(copies.length, "crash state")}`;
     progress.stage(`restoring ${plural(plans.length, "snapshot")}${crashes}`);
-    storeCrashStates(await cluster.restore(plans, folder, copies), copies, directory);
+    const states = await cluster.restore(plans, folder, copies);
+    if (states.length > 0) storeCrashStates(states, copies, directory);
   } catch (error) {
     mkdirSync(folder, { recursive: true });
     appendFileSync(join(folder, "output.txt"), `${redact(messageOf(error))}\n`);
@@ -58,7 +60,6 @@ function storeCrashStates(
   copies: readonly CopiedState[],
   directory: RunDirectory,
 ): void {
-  if (states.length === 0) return;
   writeAtomically(directory.file("crashStates"), JSON.stringify(states));
   for (const { server, timeMs } of states.filter(faultOfCrashState)) {
     const { files } = copies.find(({ state }) => state.server === server && state.timeMs === timeMs)!;
