@@ -201,14 +201,15 @@ test("a plan that fills its time lets a job run over, and leaves out what does n
       budgetMs: 1000,
       state: undefined,
     });
-  const late = (id: string): Job => job(id, ["holds"], { expectedMs: 60_000 });
-  const outcome = await filling([job("long", ["sleeps", "1500"], { expectedMs: 10 }), late("a")]);
+  const late = (id: string, expectedMs: number): Job => job(id, ["holds"], { expectedMs });
+  const long = job("long", ["sleeps", "1500"], { expectedMs: 10 });
+  const outcome = await filling([long, late("a", 5), late("c", 5)]);
   expect([outcome.ending, [...outcome.results.keys()], told(outcome, "long").status]).toEqual([
     "finished",
     ["long"],
     "done",
   ]);
-  expect(told(await filling([late("b")]), "b").status).toBe("not run");
+  expect(told(await filling([long, late("b", 11)]), "b").status).toBe("not run");
 });
 
 test("ends early if only jobs are left that would take too long", async () => {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { sumBy } from "../../../checkers/collections.ts";
+import { sumBy } from "../../../checkers/collections.ts";
 import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
 import { OperationError, messageOf } from "../../../model/index.ts";
 import { nightlyFiles, type NightlyEnding, type JobResult } from "../../../results/nightly/index.ts";
@@ -303,9 +304,11 @@ class JobScheduler {
     }
     const results = new Map(this.#results);
 
-    // A nightly run that has dropped most of its plan must not look like a pass. With fewer than half of its
-    // jobs done, the others are reported as not run.
-    const mayDropRest = nightlyRun.plan.fillsTime === true && results.size >= nightlyRun.jobs.length / 2;
+    // A nightly run that has dropped most of its plan must not look like a pass. Jobs count by their expected
+    // time, because a few long ones can be most of the plan.
+    const doneMs = sumBy(nightlyRun.jobs, ({ id, expectedMs }) => (results.has(id) ? expectedMs : 0));
+    const plannedMs = sumBy(nightlyRun.jobs, ({ expectedMs }) => expectedMs);
+    const mayDropRest = nightlyRun.plan.fillsTime === true && doneMs >= plannedMs / 2;
     if (ending === "out of time" && mayDropRest) return { ending: "finished", results, starts: this.#starts };
 
     const reason = ending === "out of time" ? noTimeLeft : ending;
