@@ -73,15 +73,12 @@ export class Quotas {
     return false;
   }
 
-  /** True if a release that validates quotas may refuse this write: its data do not have the usual form. */
+  /** True if a release that validates quotas may refuse this write: its data are not well-formed. */
   mayBeMalformed(part: WritePart): boolean {
     if (!("data" in part) || this.#servers.have("validatesMore") === false) return false;
     const [isQuota, limited] =
       /^\/zookeeper\/quota(\/.+)?\/zookeeper_(?:limits|stats)$/.exec(part.path) ?? [];
-    return (
-      isQuota !== undefined &&
-      (limited === undefined || !/^count=-?\d{1,9},bytes=-?\d{1,9}$/.test(part.data ?? ""))
-    );
+    return isQuota !== undefined && (limited === undefined || !isWellFormed(part.data));
   }
 
   #isFull(path: string, limit: number): Known {
@@ -96,4 +93,9 @@ export class Quotas {
     const root = this.#compare.tree.find(path);
     return root && this.#compare.tree.subtree(root);
   }
+}
+
+/** Pairs of a name and a number, as in `count=5,bytes=-1=;countHardLimit=9` (`StatsTrack.isValidStatsData`). */
+function isWellFormed(data: string | null | undefined): boolean {
+  return typeof data === "string" && /^(\w+=-?\d{1,18}=?([,;]|$))*$/.test(data);
 }
