@@ -1,4 +1,4 @@
-import { type KnownIssue, type ServerDefect, asIssue, isFixedIn } from "../../model/defects/index.ts";
+import { type KnownIssue, asIssue, isFixedIn } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import type { Verdict } from "../verdict.ts";
@@ -8,7 +8,7 @@ import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
 import type { MetTrigger } from "./met-trigger.ts";
 import { restoreTriggers } from "./replays.ts";
-import { type Sighting, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
+import { type Sighting, type Suspect, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
 import { findTriggers } from "./triggers.ts";
 
 /*
@@ -79,21 +79,28 @@ class Causes {
     if (finding.kind === "cannot-start" && finding.zxid === undefined) return [];
     const releases = this.#facts.releases(blamedServers(finding.blame));
     const triggered = findTriggered(finding, this.#triggers, this.#facts);
-    return findSuspects(finding).flatMap(({ defect }) => {
+    return findSuspects(finding).flatMap((suspect) => {
+      const { defect } = suspect;
       const isTriggered = triggered.some((sighting) => sighting.defect === defect);
-      const because = this.#whyNotCause(defect, releases, isTriggered);
+      const because = this.#whyNotCause(suspect, releases, isTriggered);
       return because === undefined ? [] : { ...asIssue(defect), because };
     });
   }
 
   /** Why a defect with the right symptom is not the cause. Undefined if it is not worth a mention. */
-  #whyNotCause(defect: ServerDefect, releases: readonly string[], isTriggered: boolean): string | undefined {
+  #whyNotCause(
+    { defect, mechanism }: Suspect,
+    releases: readonly string[],
+    isTriggered: boolean,
+  ): string | undefined {
     if (this.#facts.fixed.includes(defect.id))
       return isTriggered ? "the servers have its fix or its repair" : undefined;
     // If nothing names the release, a defect is possible, but the build may also have its fix. So even a
     // defect that was triggered can fail to count as the cause.
-    if (isPossibleIn(releases, defect.id))
+    if (isPossibleIn(releases, defect.id)) {
+      if (mechanism.trigger === undefined) return `zabcheck does not look for its trigger: ${defect.needs}`;
       return isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`;
+    }
     if (isTriggered && releases.every((release) => isFixedIn(release, defect)))
       return `${releases.join(", ")} has its fix, so this may be a regression`;
     return undefined;

@@ -1,9 +1,7 @@
-import { type Finding, blamedServers, diskKinds } from "../../model/findings/index.ts";
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import type { Zxid } from "../../model/index.ts";
 import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
 import type { ZxidRange } from "../server-logs/index.ts";
-import { startOfTime } from "../time-units.ts";
-import { afterAllZxids } from "../zxids.ts";
 import { Facts } from "./facts.ts";
 import { type MetTrigger, isWithin } from "./met-trigger.ts";
 
@@ -26,30 +24,6 @@ export function tornRecords(
     .filter(({ kind }) => kind === "disk-error")
     .filter(hasCausedLoss)
     .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
-}
-
-/**
- * A trigger for each log file with padding inside a record. The server's memory stays right, and it does not
- * start from that log. So the wrong data explain only findings that rest on this server's disk.
- */
-export function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
-  const triggers: MetTrigger[] = [];
-  for (const { name: server, logs } of disks) {
-    for (const [index, { path, firstZxid, end }] of logs.entries()) {
-      if (end.kind !== "damaged" || end.isPadded !== true) continue;
-
-      const concerns = ({ kind, file, blame, witnesses = [], zxid = afterAllZxids }: Finding): boolean => {
-        const isAboutOneFile = kind === "damaged-log" || kind === "records-behind-end";
-        if (isAboutOneFile) return file === path;
-        const restsOnThisDisk = [...blamedServers(blame), ...witnesses].includes(server);
-        return kind in diskKinds && restsOnThisDisk && zxid >= firstZxid;
-      };
-      // The file covers the zxids from its own first one up to the start of the next file.
-      const zxids = { after: firstZxid - 1, to: logs[index + 1]?.firstZxid ?? afterAllZxids };
-      triggers.push({ kind: "padding-in-record", server, timeNs: startOfTime, zxids, concerns });
-    }
-  }
-  return triggers;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Finding, faultEventDraft } from "../../model/index.ts";
+import type { Finding } from "../../model/index.ts";
 import { type Scene, causeOfLast, found, logs } from "./testing/scene.ts";
 
 /* The first row of each table has the defect's trigger. Each other row lacks one part of the evidence. */
@@ -14,48 +14,14 @@ function table(cause: string, rows: readonly Row[]): void {
   });
 }
 
-const { starts, looks, votes, snap, diff, logFails, syncFails, epochFails } = logs;
+const { votes, snap, diff, logFails, syncFails, epochFails } = logs;
 /** s3 logs these lines, one in each second from 1 on. */
 const log = (...lines: readonly string[]): Scene => ({
   s3: Object.fromEntries(lines.map((line, i) => [i + 1, line])),
 });
 const trunc = (zxid: string): string => `Truncating log to get in sync with the leader 0x${zxid}`;
-const writes = (zxid: string): string => `Snapshotting: 0x${zxid} to snapshot.${zxid}`;
-const reads = (zxid: string): string => `Reading snapshot snapshot.${zxid}`;
-const loaded = (zxid: string): string => `Snapshot loaded in 3 ms, highest zxid is 0x${zxid}`;
-const written = "Snapshot taken in 1 ms";
 const hole = (zxids: string): Finding => found("hole-in-log", "s3", { zxids });
-const mismatch = (at: number): Finding => found("digest-mismatch", "s3", { at });
 const cut = trunc("100000005");
-
-table("5094", [
-  ["a vote with what followed TRUNC", log(cut, votes("1:7")), hole("1:6-1:7")],
-  ["a later hole", log(cut, votes("1:7")), hole("1:8")],
-  ["after its snapshot", log(cut, writes("100000007"), written, votes("1:7")), hole("1:6")],
-  ["after a restart", log(cut, starts, votes("1:7")), hole("1:6")],
-]);
-
-const restarts = (from: string): Scene =>
-  log(looks, cut, writes("100000007"), written, "x", starts, reads(from), loaded("100000009"));
-const powerCut = faultEventDraft({
-  family: "power-cut",
-  id: 0,
-  action: "apply",
-  fault: { kind: "power-cut", servers: ["s3"] },
-});
-table("2310", [
-  ["a snapshot that is gone after a power cut", { ...restarts("0"), history: { 5: powerCut } }, hole("1:6")],
-  ["without a power cut", restarts("0"), hole("1:6")],
-  ["a power cut in an earlier term", { ...restarts("0"), history: { 0: powerCut } }, hole("1:6")],
-  ["the snapshot is there", { ...restarts("100000007"), history: { 5: powerCut } }, hole("1:6")],
-]);
-
-const kept = (zxids: string): Finding => found("uncommitted-kept", "s3", { zxids });
-table("truncation", [
-  ["the first transaction of an epoch", log(trunc("300000000"), loaded("300000001")), kept("3:1")],
-  ["two of them", log(trunc("300000000"), loaded("300000002")), kept("3:1")],
-  ["in the middle of an epoch", log(cut, loaded("100000006")), kept("1:6")],
-]);
 
 const exits = found("cannot-truncate", "s3", { at: 4 });
 table("truncated-snapshot", [
@@ -64,40 +30,12 @@ table("truncated-snapshot", [
   ["behind the snapshot", log(votes("1:2"), snap("1:4"), cut), exits],
 ]);
 
-const reloads = (digest: string): readonly string[] => [
-  cut,
-  reads("100000003"),
-  `The digest in the snapshot x with zxid as 0x${digest}`,
-];
-const ends = "Shutting down";
-table("growing-snapshot", [
-  [
-    "a snapshot that outlives its term",
-    log(writes("100000003"), ends, written, ...reloads("100000006")),
-    mismatch(9),
-  ],
-  ["it was complete before", log(writes("100000003"), written, ends, ...reloads("100000006")), mismatch(9)],
-  ["it has nothing truncated", log(writes("100000003"), ends, written, ...reloads("100000005")), mismatch(9)],
-]);
-
 const runs = "Configuring CommitProcessor with 2 worker threads";
 const overtaken = found("replay-overtakes-commit", "s3", { at: 4 });
 table("3598", [
   ["a replay that overtakes that thread", {}, overtaken],
   ["a hole after it", {}, overtaken, found("refuses-hole", "s3", { at: 5 })],
   ["a wrong read after it", {}, overtaken, found("wrong-read", "s3", { at: 5 })],
-]);
-
-const [quorum, expires, serves] = [
-  `${logs.leads} zxid: 0x200000000`,
-  "Expiring session 0x1",
-  "Peer state changed: leading - broadcast",
-];
-const lacks = (zxids: string): Finding => found("hole-in-log", "s1", { zxids, witnesses: ["s3"] });
-table("start-zxid", [
-  ["a session that expires in a leader's start", log(quorum, expires, serves), lacks("2:1")],
-  ["a later transaction", log(quorum, expires, serves), lacks("2:2")],
-  ["after the start", log(quorum, serves, expires), lacks("2:1")],
 ]);
 
 const refuses = "x\njava.io.IOException: Leaders epoch, 2 is less than accepted epoch, 3";
@@ -124,14 +62,6 @@ for (const [cause, kind] of [
     ["a later write", {}, truncated, lost("1:9")],
   ]);
 }
-
-const rejoins = [votes("1:7"), cut, "Set the current epoch to 1"];
-table("kept-ack", [
-  ["a follower that truncates open proposals", log(...rejoins, looks), lost("1:6-1:7")],
-  ["a write that it never had", log(...rejoins, looks), lost("1:8")],
-  ["it got UPTODATE", log(...rejoins, logs.joined, looks), lost("1:7")],
-  ["the leader of a later epoch", log(votes("1:7"), cut, logs.wroteEpoch, looks), lost("1:7")],
-]);
 
 table("4882", [
   ["a build with another fix", { ...log(logFails), fixed: ["kept-ack"] }, hole("1:7")],

@@ -72,24 +72,6 @@ table("a disk error", [
   ["without a release", "4882", { ...full, release: null }, hole()],
 ]);
 
-const writing = "Snapshotting: 0x100000009 to /data/version-2/snapshot.100000009";
-const loaded = (zxid: string): string => `Snapshot loaded in 3 ms, highest zxid is 0x${zxid}, digest is 7`;
-const overwritten = {
-  1: writing,
-  2: "Snapshot taken in 6 ms",
-  3: writing,
-  5: starts,
-  6: loaded("100000003"),
-};
-
-table("a server dies while it writes a snapshot a second time", [
-  ["it lacks what only the snapshot had", "snapshot-in-place", { s3: overwritten }, forgets(7)],
-  ["it lacks something else", "new", { s3: overwritten }, hole("2:1")],
-  ["it was the first time", "new", { s3: { ...overwritten, 1: looks } }, forgets(7)],
-  ["it had finished", "new", { s3: { ...overwritten, 4: overwritten[2] } }, forgets(7)],
-  ["its log had everything", "new", { s3: { ...overwritten, 6: loaded("100000009") } }, forgets(7)],
-]);
-
 const loss = found("write-not-on-quorum", "s1 and s3", { zxids: "1:7" });
 const ledLater: Scene = { s3: { 20: logFails, 30: looks, 31: leads } };
 

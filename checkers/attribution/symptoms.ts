@@ -24,7 +24,7 @@ import { type MetTrigger, isWithin } from "./met-trigger.ts";
  */
 
 /** A defect, with one way in which it can cause a symptom. */
-interface Suspect {
+export interface Suspect {
   readonly defect: ServerDefect;
   readonly mechanism: DefectMechanism;
 }
@@ -104,18 +104,10 @@ function rank({ mechanism }: Sighting): number {
 }
 
 /** After these, the server itself has the transactions on its disk, and others go without them. */
-const harmsOthers: ReadonlySet<TriggerKind> = new Set([
-  "vote-without-logged",
-  "leads-after-diff",
-  "expiry-in-start",
-]);
+const harmsOthers: ReadonlySet<TriggerKind> = new Set(["vote-without-logged", "leads-after-diff"]);
 
 /** After these, only the leader has the transactions that the trigger names, so any server can lack them. */
-const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
-  "counted-ack-truncated",
-  "commit-truncated",
-  "open-proposals-truncated",
-]);
+const harmsQuorum: ReadonlySet<TriggerKind> = new Set(["counted-ack-truncated", "commit-truncated"]);
 
 /** True if the trigger can have caused the finding, by its time, session, zxids and server. */
 function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {

@@ -5,7 +5,7 @@ import type { DetailsOf } from "../sentences/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../time-units.ts";
 import { afterAllZxids, initialZxid } from "../zxids.ts";
-import { isOpenedWithin, movedSessions, paddedRecords, tornRecords } from "./disk-triggers.ts";
+import { isOpenedWithin, movedSessions, tornRecords } from "./disk-triggers.ts";
 import type { Facts } from "./facts.ts";
 import { type MetTrigger, sameMomentNs } from "./met-trigger.ts";
 
@@ -28,7 +28,6 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
   return [
     ...loggedTriggers,
     ...tornRecords(loggedTriggers, findings),
-    ...paddedRecords(facts),
     ...movedSessions(facts),
     ...triggersInFindings(findings, facts),
   ];
@@ -70,8 +69,6 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
     case "leads-after-diff":
       // This trigger counts from the election that began the server's term.
       return [{ kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids }];
-    case "snapshot-lost":
-      return followsPowerCut(server, timeNs, facts) ? asLogged : [];
     case "session-relayed":
       // A leader can distinguish its own clients from those of its observers, so it is not affected.
       return asLogged.filter(({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts));
@@ -152,12 +149,6 @@ function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[]
   return faults
     .filter(({ fault }) => fault?.kind === "power-cut" && fault.servers.includes(server))
     .map(({ time }) => ({ kind: "power-cut", server, timeNs: time }));
-}
-
-/** True if a power cut has ended the server's last term. */
-function followsPowerCut(server: ServerName, timeNs: number, facts: Facts): boolean {
-  const termNs = facts.startOfTerm(server, timeNs);
-  return powerCuts(server, facts).some((cut) => termNs < cut.timeNs && cut.timeNs < timeNs);
 }
 
 /**

@@ -18,3 +18,7 @@ test.each([
   const findings = kinds.map((kind) => ({ kind, timeNs: 2e9 }));
   expect(checkCrashStates([{ ...crash, loaded }], 1000)).toMatchObject({ verdict, findings });
 });
+
+test("a run without a crash state has not exercised the check", () => {
+  expect(checkCrashStates([], 0).vacuous).toBe(true);
+});

@@ -1,21 +1,18 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
-import { EarlyExpiries } from "./early-expiries.ts";
 import { EmbeddedEvents } from "./embedded-events.ts";
 import { LateAppends } from "./late-appends.ts";
 import { LogEntries, type LogEntry } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
-import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { RefusedSessions } from "./refused-sessions.ts";
 import { RelayedSessions } from "./relayed-sessions.ts";
 import type { ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
-import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import { ZookeeperEvents } from "./zookeeper-events.ts";
@@ -123,13 +120,10 @@ interface TriggerDetector {
 function createTriggerDetectors(): readonly TriggerDetector[] {
   return [
     new TermTriggers(),
-    new Truncations(),
     new LateAppends(),
-    new EarlyExpiries(),
     new RelayedSessions(),
     new RefusedSessions(),
     new DiffsFromFiles(),
     new UnfinishedSyncs(),
-    new OverwrittenSnapshots(),
   ];
 }

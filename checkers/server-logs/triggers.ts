@@ -44,6 +44,8 @@ export class TermTriggers {
   #previousEvent: ServerEvent["kind"] | "none" = "none";
   /** The DIFF, TRUNC or SNAP in progress. UPTODATE, an election or a start ends it. */
   #sync: ServerEvent | undefined;
+  /** What the last SNAP has transferred. The log lacks these transactions for good, also after a restart. */
+  #lastSnap: ZxidRange | undefined;
   /** Lasts while the server refuses leaders, because it has accepted a newer epoch than theirs. */
   readonly #refusals = new OpenTriggers();
   /** Lasts until the next synchronization, which sends these transactions again. */
@@ -134,14 +136,22 @@ export class TermTriggers {
   }
 
   #takeSyncStart(event: ServerEvent): void {
-    const { kind, timeMs } = event;
+    const { kind, timeMs, zxids } = event;
     // The server has accepted a leader, so its refusals are over.
     this.#refusals.end(timeMs);
     this.#droppedDiffs.end(timeMs === undefined ? undefined : timeMs + clockErrorMs);
     this.#sync = event;
     this.#unwrittenEpoch.noteSync();
     this.#diffs.noteSync(event);
-    if (kind === "SNAP") this.#triggers.push({ kind: "snap", timeMs });
+    if (kind === "SNAP") {
+      this.#lastSnap = zxids;
+      this.#triggers.push({ kind: "snap", timeMs });
+    }
+    // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
+    if (kind === "TRUNC" && zxids !== undefined && this.#lastSnap !== undefined) {
+      const { after, to } = this.#lastSnap;
+      if (after < zxids.to && zxids.to < to) this.#triggers.push({ kind: "trunc-into-snap", timeMs });
+    }
   }
 
   /**

@@ -34,7 +34,6 @@ const explained = {
   "4712": "4712",
   "2846": "2846",
   "1549": "1549",
-  "5094": "5094",
   "kept-ack": "kept-ack",
   "truncated-commit": "truncated-commit",
 };

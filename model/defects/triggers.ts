@@ -26,36 +26,14 @@ export const triggerKinds = [
    * that does not name the session's znodes.
    */
   "session-end-in-replay",
-  /** A record in its log is right except for one zero, at the end of a preallocated block. */
-  "padding-in-record",
   /** The server could not append to a log that it had just created. */
   "disk-error-in-new-log",
   /** After a disk error in a new log, the server deleted that log as empty, while it still held it open. */
   "open-log-deleted",
   /** After a disk error, it appended records after a torn one. */
   "append-after-torn-record",
-  /** The server died while it wrote a snapshot over its only copy of some transactions. */
-  "snapshot-overwritten",
-  /** After a power cut, it started without the snapshot that had completed a synchronization by TRUNC. */
-  "snapshot-lost",
-  /**
-   * The server lost its leader in a synchronization by TRUNC, and voted with transactions that were only in
-   * its memory.
-   */
-  "trunc-interrupted",
-  /** The server truncated open proposals of its leader, and its term ended before it could log them again. */
-  "open-proposals-truncated",
-  /** After TRUNC to the start of an epoch, it read the first transaction of that epoch from its log. */
-  "trunc-to-epoch-start",
   /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
-  /**
-   * After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated
-   * transactions.
-   */
-  "snapshot-outlives-term",
-  /** As a new leader, it ended sessions before its start was complete. */
-  "expiry-in-start",
   /** The server refuses its leader, because it has accepted a newer epoch. */
   "newer-epoch-accepted",
   /** As a new leader, it could not write the epoch that it had chosen. */

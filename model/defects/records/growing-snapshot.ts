@@ -16,9 +16,7 @@ export const growingSnapshot: ServerDefect = {
     rules: "growing-snapshot",
     does: "at the end of its term, a server waits for the snapshot in progress, or else deletes it",
   },
-  mechanisms: [
-    { trigger: "snapshot-outlives-term", symptoms: ["snapshot-differs-from-log", "digest-mismatch"] },
-  ],
+  mechanisms: [{ symptoms: ["snapshot-differs-from-log", "digest-mismatch"] }],
   explorations: [
     {
       release: "3.9.5",

@@ -16,7 +16,7 @@ export const snapshotInPlace: ServerDefect = {
   proposal: "every snapshot is written to another file, synced and renamed, as one that a leader sent",
   proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
   repair: { rules: "snapshot-in-place", does: "a server replaces a snapshot by a rename" },
-  mechanisms: [{ trigger: "snapshot-overwritten", symptoms: lostTransactions }],
+  mechanisms: [{ symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.9.5",

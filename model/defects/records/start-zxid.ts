@@ -10,7 +10,7 @@ export const startZxid: ServerDefect = {
   fixedIn: [],
   proposal: "the leader sets its zxid before it starts the server",
   repair: { rules: "start-zxid", does: "a new leader sets its zxid before it starts to serve" },
-  mechanisms: [{ trigger: "expiry-in-start", symptoms: ["hole-in-log", "epoch-end-missing"] }],
+  mechanisms: [{ symptoms: ["hole-in-log", "epoch-end-missing"] }],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowStart: true } }],
   reproductions: [
     {

@@ -12,7 +12,7 @@ export const truncation: ServerDefect = {
   proposal: "truncating removes every transaction after the zxid",
   proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
   repair: { rules: "truncation", does: "a server truncates every transaction after the zxid" },
-  mechanisms: [{ trigger: "trunc-to-epoch-start", symptoms: ["uncommitted-kept"] }],
+  mechanisms: [{ symptoms: ["uncommitted-kept"] }],
   explorations: [
     {
       release: "3.9.5",

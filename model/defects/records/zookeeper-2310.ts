@@ -13,7 +13,7 @@ export const zookeeper2310: ServerDefect = {
   proposal: "every snapshot is synced to the disk",
   repair: { rules: "2310", does: "a server syncs its first snapshot, and the one that completes a TRUNC" },
   mechanisms: [
-    { trigger: "snapshot-lost", symptoms: lostTransactions },
+    { symptoms: lostTransactions },
     { trigger: "power-cut", symptoms: ["refuses-without-snapshot"] },
     { trigger: "disk-error", symptoms: ["refuses-without-snapshot"] },
   ],

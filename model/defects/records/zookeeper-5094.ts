@@ -15,7 +15,7 @@ export const zookeeper5094: ServerDefect = {
     rules: "5094",
     does: "after an unfinished TRUNC, a server reads its database from the disk again",
   },
-  mechanisms: [{ trigger: "trunc-interrupted", symptoms: lostTransactions }],
+  mechanisms: [{ symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.9.5",
