@@ -14,7 +14,7 @@ function table(cause: string, rows: readonly Row[]): void {
   });
 }
 
-const { votes, snap, diff, logFails, syncFails, epochFails } = logs;
+const { looks, votes, snap, diff, logFails, syncFails, epochFails } = logs;
 /** s3 logs these lines, one in each second from 1 on. */
 const log = (...lines: readonly string[]): Scene => ({
   s3: Object.fromEntries(lines.map((line, i) => [i + 1, line])),
@@ -62,6 +62,14 @@ for (const [cause, kind] of [
     ["a later write", {}, truncated, lost("1:9")],
   ]);
 }
+
+const rejoins = [votes("1:7"), cut, "Set the current epoch to 1"];
+table("kept-ack", [
+  ["a follower that truncates open proposals", log(...rejoins, looks), lost("1:6-1:7")],
+  ["a write that it never had", log(...rejoins, looks), lost("1:8")],
+  ["it got UPTODATE", log(...rejoins, logs.joined, looks), lost("1:7")],
+  ["the leader of a later epoch", log(votes("1:7"), cut, logs.wroteEpoch, looks), lost("1:7")],
+]);
 
 table("4882", [
   ["a build with another fix", { ...log(logFails), fixed: ["kept-ack"] }, hole("1:7")],

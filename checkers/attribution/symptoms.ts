@@ -107,7 +107,11 @@ function rank({ mechanism }: Sighting): number {
 const harmsOthers: ReadonlySet<TriggerKind> = new Set(["vote-without-logged", "leads-after-diff"]);
 
 /** After these, only the leader has the transactions that the trigger names, so any server can lack them. */
-const harmsQuorum: ReadonlySet<TriggerKind> = new Set(["counted-ack-truncated", "commit-truncated"]);
+const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
+  "counted-ack-truncated",
+  "commit-truncated",
+  "open-proposals-truncated",
+]);
 
 /** True if the trigger can have caused the finding, by its time, session, zxids and server. */
 function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {

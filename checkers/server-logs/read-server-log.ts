@@ -13,6 +13,7 @@ import { RefusedSessions } from "./refused-sessions.ts";
 import { RelayedSessions } from "./relayed-sessions.ts";
 import type { ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
+import { TruncatedProposals } from "./truncated-proposals.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import { ZookeeperEvents } from "./zookeeper-events.ts";
@@ -120,6 +121,7 @@ interface TriggerDetector {
 function createTriggerDetectors(): readonly TriggerDetector[] {
   return [
     new TermTriggers(),
+    new TruncatedProposals(),
     new LateAppends(),
     new RelayedSessions(),
     new RefusedSessions(),

@@ -32,6 +32,8 @@ export const triggerKinds = [
   "open-log-deleted",
   /** After a disk error, it appended records after a torn one. */
   "append-after-torn-record",
+  /** The server truncated open proposals of its leader, and its term ended before it could log them again. */
+  "open-proposals-truncated",
   /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
   /** The server refuses its leader, because it has accepted a newer epoch. */

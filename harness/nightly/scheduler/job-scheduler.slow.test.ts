@@ -198,6 +198,7 @@ test("a plan that fills its time lets a job run over, and leaves out what does n
   const filling = (jobs: readonly Job[]) =>
     nightlyRun(jobs, {
       nightlyRun: { ...nightlyRunOf(jobs), plan: { ...plan, fillsTime: true } },
+      capacity: { memoryBytes: 100, processors: 1 },
       budgetMs: 1000,
       state: undefined,
     });

@@ -16,6 +16,8 @@ export const keptAck: ServerDefect = {
   repair: earlyTruncRepair,
   mechanisms: [
     { trigger: "counted-ack-truncated", symptoms: ["counted-ack-truncated", "write-not-on-quorum"] },
+    // If no COMMIT gets out, the messages alone are legal.
+    { trigger: "open-proposals-truncated", symptoms: ["write-not-on-quorum"] },
   ],
   explorations: [
     {
