@@ -289,6 +289,7 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDat
 \tat org.apache.zookeeper.server.ServerCnxn.cleanupWriterSocket(ServerCnxn.java:545)
 `;
     expect(await outcomesOn(log)).toEqual(["server-logs holds"]);
+    expect(await outcomesOn(log.replaceAll("NIO", "Netty"))).toEqual(["server-logs holds"]);
     const from = (caller: string): string => log.replace("ServerCnxn.cleanupWriterSocket", caller);
     expect(await outcomesOn(from("NIOServerCnxn.doIO"))).toEqual(["server-logs holds"]);
     expect(await outcomesOn(from("NIOServerCnxnFactory.closeSession"))).toEqual(["server-logs unknown"]);

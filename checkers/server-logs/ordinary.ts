@@ -68,7 +68,7 @@ const table: readonly Ordinary[] = [
     // forget that connection.
     cause: "connections",
     pattern:
-      /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
+      /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, (NIO|Netty)ServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
   },
   {
     // In 3.4, a connection that closes can abort the selector's round before it has cleared its keys. The
