@@ -6,7 +6,9 @@
 set -e
 mkdir -p /logs/crash-states
 cd /logs/crash-states
-list() { find /data*/version-2 -type f -printf '%T@-%s-%f %p\n'; }
+# A power cut can give a file an old time with new contents. So a version also names the server's start.
+started=$(sed 's/.*) //' "/proc/$PPID/stat" | cut -d' ' -f20)
+list() { find /data*/version-2 -type f -printf "$started.%T@-%s-%f %p\n"; }
 
 files=$(list)
 # A file's time advances in ticks. After this wait, any write changes it.
