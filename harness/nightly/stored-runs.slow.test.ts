@@ -20,6 +20,8 @@ import { checksFor } from "../analysis/check-table.ts";
 import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../analysis/evidence.ts";
 import { analyzeRun } from "../analysis/analyze-run.ts";
 import { present } from "../analysis/missing.ts";
+import { main } from "../main.ts";
+import { catchPrinted, stdout } from "../testing/printed.ts";
 import { collapseKnownDefects, exitOutcome } from "../terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
@@ -285,4 +287,14 @@ test("a nightly run on 3.10.0 found a write that overtakes another through an ob
     .flatMap(({ findings = [] }) => findings)
     .filter(({ severity }) => severity === "violation");
   expect(violations).toMatchObject([{ kind: "late-write", events: [2053, 2101, 2164, 2224] }]);
+});
+
+describe("a crash state that a nightly run on 3.9.6 took within FileTxnLog.truncate", () => {
+  catchPrinted();
+  test("has a hole, from which its server will not start", async () => {
+    expect(await main(["diagnose", unpack("crash-in-truncate"), "--results", join(scratch, "results")])).toBe(
+      1,
+    );
+    expect(stdout).toContain("s1 will not start");
+  });
 });
