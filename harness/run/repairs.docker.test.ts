@@ -42,4 +42,20 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with repairs"),
     const kinds = verdicts.find(({ name }) => name === "crash-states")?.findings?.map(({ kind }) => kind);
     expect(kinds).toContain("crash-loses-acknowledged");
   });
+
+  test("lets a leader resign whose followers all wait for the repair of kept-ack", async () => {
+    const results = mkdtempSync(join(tmpdir(), "zabcheck-repairs-"));
+    onTestFinished(() => rmSync(results, { recursive: true }));
+    const schedule = [
+      // Both followers log a write that is not committed.
+      "wait until quiet, hold ACK from A to L, hold ACK from B to L, write at L, wait for ACK from A to L",
+      // A returns, and waits for that commit. Then the leader loses B.
+      "reset A, wait until A is down, undo reset A, wait for ACKEPOCH from A to L, reset B",
+      "wait until B is down, heal, wait until A serves, end",
+    ].flatMap((steps) => steps.split(", "));
+    const words = "run register --cluster docker --repairs kept-ack --time 3m --set syncLimit=50".split(" ");
+    await main([...words, "--schedule", JSON.stringify(schedule), "--results", results]);
+    const { stoppedAt, recovery } = readRunManifest(join(results, "latest"));
+    expect([stoppedAt, recovery?.verdict]).toEqual([undefined, "holds"]);
+  });
 });
