@@ -55,7 +55,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a run with repairs"),
     ].flatMap((steps) => steps.split(", "));
     const words = "run register --cluster docker --repairs kept-ack --time 3m --set syncLimit=50".split(" ");
     await main([...words, "--schedule", JSON.stringify(schedule), "--results", results]);
-    const { stoppedAt, recovery } = readRunManifest(join(results, "latest"));
+    const { stoppedAt, recovery, build, outcome } = readRunManifest(join(results, "latest"));
+    expect(build?.repairs?.loaded).toContain("kept-ack");
+    expect(outcome).not.toBe("violated");
     expect([stoppedAt, recovery?.verdict]).toEqual([undefined, "holds"]);
   });
 });
