@@ -33,6 +33,14 @@ class RealTime {
     return Math.floor((nowMs - this.#zeroMs) * 1e6);
   }
 
+  /**
+   * Drops the time by which an event is overdue, beyond `sleepMsMax`. A clock that raced to catch up would
+   * end sessions before their clients could send a ping.
+   */
+  forgetBacklog(dueNs: number): void {
+    this.#zeroMs += Math.max(0, (this.read() - dueNs) / 1e6 - sleepMsMax);
+  }
+
   /** Calls `wake` at `timeNs`, or after `sleepMsMax` if that is sooner. It replaces the previous timer. */
   setTimer(timeNs: number, wake: () => void): void {
     const leftMs = (timeNs - this.read()) / 1e6;
@@ -207,6 +215,7 @@ export class VirtualClock implements Clock {
     // Servers always have timers pending. So virtual time runs only while user code waits, or it would never
     // stop.
     if (this.#mode.name === "virtual") return this.#pendingPromises > 0;
+    this.#mode.time.forgetBacklog(this.#events.nextTime);
     return this.#events.nextTime <= this.#mode.time.read() + earlinessNsMax;
   }
 
