@@ -28,6 +28,7 @@ import type { Storyboard } from "./storyboard.ts";
 const kindsWithPath: readonly FindingKind[] = ["two-holders", "unaware-holder", "unguarded-write"];
 const otherKinds: readonly FindingKind[] = [
   "no-progress",
+  "unexpected-exit",
   "herd",
   "repeated-token",
   "falling-token",
@@ -67,7 +68,12 @@ export function electionStoryboard(recordedEvents: readonly Event[], finding: Fi
   const chosenEvents = withoutRepeats(relevantEvents, finalScene, role);
 
   const marked = namedEvents.flatMap((event) => finalScene.clientOf(event) ?? []);
-  return { ...buildFrames(events, chosenEvents, new ElectionScene(history), role), marked };
+  // The znodes that are left explain who waits for whom.
+  const essential = [
+    ...anchors,
+    ...[...finalScene.znodes.values()].flatMap(({ creation }) => creation ?? []),
+  ];
+  return { ...buildFrames(events, chosenEvents, essential, new ElectionScene(history), role), marked };
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { MessageArrow } from "../../checkers/exploration/index.ts";
-import { type Event, watchesProcess } from "../../model/index.ts";
+import { type Event, plural, watchesProcess } from "../../model/index.ts";
 import { invocationsOf, pathOf, pauseNs } from "./requests.ts";
 import { type ElectionScene, service } from "./scene.ts";
 import { type Narration, narrationOf, type WinnerRole } from "./sentences.ts";
@@ -16,8 +16,12 @@ import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
  *     4.0 s later, c1 loses its session, and does not know it yet.
  */
 
-/** A long storyboard keeps this many events at its start (the cause) and at its end (the symptom). */
-const keptAtEachEnd = 24;
+/**
+ * A long storyboard keeps this many events at its end (the symptom), and around its first fault (the cause).
+ */
+const keptInRow = 12;
+/** A storyboard with up to this many events keeps all. */
+const eventsMax = 48;
 
 /** These events usually follow from their client's previous one, as a claim follows from a read. */
 const consequences: readonly string[] = ["believes", "disconnect", "leave", "release"];
@@ -29,17 +33,17 @@ interface Line extends Narration {
 
 /**
  * Plays all `events` on the scene, and makes a frame for each of the `chosenEvents` among them. An event that
- * belongs to no client, or has no narration, gets no frame.
+ * belongs to no client, or has no narration, gets no frame. `essential` events are never left out.
  */
 export function buildFrames(
   events: readonly Event[],
   chosenEvents: readonly Event[],
+  essential: readonly Event[],
   scene: ElectionScene,
   role: WinnerRole,
 ): Omit<Storyboard, "marked"> {
-  const leftOut = Math.max(0, chosenEvents.length - 2 * keptAtEachEnd);
   const lines = new Map<Event, Line>();
-  for (const event of chosenEvents.toSpliced(keptAtEachEnd, leftOut)) {
+  for (const event of shortened(chosenEvents, essential, role)) {
     const lane = scene.clientOf(event);
     const narration = narrationOf(event, role);
     if (lane !== undefined && narration !== undefined) lines.set(event, { lane, ...narration });
@@ -55,13 +59,28 @@ export function buildFrames(
       continue;
     }
     if (shown.length === 0) recorder.addCaption(`The state at ${secondsOf(event)}`);
-    if (leftOut > 0 && shown.length === keptAtEachEnd) recorder.addCaption(`${leftOut} events are left out.`);
     const previous = shown.at(-1) ?? event;
+    const leftOut = chosenEvents.indexOf(event) - chosenEvents.indexOf(previous) - 1;
+    if (leftOut > 0) recorder.addCaption(`Left out: ${plural(leftOut, "event")}.`);
     recorder.playAndShow(event, line, event.time - previous.time);
     shown.push(event);
   }
   if (shown.length === 0) recorder.addCaption("No client took part.");
-  return { lanes: [...clients, service], arrows: recorder.arrows, frames: recorder.frames };
+  const { arrows, frames } = recorder;
+  const fault = frames.findIndex(({ isFault }) => isFault);
+  return { lanes: [...clients, service], arrows, frames, opensAt: fault < 0 ? undefined : fault };
+}
+
+function shortened(
+  events: readonly Event[],
+  essential: readonly Event[],
+  role: WinnerRole,
+): readonly Event[] {
+  if (events.length <= eventsMax) return events;
+  const faults = events.filter((event) => narrationOf(event, role)?.isFault === true).slice(0, keptInRow);
+  const kept = new Set([...faults, ...essential.slice(0, eventsMax), ...events.slice(-keptInRow)]);
+  const cause = faults[0] === undefined ? 0 : events.indexOf(faults[0]);
+  return events.filter((event, position) => kept.has(event) || Math.abs(position - cause) < keptInRow);
 }
 
 /** Plays events on a scene, and collects the frames and arrows. A step is a position in `frames`. */

@@ -39,6 +39,7 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
   awake: { text: "runs again" },
   cut: { text: "is partitioned from the servers", isFault: true },
   mended: { text: "can reach the servers again" },
+  exited: { text: "ends its own process" },
   killed: { text: "dies", isFault: true },
 };
 
