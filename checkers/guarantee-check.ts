@@ -135,9 +135,11 @@ function conclusionFrom([first, ...otherObservations]: readonly BrokenGuarantee[
     otherObservations.length === 0
       ? summary
       : `${summary} (and ${formatCount(otherObservations.length)} more like it)`;
-  return first.doubt === undefined
-    ? { verdict: "violated", detail, violation: toViolation(first) }
-    : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };
+  if (first.doubt === undefined) return { verdict: "violated", detail, violation: toViolation(first) };
+  const clauses = [detail, describeDoubt(first.doubt)];
+  // The user must act on a hindrance, so it comes first. A terminal cuts off the end of a long detail.
+  if (typeof first.doubt === "object" && "hindrance" in first.doubt) clauses.reverse();
+  return { verdict: "unknown", detail: clauses.join("; ") };
 }
 
 /** An observation as a finding. The unexplained event supplies the fields that the observation leaves out. */

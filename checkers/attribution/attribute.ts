@@ -8,7 +8,13 @@ import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
 import type { MetTrigger } from "./met-trigger.ts";
 import { restoreTriggers } from "./replays.ts";
-import { type Sighting, type Suspect, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
+import {
+  type Sighting,
+  type SuspectedDefect,
+  findSightings,
+  findSuspects,
+  findTriggered,
+} from "./symptoms.ts";
 import { findTriggers } from "./triggers.ts";
 
 /*
@@ -89,7 +95,7 @@ class Causes {
 
   /** Why a defect with the right symptom is not the cause. Undefined if it is not worth a mention. */
   #whyNotCause(
-    { defect, mechanism }: Suspect,
+    { defect, mechanism }: SuspectedDefect,
     releases: readonly string[],
     isTriggered: boolean,
   ): string | undefined {

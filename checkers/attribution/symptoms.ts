@@ -24,13 +24,13 @@ import { type MetTrigger, isWithin } from "./met-trigger.ts";
  */
 
 /** A defect, with one way in which it can cause a symptom. */
-export interface Suspect {
+export interface SuspectedDefect {
   readonly defect: ServerDefect;
   readonly mechanism: DefectMechanism;
 }
 
 /** A finding that is a defect's own symptom, and follows its trigger. */
-export interface Sighting extends Suspect {
+export interface Sighting extends SuspectedDefect {
   readonly symptom: Finding;
   /** Undefined if the finding is its own trigger, and no other symptom follows from that. */
   readonly trigger: MetTrigger | undefined;
@@ -46,7 +46,7 @@ const suspectsByKind = groupBy(
 );
 
 /** The defects that have this finding among their symptoms, in any release. */
-export function findSuspects({ kind }: Finding): readonly Suspect[] {
+export function findSuspects({ kind }: Finding): readonly SuspectedDefect[] {
   return suspectsByKind.get(kind) ?? [];
 }
 

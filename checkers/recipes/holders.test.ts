@@ -29,17 +29,16 @@ function evaluate(name: string, ...told: readonly Told[]): string {
   return outcome([checkHolders(events, oneLeader), checkClaimedTokens(events)], name);
 }
 
-test.each<[string, string, leaver: 0 | 1, stepsDownAt: number]>([
-  ["a leaving leader steps down a moment late", "holds", 0, 1.3],
-  ["a leaving leader steps down a second late", "violated", 0, 2.2],
-  ["a leader that was not leaving steps down a moment late", "violated", 1, 1.3],
-])("%s: %s", (_, expected, leaver, stepsDownAt) => {
-  const overlap: Told[] = [
-    [1, 0, "believes"],
-    [1.1, leaver, "leave"],
-    [1.2, 1, "believes"],
-  ];
-  expect(evaluate("OneLeader", ...overlap, [stepsDownAt, 0, "believes-no-more"])).toBe(expected);
+test("a leaving leader may not step down even a moment late", () => {
+  expect(
+    evaluate(
+      "OneLeader",
+      [1, 0, "believes"],
+      [1.1, 0, "leave"],
+      [1.2, 1, "believes"],
+      [1.21, 0, "believes-no-more"],
+    ),
+  ).toBe("violated");
 });
 
 describe("a system without sessions", () => {

@@ -36,12 +36,7 @@ export function checkOverlaps(
 
   for (const overlap of overlaps) {
     rules ??= overlapRulesFor(events);
-    if (rules.isHandOver(overlap)) {
-      guarantee.count("brief overlaps with a leaving leader");
-      continue;
-    }
-
-    const finding = rules.findingFor({ ...overlap, role });
+    const finding = rules({ ...overlap, role });
     if (finding === undefined) toleratedDurationsMs.push(durationMsOf(overlap, events));
     else guarantee.broken(finding);
   }
@@ -49,20 +44,16 @@ export function checkOverlaps(
   guarantee.count("tolerated overlaps", toleratedDurationsMs.length);
   const verdict = guarantee.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || toleratedDurationsMs.length === 0) return verdict;
-  return { ...verdict, detail: `${verdict.detail}; ${describeTolerated(toleratedDurationsMs)}` };
+  const longestOverlapMs = Math.ceil(toleratedDurationsMs.reduce((one, other) => Math.max(one, other)));
+  const detail =
+    `${verdict.detail}; ${toleratedDurationsMs.length} overlapped with a client that did not know yet that its ` +
+    `session had expired, for up to ${longestOverlapMs} ms: only a fencing token prevents harm then`;
+  return { ...verdict, detail, evidence: { longestOverlapMs } };
 }
 
 function durationMsOf({ newer, end }: Overlap, events: readonly Event[]): number {
   const last = end ?? events.at(-1) ?? newer.begin;
   return (last.time - newer.begin.time) / nsPerMs;
-}
-
-function describeTolerated(durationsMs: readonly number[]): string {
-  const longestMs = durationsMs.reduce((longest, duration) => Math.max(longest, duration), 0);
-  return (
-    `${durationsMs.length} overlapped with a client that did not know yet that its session had expired, ` +
-    `for up to ${Math.ceil(longestMs)} ms: only a fencing token prevents harm then`
-  );
 }
 
 /** A *tenure* is the time in which a client claims its role. They come in the order of their beginnings. */

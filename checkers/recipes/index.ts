@@ -7,6 +7,8 @@ export { checkUniqueIds } from "./unique-ids.ts";
 export { checkCurrentMembers } from "./current-members.ts";
 export { checkCurrentReads } from "./current-reads.ts";
 export { checkClaimedTokens } from "./claimed-tokens.ts";
+export { checkExits } from "./exits.ts";
+export { stepDownTimeoutsMax } from "./overlaps.ts";
 export { checkHolders } from "./holders.ts";
 export { checkLeadership } from "./leadership.ts";
 export { checkLocks } from "./locks.ts";

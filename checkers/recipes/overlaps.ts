@@ -15,26 +15,24 @@ import { SessionEnds } from "./session-ends.ts";
  *     violation                                        kind             own       programs: sessions
  *                                                                       clients   with   without
  *     live sessions: neither session had ended         two-holders      x         x
- *     ignored expiry: a zombie was told, and went on   unaware-holder   x         x
- *     late step-down: a program went on far too long   unaware-holder             x      x
+ *     ignored expiry: a zombie was told, and went on   unaware-holder   x
+ *     late step-down: a program outlasted its timeout  unaware-holder             x      x
  *     early takeover: the lease was still valid        two-holders                       x
+ *
+ * A program that relies on fencing may step down late. Its token must then be lower than its successor's.
  */
 
-/** All thresholds, in session timeouts. */
-const thresholds = {
-  /** How long a program may keep its role beside a successor while it hears nothing from the servers. */
-  silentGrace: 2,
-  /** The same, after a server has reported the end of its session. */
-  notifiedGrace: 1,
-  /** The same, while it leaves. Curator's LeaderLatch sends its delete just before it calls its listeners. */
-  leavingGrace: 0.25,
-  /**
-   * How long a lease surely lasts after its tenure began. Clients abandon a silent connection after two
-   * thirds of the timeout, so the grant was at most that old when it arrived. A third of the lease was left,
-   * and a quarter stays safely below that.
-   */
-  certainLease: 0.25,
-};
+/**
+ * How long a program may be awake and keep its role after its last contact with a server, in session
+ * timeouts. The servers may end its session after one. The rest is a margin for its timers and its report.
+ */
+export const stepDownTimeoutsMax = 1.25;
+
+/**
+ * How long a lease surely lasts after its tenure began, in timeouts. Clients abandon a silent connection
+ * after two thirds, so the grant was at most that old when it arrived. A quarter stays safely below the rest.
+ */
+const certainLease = 0.25;
 
 /**
  * A *tenure* is the time in which a client claims to lead or to hold a lock. These two should exclude each
@@ -67,13 +65,8 @@ interface RoleOverlap extends Overlap {
   readonly role: NamedOverlap["role"];
 }
 
-/** The rules for one kind of clients: a column of the table at the top. */
-export interface OverlapRules {
-  /** True if the older client had been asked to leave, and stepped down just after its successor began. */
-  isHandOver(overlap: Overlap): boolean;
-  /** Undefined if the overlap is tolerated. */
-  findingFor(overlap: RoleOverlap): BrokenGuarantee | undefined;
-}
+/** A column of the table at the top. Returns undefined if the overlap is tolerated. */
+export type OverlapRules = (overlap: RoleOverlap) => BrokenGuarantee | undefined;
 
 /** Chooses the rules for the clients of a history. */
 export function overlapRulesFor(events: readonly Event[]): OverlapRules {
@@ -94,49 +87,40 @@ function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds):
     if (notice === undefined || endsBeforeNextAction(zombie, notice, events)) return undefined;
     return reportIgnoredExpiry(overlap, zombie, notice);
   };
-  return {
-    isHandOver: () => false,
-    findingFor(overlap) {
-      const zombies = tenuresWithSession("ended", overlap, sessionEnds);
-      if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
+  return (overlap) => {
+    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
 
-      const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
-      return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
-    },
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+    return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
   };
 }
 
 /** A program gets time to react. The history may lack the traffic of its session, and so miss the end. */
 function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: SessionEnds): OverlapRules {
-  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined => {
-    const notice = noticeBeforeEnd(overlap, zombie, sessionEnds);
-    const graceMs = thresholds.notifiedGrace * timeline.sessionMs;
-    if (notice !== undefined && timeline.awakeMs(zombie.process, notice, overlap.end) > graceMs)
-      return reportIgnoredExpiry(overlap, zombie, notice);
-    return checkLateStepDown(overlap, zombie, timeline);
-  };
-  return {
-    isHandOver: (overlap) => isProgramHandOver(overlap, timeline),
-    findingFor(overlap) {
-      const zombies = tenuresWithSession("ended", overlap, sessionEnds);
-      if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
+  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined =>
+    timeline.reliesOnFencing ? checkFence(overlap, zombie) : checkLateStepDown(overlap, zombie, timeline);
+  return (overlap) => {
+    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
 
-      const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
-      const hasTraffic = [overlap.older, overlap.newer].every(({ session }) =>
-        sessionEnds.isRecorded(session),
-      );
-      return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded || !hasTraffic });
-    },
+    const tenures = [overlap.older, overlap.newer];
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+    const hasTraffic = tenures.every(({ session }) => sessionEnds.isRecorded(session));
+    if (mayHaveEnded || !hasTraffic) return reportLiveSessions(overlap, { isInDoubt: true });
+
+    const renewed = tenures.find((tenure) => timeline.hasEmptyNewSession(tenure));
+    if (renewed !== undefined) return reportTwoHolders("new-session", overlap, renewed);
+    const isLeaving = timeline.wasAskedToLeave(overlap.older, overlap.newer.begin);
+    return reportTwoHolders(isLeaving ? "leaving-leader" : "live-sessions", overlap, overlap.older);
   };
 }
 
 /** A system without sessions shows no expiry, so only durations can decide. */
 function rulesForProgramsWithoutSessions(timeline: ProgramTimeline): OverlapRules {
-  return {
-    isHandOver: (overlap) => isProgramHandOver(overlap, timeline),
-    findingFor: (overlap) =>
-      checkEarlyTakeover(overlap, timeline) ?? checkLateStepDown(overlap, overlap.older, timeline),
-  };
+  return (overlap) =>
+    checkEarlyTakeover(overlap, timeline) ??
+    (timeline.reliesOnFencing ? undefined : checkLateStepDown(overlap, overlap.older, timeline));
 }
 
 /**
@@ -169,22 +153,26 @@ function endsBeforeNextAction(zombie: Tenure, notice: Event, events: readonly Ev
   return nextAction === undefined || zombie.end.index < nextAction.index;
 }
 
-function isProgramHandOver({ older, newer }: Overlap, timeline: ProgramTimeline): boolean {
-  if (older.end === undefined) return false;
-  const isLeaving = timeline.wasAskedToLeave(older.process, older.begin, newer.begin);
-  const lateMs = timeline.awakeMs(older.process, newer.begin, older.end);
-  return isLeaving && lateMs <= thresholds.leavingGrace * timeline.sessionMs;
+/** A resource that has seen the other client's token must be able to refuse the zombie's. */
+function checkFence(overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined {
+  const { process, token = 0 } = zombie === overlap.older ? overlap.newer : overlap.older;
+  const earlier = zombie.token ?? 0;
+  if (token > earlier) return undefined;
+  const details = { case: "falling-fence", process, token, other: zombie.process, earlier } as const;
+  return withEvidence(overlap, { kind: "falling-token", details });
 }
 
-/** The program keeps its claim for longer than any client library takes to give up a silent connection. */
+/** The program keeps its claim when it can no longer know that its session lives. */
 function checkLateStepDown(
   overlap: RoleOverlap,
   zombie: Tenure,
   timeline: ProgramTimeline,
 ): BrokenGuarantee | undefined {
   const { sessionMs } = timeline;
-  const awakeMs = timeline.awakeMs(zombie.process, overlap.newer.begin, overlap.end);
-  if (awakeMs <= thresholds.silentGrace * sessionMs) return undefined;
+  // Without its traffic, we know only that its last contact came before the other claim.
+  const contact = timeline.lastContact(zombie.session, endIndex(overlap)) ?? overlap.newer.begin;
+  const awakeMs = timeline.awakeMs(zombie.process, contact, overlap.end);
+  if (awakeMs <= stepDownTimeoutsMax * sessionMs) return undefined;
 
   const isEndless = overlap.end === undefined;
   const details = { overlap: nameClients(overlap, zombie), awakeMs, sessionMs, isEndless };
@@ -196,7 +184,7 @@ function checkEarlyTakeover(overlap: RoleOverlap, timeline: ProgramTimeline): Br
   const { older, newer } = overlap;
   const { sessionMs } = timeline;
   const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
-  if (afterMs >= thresholds.certainLease * sessionMs) return undefined;
+  if (afterMs >= certainLease * sessionMs) return undefined;
 
   // A holder that was frozen or cut off may have received its grant late, when little of the lease was left.
   const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
@@ -212,9 +200,17 @@ function checkEarlyTakeover(overlap: RoleOverlap, timeline: ProgramTimeline): Br
 }
 
 function reportLiveSessions(overlap: RoleOverlap, { isInDoubt }: { isInDoubt: boolean }): BrokenGuarantee {
-  const details = { case: "live-sessions", overlap: nameClients(overlap, overlap.older) } as const;
-  const finding = withEvidence(overlap, { kind: "two-holders", details });
+  const finding = reportTwoHolders("live-sessions", overlap, overlap.older);
   return isInDoubt ? { ...finding, doubt: "session-unseen" } : finding;
+}
+
+function reportTwoHolders(
+  reason: "live-sessions" | "new-session" | "leaving-leader",
+  overlap: RoleOverlap,
+  culprit: Tenure,
+): BrokenGuarantee {
+  const details = { case: reason, overlap: nameClients(overlap, culprit) };
+  return withEvidence(overlap, { kind: "two-holders", details });
 }
 
 function reportIgnoredExpiry(overlap: RoleOverlap, zombie: Tenure, notice: Event): BrokenGuarantee {

@@ -119,12 +119,15 @@ type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {
   readonly completion?: Event | undefined;
 };
 
-/** If a client's attempts to get its turn keep failing, they count as one operation that does not end. */
+/** If a client's attempts to get or to end its turn keep failing, they count as one endless operation. */
 function operationsOfClients(events: readonly Event[], settling: Event): readonly ClientOperation[] {
   // A recipe's operations belong to named processes such as "client-1". Numbered processes send single
   // requests.
   const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
-  const attempts = operations.filter(({ f }) => isWaiting(f));
+  const takesTurns = operations.some(({ f }) => isWaiting(f));
+  const attempts = operations.filter(
+    ({ f }) => isWaiting(f) || (takesTurns && ["release", "leave"].includes(f)),
+  );
   const endsAfterFaults = ({ completion }: Operation): boolean =>
     completion !== undefined && completion.index > settling.index;
 

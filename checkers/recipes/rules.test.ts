@@ -6,6 +6,7 @@ import {
   checkClaimedTokens,
   checkCurrentMembers,
   checkCasBySearch,
+  checkExits,
   checkFinalMembers,
   checkGuardReaders,
   checkGuardWriters,
@@ -130,14 +131,14 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "unaware-holder": [
     (events) => checkHolders(events, oneLeader),
     [
-      "for more than two timeouts",
+      "for more than a timeout and a quarter",
       "OneLeader: unaware-holder 1,2,3",
       started,
       holds(1, 0),
       holds(3, 1),
-      ends(12),
+      ends(8.1),
     ],
-    ["for two", "ok 2", started, holds(1, 0), holds(3, 1), ends(11, 1), ends(30)],
+    ["for just that time", "ok 2", started, holds(1, 0), holds(3, 1), ends(8, 1), ends(30)],
     ["frozen to the end", "ok 2", started, holds(1, 0), holds(3, 1), says(4, 0, "frozen"), ends(30, 1)],
     [
       "frozen before",
@@ -148,6 +149,21 @@ const rules: Record<RecipeKind, RecipeRule> = {
       says(20, 0, "awake"),
       holds(20, 1),
       ends(30, 1),
+    ],
+  ],
+  "unexpected-exit": [
+    checkExits,
+    [
+      "with a healthy connection",
+      "exits: unexpected-exit 1",
+      started,
+      says(1, 0, "exited", { how: "exit code 1", hasLostContact: false }),
+    ],
+    [
+      "after a loss of contact",
+      "ok 1",
+      started,
+      says(1, 0, "exited", { how: "exit code 1", hasLostContact: true }),
     ],
   ],
   "repeated-token": [

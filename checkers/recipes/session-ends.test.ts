@@ -49,10 +49,15 @@ const moves: { readonly [name: string]: Move } = {
     f: "program",
     value: { command: "x", sessionMs: 4000 },
   })),
+  fences: adds(() => ({ process: "program-1", type: "info", f: "fences", value: null })),
+  starved: adds((client) => ({ process: `program-${client}`, type: "info", f: "starved", value: 2000 })),
+  leadLow: adds((client) => claimDraft(client, { token: 1 })),
+  leadHigh: adds((client) => claimDraft(client, { token: 2 })),
   second: (r, second) => r.builder.at(second * 1e9),
 };
 
 const programs = "program1 connect1 connect2 join1 lead1";
+const fenced = "program1 fences1 connect1 connect2 join1 lead1 resign1 lead2 resign2";
 
 /** A word is a move and its client. */
 test.each([
@@ -84,11 +89,18 @@ test.each([
   ["join1 lead1 told1 lead2 resign1", "unaware-holder"],
   [`${programs} second3 lead2 resign1`, "two-holders"],
   [`${programs} lead3`, "unknown"],
-  [`${programs} told1 lead2 second3 resign1`, "holds"],
-  [`${programs} told1 lead2 second5 resign1`, "unaware-holder"],
-  [`${programs} told1 second5 lead2 resign1`, "unaware-holder"],
-  [`${programs} ended1 lead2 second7 resign1`, "holds"],
-  [`${programs} ended1 lead2 second9 resign1`, "unaware-holder"],
+  // With a timeout of 4 s, a program has 5 s from its last contact. The news of its expiry is no contact.
+  [`${programs} ended1 lead2 second5 resign1`, "holds"],
+  [`${programs} ended1 lead2 second6 resign1`, "unaware-holder"],
+  [`${programs} second5 ended1 lead2 told1 second6 resign1`, "unaware-holder"],
+  [`${programs} second3 list1 ended1 lead2 second8 resign1`, "holds"],
+  [`${programs} second3 list2 ended1 lead2 second8 resign1`, "unaware-holder"],
+  [`${programs} ended1 lead2 second3 starved1 second7 resign1`, "holds"],
+  [`${programs} ended1 lead2 second3 starved1 second8 resign1`, "unaware-holder"],
+  [`${programs} ended1 lead2 second3 starved2 second7 resign1`, "unaware-holder"],
+  [`${fenced} leadLow1 ended1 leadHigh2 second9 resign1`, "holds"],
+  [`${fenced} leadHigh1 ended1 leadLow2 resign1`, "falling-token"],
+  [`${fenced} leadLow1 leadHigh2 resign1`, "two-holders"],
 ])("%s: %s", (words, expected) => {
   const recorder = election();
   for (const word of words.split(" ")) moves[word.slice(0, -1)]!(recorder, Number(word.at(-1)));

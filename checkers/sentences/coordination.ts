@@ -26,6 +26,9 @@ export interface CoordinationDetails {
   "write-under-read-lock": { read: OperationReference; version: number; earlier: number };
   herd: { path: string; sessions: Pair<string> };
   "live-sessions": { overlap: NamedOverlap };
+  "new-session": { overlap: NamedOverlap };
+  "leaving-leader": { overlap: NamedOverlap };
+  "unexpected-exit": { process: number | string; how: string };
   "ignored-expiry": { overlap: NamedOverlap };
   "role-within-session": { overlap: NamedOverlap; afterMs: number; sessionMs: number };
   "unaware-holder": { overlap: NamedOverlap; awakeMs: number; sessionMs: number; isEndless: boolean };
@@ -70,14 +73,20 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   herd: ({ path, sessions }) =>
     `herd effect: the departure of ${path} woke two sessions, ${sessions.join(" and ")}`,
   "live-sessions": ({ overlap }) => `${both(overlap)}, and nothing shows that either session has ended`,
+  "new-session": ({ overlap }) =>
+    `${both(overlap)}: ${nameOfProcess(overlap.older)} claims with a new session, which owns no znode`,
+  "leaving-leader": ({ overlap }) =>
+    `${both(overlap)}: ${nameOfProcess(overlap.older)} is leaving, and must send {"event": "leader", "value": false} before it lets go`,
+  "unexpected-exit": ({ process, how }) =>
+    `${nameOfProcess(process)} ended with ${how}, although its connection was healthy (see ${nameOfProcess(process)}.txt)`,
   "ignored-expiry": ({ overlap }) =>
     `${both(overlap)}: ${nameOfProcess(overlap.older)} was told that its session has ended, and does not step down`,
   "role-within-session": ({ overlap, afterMs, sessionMs }) =>
     `${both(overlap)}: ${nameOfProcess(overlap.older)} began ${afterMs} ms before, so its lease of ${seconds(sessionMs)} ` +
     "cannot have expired",
   "unaware-holder": ({ overlap, awakeMs, sessionMs, isEndless }) =>
-    `${both(overlap)} for ${seconds(awakeMs)}${isEndless ? " and to the end" : ""}: ${nameOfProcess(overlap.older)} is awake, ` +
-    `and does not step down after its timeout of ${seconds(sessionMs)}`,
+    `${both(overlap)}${isEndless ? " to the end" : ""}: ${nameOfProcess(overlap.older)} has been awake for ${seconds(awakeMs)} ` +
+    `without contact, and must step down within its timeout of ${seconds(sessionMs)}`,
   "repeated-token": ({ process, other, token }) =>
     `${nameOfProcess(process)} and ${nameOfProcess(other)} have the same fencing token ${token}`,
   "falling-token": ({ process, token, floor }) =>

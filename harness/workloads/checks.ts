@@ -1,6 +1,7 @@
 import {
   type Verdict,
   byWeight,
+  checkExits,
   checkProgress,
   checkTurns,
   checkWritesBySearch,
@@ -14,6 +15,8 @@ import { findingSchema } from "../../results/index.ts";
 import type { Check, Workload } from "./workload.ts";
 
 /* The checks that several workloads share, and the code that selects and runs any workload's checks. */
+
+const exits: Check = { name: "exits", run: checkExits };
 
 /** Nobody waits forever once all faults are undone. */
 export const progress: Check = { name: "progress", run: (history) => checkProgress(history) };
@@ -49,7 +52,7 @@ export function findCheckers(
   if (programs !== undefined && programOf(history) !== undefined)
     return {
       functions: ["start", ...programs.functions],
-      checks: [programs.check, programs.progress ?? progress].map(validated),
+      checks: [programs.check, programs.progress ?? progress, exits].map(validated),
     };
   return { functions, checks: checks.map(validated) };
 }

@@ -22,6 +22,8 @@ export const recipeKinds = {
   "tokens-out-of-order": "data",
   /** The last token in the guarded znode is lower than before. */
   "guard-goes-back": "data",
+  /** A program ended its process while its connection was healthy. */
+  "unexpected-exit": "data",
   /** One departure woke several clients. */
   herd: "data",
   /** A client passed a barrier before all had arrived. */

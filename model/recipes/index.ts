@@ -10,5 +10,11 @@ export * from "./membership/index.ts";
 export * from "./program-events.ts";
 export * from "./queue/index.ts";
 export * from "./script.ts";
-export type { RecipeResponse, RecipeError, RecipeRequest, RecipeResult } from "./service/index.ts";
+export type {
+  RecipeResponse,
+  RecipeError,
+  RecipeRequest,
+  RecipeResult,
+  ServiceStep,
+} from "./service/index.ts";
 export * from "./unique-ids/index.ts";

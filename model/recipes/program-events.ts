@@ -6,27 +6,33 @@ import type { Json } from "../json.ts";
  * that it received are under "client-N" (client-operations.ts).
  *
  *   program           it has started; value: {command, sessionMs, system}
+ *   fences            it says that it relies on its fencing tokens alone
  *   believes          it says that it leads, or holds the lock; value: a Claim (claims.ts), or null
- *   believes-no-more  it says that it has lost that, or it was asked to give it back
+ *   believes-no-more  it says that it has lost that, or it was asked to release the lock
  *   frozen, awake     its process was stopped, and was resumed
+ *   starved           the machine was too busy to run it until now; value: for how many ms
  *   cut, mended       it lost its network, and has it again
  *   session           a ZooKeeper server has granted it a session, or accepted it again; value: its id
  *   session-ended     a fault, or a step of a model, has ended its session; value: its id
+ *   exited            it has ended its process itself, and `killed` follows; value: {how, hasLostContact}
  *   killed            its process has ended, and it believes nothing
  *   unanswered        the run is over, and it has not answered a request; value: that line
  */
 export type ProgramEvent =
   | "program"
+  | "fences"
   | "believes"
   | "believes-no-more"
   | "frozen"
   | "awake"
+  | "starved"
   | "cut"
   | "mended"
   /** A server got a request of the program, and hung up instead of answering. */
   | "reply-lost"
   | "session"
   | "session-ended"
+  | "exited"
   | "killed"
   | "unanswered";
 

@@ -95,7 +95,9 @@ export class Quotas {
   }
 }
 
-/** Pairs of a name and a number, as in `count=5,bytes=-1=;countHardLimit=9` (`StatsTrack.isValidStatsData`). */
+/**
+ * Pairs of a name and a number, as in `count=5,bytes=-1=;countHardLimit=9` (`StatsTrack.isValidStatsData`).
+ */
 function isWellFormed(data: string | null | undefined): boolean {
   return typeof data === "string" && /^(\w+=-?\d{1,18}=?([,;]|$))*$/.test(data);
 }

@@ -57,6 +57,7 @@ export const checkList: Record<string, readonly Row[]> = {
     ["NoHerd", "recipes", "watch events with zxids"],
     ["one-lowest-candidate", "recipes", "the requests of an election"],
     ["Fencing fencing-tokens", "fencing", "the holders' tokens"],
+    ["exits", "recipes", "`--program`"],
     ["mutual-exclusion", "recipes", "acquire and release operations"],
     ["guard-writers guard-readers", "recipes", "the workload `lock` or `read-write-lock`"],
     ["guarded-writes", "recipes", "an application's traffic, `--election` and `--guards`"],
