@@ -10,6 +10,8 @@ export {
   PacketSplitter,
   type Piece,
   requestNames,
+  isWriteRequest,
+  xidOf,
 } from "./packet-splitter.ts";
 
 export { sendLoneCheck } from "./lone-check.ts";

@@ -31,17 +31,24 @@ const xidOffset = 4;
 const typeOffset = 8;
 /** The smallest `length`: a ping has only an xid and a type. */
 const frameBytesMin = 8;
-/** These requests end with the flag `watch`. */
-const watchingReads = ["exists", "getData", "getChildren"];
 
 /** The values of `ClientPacket.op` for requests and replies. */
 export const requestNames: readonly string[] = [...new Set(namesByType.values())];
+
+/** True for the name of a request that changes znodes. */
+export function isWriteRequest(op: string): boolean {
+  return /^(?:create.*|delete|setData|setAcl|multi)$/i.test(op);
+}
+
+/** The xid of a frame after the handshake; NaN if the bytes are too short for one. */
+export function xidOf(frame: Buffer): number {
+  return frame.length < typeOffset ? Number.NaN : frame.readInt32BE(xidOffset);
+}
 
 /** A request, its reply, or a watch event, whose `op` is "watch". */
 export interface ClientPacket {
   readonly kind: "request" | "reply" | "event";
   readonly op: string;
-  readonly setsWatch?: boolean;
 }
 
 /**
@@ -63,6 +70,8 @@ export class PacketSplitter {
   readonly #openOperations = new Map<number, string>();
   /** True after an impossible length, as with TLS. From then on, all bytes pass as they come. */
   #isOpaque = false;
+  /** True once the client has sent closeSession, after which its server hangs up. */
+  isClosing = false;
 
   get awaitsReply(): boolean {
     return this.#openOperations.size > 0;
@@ -95,15 +104,17 @@ export class PacketSplitter {
 
   /** Describes a request, and remembers its operation for the reply, which has only the xid. */
   #trackRequest(bytes: Buffer): ClientPacket | undefined {
-    const op = namesByType.get(bytes.readInt32BE(typeOffset));
+    const type = bytes.readInt32BE(typeOffset);
+    this.isClosing ||= type === opCode.closeSession;
+    const op = namesByType.get(type);
     if (op === undefined) return undefined;
-    this.#openOperations.set(bytes.readInt32BE(xidOffset), op);
-    return { kind: "request", op, setsWatch: watchingReads.includes(op) && bytes.at(-1) === 1 };
+    this.#openOperations.set(xidOf(bytes), op);
+    return { kind: "request", op };
   }
 
   /** Describes a reply or an event. A reply closes its operation. */
   #trackReply(bytes: Buffer): ClientPacket | undefined {
-    const xid = bytes.readInt32BE(xidOffset);
+    const xid = xidOf(bytes);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
     // The xid is unknown if this answers a request that `#trackRequest` skipped, such as a ping.
     const op = this.#openOperations.get(xid);

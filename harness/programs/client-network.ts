@@ -6,6 +6,8 @@ import {
   PacketSplitter,
   type Piece,
   grantedSession,
+  isWriteRequest,
+  xidOf,
 } from "../../clusters/protocol/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
@@ -25,12 +27,17 @@ interface Link {
   readonly heldPackets: { readonly [from in Side]: Piece[] };
   /** "new" until the server has answered the handshake. */
   state: "new" | "in session" | "without session";
+  /** The requests that its server has not answered yet. Our own are those of `catchUp`. */
+  readonly sent: { readonly xid: number; readonly isOwn: boolean }[];
 }
 
 /**
  * What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`.
+ *
+ * With "lag", a write loses its connection, and the client's next server has not applied it yet: reads miss
+ * it until the client writes or syncs. We get that effect from any ensemble by sending the write only then.
  */
-export type PacketAction = "pass" | "lose" | "delay";
+export type PacketAction = "pass" | "lose" | "delay" | "lag";
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
@@ -49,6 +56,11 @@ export class ClientNetwork {
   readonly interceptors: Set<(packet: ClientPacket) => PacketAction> = new Set();
   /** Of the session that was granted last. */
   credentials: SessionCredentials | undefined;
+  /** Called whenever a server's bytes reach the client. */
+  onHeard: (() => void) | undefined;
+  /** Called when a connection ends or is refused, unless the client has ended it. */
+  onBroken: (() => void) | undefined;
+  #laggingWrite: Buffer | undefined;
   #isCut = false;
   #isRefusing = false;
 
@@ -90,9 +102,12 @@ export class ClientNetwork {
     return this.#isRefusing;
   }
 
-  /** True while connections are refused or a packet is delayed. `resume` ends both. */
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
   get hasActiveFault(): boolean {
-    return this.#isRefusing || [...this.#links].some(hasDelayedPacket);
+    return this.#isCut || this.#isRefusing || [...this.#links].some(hasDelayedPacket);
   }
 
   /** From now on no byte passes. Connections stay open, as they do when a cable is pulled. */
@@ -132,10 +147,20 @@ export class ClientNetwork {
       for (const from of sides) {
         const [delayed, ...laterPieces] = link.heldPackets[from].splice(0);
         // The interceptors have seen the delayed packet, but not those that queued behind it.
-        if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
+        if (delayed !== undefined) this.#deliver(link, from, delayed);
         for (const piece of laterPieces) this.#route(link, from, piece);
       }
     }
+  }
+
+  /** Ends a "lag". If the client has no connection now, its write is lost. */
+  catchUp(): void {
+    const write = this.#laggingWrite;
+    this.#laggingWrite = undefined;
+    const link = [...this.#links].findLast(({ state }) => state === "in session");
+    if (write === undefined || link === undefined) return;
+    link.sent.push({ xid: xidOf(write), isOwn: true });
+    link.server.write(write);
   }
 
   async close(): Promise<void> {
@@ -145,6 +170,7 @@ export class ClientNetwork {
 
   #accept(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
     if (this.#isRefusing) {
+      this.onBroken?.();
       client.destroy();
       return;
     }
@@ -158,6 +184,7 @@ export class ClientNetwork {
       splitter,
       heldPackets: { client: [], server: [] },
       state: "new",
+      sent: [],
     };
     this.#links.add(link);
     for (const side of sides) this.#forwardFrom(link, side);
@@ -173,7 +200,8 @@ export class ClientNetwork {
       // A request is recorded before it is forwarded, so that the history has it before any server does.
       if (side === "client") decoder?.fromClient(bytes);
       const pieces = splitter?.split(side, bytes) ?? [{ bytes }];
-      for (const piece of pieces) this.#route(link, side, piece);
+      for (const piece of pieces)
+        if (side === "client" || !takeOwnReply(link, piece)) this.#route(link, side, piece);
     });
     // `#deliver` pauses the sender when the receiver's buffer is full.
     to.on("drain", () => {
@@ -183,7 +211,7 @@ export class ClientNetwork {
     from.on("close", () => {
       // During a cut, the other end learns of the close only in `heal`.
       if (this.#isCut) decoder?.end(closed);
-      else this.#end(link);
+      else this.#end(link, side);
     });
     if (this.#isCut) from.pause();
   }
@@ -200,13 +228,19 @@ export class ClientNetwork {
     }
 
     const actions = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
-    if (actions.includes("lose")) this.#end(link);
+    if (actions.includes("lag")) this.#laggingWrite = piece.bytes;
+    if (actions.includes("lose") || actions.includes("lag")) this.#end(link);
     else if (actions.includes("delay")) link.heldPackets[from].push(piece);
-    else this.#deliver(link, from, piece.bytes);
+    else this.#deliver(link, from, piece);
   }
 
-  #deliver(link: Link, from: Side, bytes: Buffer): void {
+  #deliver(link: Link, from: Side, { bytes, packet }: Piece): void {
+    if (packet?.kind === "request") {
+      if (packet.op === "sync" || isWriteRequest(packet.op)) this.catchUp();
+      link.sent.push({ xid: xidOf(bytes), isOwn: false });
+    }
     if (from === "server") {
+      this.onHeard?.();
       if (link.state === "new") this.#readHandshakeReply(link, bytes);
       // A reply is recorded only when it is delivered, so the history never has one that the client missed.
       link.decoder?.fromServer(bytes);
@@ -219,18 +253,27 @@ export class ClientNetwork {
     const granted = grantedSession(bytes);
     link.state = granted === undefined ? "without session" : "in session";
     if (granted === undefined) return;
+    if (granted.session !== this.credentials?.session) this.#laggingWrite = undefined;
     this.credentials = granted;
     this.onSession?.(granted.session);
   }
 
-  #end(link: Link): void {
-    this.#links.delete(link);
+  #end(link: Link, closedBy?: Side): void {
+    const isWanted = closedBy === "client" || link.splitter?.isClosing === true;
+    if (this.#links.delete(link) && !isWanted) this.onBroken?.();
     link.decoder?.end(closed);
     for (const side of sides) link[side].destroy();
   }
 }
 
 const closed = "the connection was closed";
+
+/** Notes a server's frame, and returns true if it answers a request of `catchUp`. */
+function takeOwnReply({ sent }: Link, { bytes }: Piece): boolean {
+  // Some clients count their xids anew on each connection, so the position decides between equal ones.
+  const position = sent.findIndex(({ xid }) => xid === xidOf(bytes));
+  return position >= 0 && sent.splice(position, 1)[0]!.isOwn;
+}
 
 function hasDelayedPacket({ heldPackets }: Link): boolean {
   return heldPackets.client.length > 0 || heldPackets.server.length > 0;

@@ -1,13 +1,13 @@
 import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { ConnectionDecoder, Recording } from "../../clusters/capture/index.ts";
-import { type Json, type ServerName, nameOfClient } from "../../model/index.ts";
+import { type EventDraft, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
+import { Contact } from "./contact.ts";
 import { type ProgramClientOptions, ProgramLauncher } from "./launcher.ts";
 import { type ResponseShape, type ProgramResponse, parseResponseValue } from "./lines.ts";
-import { ProgramClaim } from "./program-claim.ts";
 import { ProgramProcess } from "./program.ts";
 
 /** How often to check whether the run is over. */
@@ -18,6 +18,10 @@ const sleepMsMax = 100;
 const catchUpTimeouts = 5;
 /** The pause before a failed start or a stale read is repeated. */
 const retryPauseMs = 100;
+/** How long we wait for a leader to step down after it has answered `leave`, in session timeouts. */
+const stepDownTimeouts = 2;
+/** If a timer with this period is late by more than `lateMin`, the machine has starved its processes. */
+const heartbeatMs = { period: 100, lateMin: 50 };
 
 /** The result of an operation that has succeeded. */
 export interface Done {
@@ -34,6 +38,13 @@ interface ProgramOperation {
 
 /** Resolves to undefined if the copy dies first. */
 type PendingResponse = Promise<ProgramResponse | undefined>;
+
+interface OpenOperation {
+  readonly response: PendingResponse;
+  readonly shape: ResponseShape | undefined;
+  /** A time of `performance.now()`. */
+  readonly askedMs: number;
+}
 
 /** How the wait for a response has ended. */
 type WaitEnd =
@@ -68,10 +79,16 @@ export class ProgramClient {
   #program: ProgramProcess | undefined;
   readonly #launcher: ProgramLauncher;
   /** The operation that waits for its response. */
-  #pending: { readonly response: PendingResponse; readonly shape: ResponseShape | undefined } | undefined;
-  readonly #claim = new ProgramClaim((isHeld, token) =>
-    this.recordEvent(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
-  );
+  #pending: OpenOperation | undefined;
+  /** Gets each request, reply and watch event of its copies. */
+  onTraffic: ((event: EventDraft) => void) | undefined;
+  readonly #contact: Contact;
+  readonly #heartbeat: NodeJS.Timeout;
+  #claimsRole = false;
+  /** True once any copy has reported the end of a claim. */
+  #hasSteppedDown = false;
+  #reliesOnFencing = false;
+  #isFrozen = false;
   /** True between `lead` and `leave`, even while another client leads. */
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
@@ -87,12 +104,31 @@ export class ProgramClient {
     network.onSession = (session) => this.recordEvent("session", session);
     this.#operations = new ClientOperations(worker);
     this.#launcher = new ProgramLauncher(worker, options, network);
+    this.#contact = new Contact(worker.context.options.sessionTimeoutMs);
+    network.onHeard = () => this.#contact.noteHeard();
+    network.onBroken = () => this.#contact.noteBroken();
+    this.#heartbeat = this.#recordStarvation();
+  }
+
+  /** While our own timers are late, the copy may not run, and we may not read what it says. */
+  #recordStarvation(): NodeJS.Timeout {
+    const { context } = this.#worker;
+    let lastNs = context.now();
+    return setInterval(() => {
+      const lateMs = Math.round((context.now() - lastNs) / 1e6 - heartbeatMs.period);
+      if (lateMs > heartbeatMs.lateMin && this.isReady && !this.#isFrozen)
+        this.recordEvent("starved", lateMs);
+      lastNs = context.now();
+    }, heartbeatMs.period).unref();
   }
 
   static async open(worker: Worker, options: ProgramClientOptions): Promise<ProgramClient> {
     const { context, number } = worker;
     const recording = new Recording({
-      record: (event) => context.record(event),
+      record(event) {
+        context.record(event);
+        client.onTraffic?.(event);
+      },
       // The same process numbers as for our own workers (`RunContext.successor`), so clients never collide.
       processes: { first: number, step: context.options.workers + 1 },
     });
@@ -102,7 +138,8 @@ export class ProgramClient {
       options.endpoints,
       context.cluster.kind === "system" ? undefined : record,
     );
-    return new ProgramClient(worker, options, network);
+    const client = new ProgramClient(worker, options, network);
+    return client;
   }
 
   /** The operation that waits for its response. `start` does not count, because nobody requested it. */
@@ -135,7 +172,17 @@ export class ProgramClient {
 
   /** True while the copy says that it leads, or holds the lock. */
   get claimsRole(): boolean {
-    return this.#claim.isHeld;
+    return this.#claimsRole;
+  }
+
+  /** True if it must step down soon once another copy has the role. */
+  get canStepDown(): boolean {
+    return this.#claimsRole && !this.#isFrozen && !this.#reliesOnFencing;
+  }
+
+  /** True until `resume` ends a fault of its process or its network. */
+  get hasActiveFault(): boolean {
+    return this.#isFrozen || this.network.hasActiveFault;
   }
 
   get isCandidate(): boolean {
@@ -176,8 +223,7 @@ export class ProgramClient {
     // This runs before the program's next line is handled. After an `await`, a notification such as "I have
     // lost the lock" could overtake the response that grants it.
     const updateClaim = ({ ok, token }: ProgramResponse): void => {
-      if (op === "acquire" && ok === true) this.#claim.report(true, token);
-      if (op === "leave") this.#claim.endLeaving();
+      if (op === "acquire" && ok === true) this.#setClaim(true, token);
     };
     return this.#perform({ op, value, shape }, (program) => program.request(op, value, updateClaim));
   }
@@ -213,7 +259,7 @@ export class ProgramClient {
     response: PendingResponse,
   ): Promise<Done | undefined> {
     this.#operations.invoke(op, value);
-    this.#pending = { response, shape };
+    this.#pending = { response, shape, askedMs: performance.now() };
     return this.finish();
   }
 
@@ -231,13 +277,13 @@ export class ProgramClient {
     }
 
     const { response } = end;
-    if (response.ok === true) return this.#recordSuccess(response, pending.shape);
+    if (response.ok === true) return this.#recordSuccess(response, pending);
     if (response.ok === false) this.#operations.fail(response.error ?? "the program says so");
     else this.#operations.info(response.error ?? "the program died");
     return undefined;
   }
 
-  #recordSuccess(response: ProgramResponse, shape: ResponseShape | undefined): Done {
+  #recordSuccess(response: ProgramResponse, { shape, askedMs }: OpenOperation): Done {
     // `#begin` has opened the operation, and only `finish` closes it.
     const op = this.#operations.open!;
     const value = parseResponseValue(this.#options.command, op, response, shape);
@@ -247,6 +293,13 @@ export class ProgramClient {
     if (op === "lead") this.#isCandidate = this.isRunning;
     if (op === "release") this.#hasAcquired = false;
     if (op === "leave") this.#isCandidate = false;
+    // To give something up, a copy needs no session. The first contact comes during `start`.
+    if (op !== "release" && op !== "leave")
+      this.#contact.noteSuccess(op === "start" ? performance.now() : askedMs);
+    if (op === "start" && response.fencing === true) {
+      this.#reliesOnFencing = true;
+      this.recordEvent("fences");
+    }
 
     this.#operations.ok(this.#inventSession(), value);
     return { value: value ?? null };
@@ -292,31 +345,75 @@ export class ProgramClient {
     }
   }
 
-  /** Releases the lock, or leaves the election. Returns what `perform` does. */
-  giveUp(op: "release" | "leave"): Promise<Done | undefined> {
-    if (op === "release") this.#claim.release();
-    else this.#claim.beginLeaving();
+  /** Releases the lock, or leaves the election, if this copy takes part. Returns what `perform` does. */
+  async giveUp(op: "release" | "leave"): Promise<Done | undefined> {
+    if (!this.#hasAcquired && !this.#isCandidate) return undefined;
+    if (op === "leave") return this.#perform({ op }, (program) => this.#leave(program));
+    // We play the lock's caller, whose critical section ends with this call.
+    this.#setClaim(false);
     return this.perform(op);
   }
 
-  /**
-   * Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another
-   * copy.
-   */
+  /** Only the program ends a leader's claim. One that never does so has misread the contract. */
+  async #leave(program: ProgramProcess): PendingResponse {
+    const response = await program.request("leave");
+    if (response?.ok !== true) return response;
+    const { context } = this.#worker;
+    await this.pause(stepDownTimeouts * context.options.sessionTimeoutMs, () => !this.#claimsRole);
+    if (this.#claimsRole && !this.#hasSteppedDown && !this.#isFrozen && !context.stopping)
+      program.fail(
+        "it answered 'leave', and did not say that it has stopped leading",
+        'send {"event": "leader", "value": false} before you give up the lead',
+      );
+    return response;
+  }
+
+  /** Changes the claim, and records it if that is news. */
+  #setClaim(isHeld: boolean, token?: number): void {
+    if (isHeld && token === undefined && this.#reliesOnFencing)
+      return this.#program?.fail(
+        "it relies on fencing, and made a claim without a token",
+        'add a number such as "token": 17 to that line',
+      );
+    // A lock may be announced first, and get its token with the response.
+    const hasToken = isHeld && token !== undefined;
+    if (isHeld === this.#claimsRole && !hasToken) return;
+    this.#claimsRole = isHeld;
+    this.#hasSteppedDown ||= !isHeld;
+    this.recordEvent(isHeld ? "believes" : "believes-no-more", hasToken ? { token } : null);
+  }
+
+  /** Kills the copy. The next operation starts another one. */
   async restart(): Promise<void> {
     const program = this.#program;
     this.#dropCopy();
     await program?.kill();
   }
 
-  /** Stops its process for this time, or until the end of the run. */
-  async freeze(ms: number): Promise<void> {
-    const program = this.#program;
-    program?.freeze();
+  /** Stops its process until `resume`. */
+  freeze(): void {
+    this.#program?.freeze();
+    this.#isFrozen = true;
     this.recordEvent("frozen");
-    await this.pause(ms);
+  }
+
+  /** Lets no byte pass until `resume`. Its connections stay open. */
+  silence(): void {
+    this.network.cut();
+    this.recordEvent("cut");
+  }
+
+  /** Ends all faults of its process and its network. */
+  resume(): void {
+    if (this.network.isCut) {
+      this.network.heal();
+      this.recordEvent("mended");
+    }
+    this.network.resume();
+    if (!this.#isFrozen) return;
+    this.#isFrozen = false;
     this.recordEvent("awake");
-    program?.thaw();
+    this.#program?.thaw();
   }
 
   /** Records the request that the program has not answered, if there is one. */
@@ -327,6 +424,7 @@ export class ProgramClient {
 
   /** Ends the program and its network. Idempotent. */
   async close(): Promise<void> {
+    clearInterval(this.#heartbeat);
     const program = this.#program;
     this.#program = undefined;
     await program?.close();
@@ -338,7 +436,8 @@ export class ProgramClient {
     if (this.#program === undefined) return;
     this.#program = undefined;
     this.#copy++;
-    this.#claim.forget();
+    this.#claimsRole = false;
+    this.#isFrozen = false;
     this.#isCandidate = false;
     this.#hasAcquired = false;
     this.recordEvent("killed");
@@ -365,11 +464,14 @@ export class ProgramClient {
 
   #launch(): Promise<ProgramProcess> {
     const copy = this.#copy;
+    this.#contact.reset();
     return this.#launcher.launch({
-      onEvent: ({ value, token }) => this.#claim.report(value, token),
-      onExit: () => {
+      onEvent: ({ value, token }) => this.#setClaim(value, token),
+      onExit: (how) => {
         // A copy that was replaced may report its end late.
-        if (this.#copy === copy) this.#dropCopy();
+        if (this.#copy !== copy) return;
+        if (how !== undefined) this.recordEvent("exited", { how, hasLostContact: this.#contact.wasLost });
+        this.#dropCopy();
       },
     });
   }
@@ -397,8 +499,7 @@ export class ProgramClient {
 
   /** Leaves the election without having led. If that succeeds, the operation `lead` has failed. */
   async #withdraw(program: ProgramProcess): Promise<ProgramResponse | undefined> {
-    const response = await program.request("leave");
-    this.#claim.endWaiting();
+    const response = await this.#leave(program);
     const hasDied = response === undefined;
     const hasLeft = response?.ok === true;
     // If `leave` has failed, the program is taken to be still in the election, so `lead` will not join again.

@@ -33,7 +33,7 @@ function verdictOn(program: string, seed: number): Promise<string> {
 
 test("the example leads as it should, and one that does not wait for its turn is found", async () => {
   const right = readFileSync(join(root, "examples/programs/node_election.mjs"), "utf8");
-  const wrong = right.replace("await look();\n  },", "lead(true);\n  },");
+  const wrong = right.replace("lead(place === 0)", "lead(place >= 0)");
   expect(wrong).not.toBe(right);
   const [first, second] = await Promise.all([verdictOn(right, 1), verdictOn(wrong, 2)]);
   expect(first).toMatch(/^holds {5}OneLeader /m);

@@ -27,8 +27,8 @@ const pollMs = 20;
 interface CopyListener {
   /** The copy says that it has gained or lost its role. */
   readonly onEvent: ProgramProcessOptions["onEvent"];
-  /** The copy has ended, or has broken its contract. */
-  readonly onExit: () => void;
+  /** The copy has ended by itself in this way, or without `exit`, has broken its contract. */
+  readonly onExit: (exit?: string) => void;
 }
 
 /**
@@ -71,11 +71,10 @@ export class ProgramLauncher {
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       now: () => context.now(),
       onEvent,
-      onFailure: (error, kind) => {
-        // A program may end when it has lost its session. It is started again, as a supervisor would.
-        const isPermittedExit = kind === "exited" && this.#hasStarted;
-        if (!isPermittedExit) this.#failure ??= error;
-        onExit();
+      onFailure: (error, exit) => {
+        // `checkExits` judges an exit. The program is started again, as a supervisor would.
+        if (exit === undefined || !this.#hasStarted) this.#failure ??= error;
+        onExit(exit);
       },
     });
   }

@@ -16,6 +16,8 @@ export interface ProgramResponse {
   readonly error?: string;
   /** A fencing token: it increases with each new holder. */
   readonly token?: number;
+  /** In the response to `start`: the program relies on its fencing tokens alone, and may step down late. */
+  readonly fencing?: boolean;
 }
 
 /** What the program says without being asked: that it has become the leader, or has lost what it had. */
@@ -40,6 +42,7 @@ const response: z.ZodType<ProgramResponse> = z.object({
   value: z.json().exactOptional(),
   error: z.string().exactOptional(),
   token: z.number().exactOptional(),
+  fencing: z.boolean().exactOptional(),
 });
 
 const event: z.ZodType<ProgramNotification> = z.object({

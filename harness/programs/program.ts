@@ -25,17 +25,16 @@ const shownMax = 120;
  */
 const transcriptMebibytesMax = 64;
 
-/** A copy fails if it exits without being asked to, or if we kill it because it broke the contract. */
-type FailureKind = "exited" | "killed";
-
 export interface ProgramProcessOptions extends LaunchOptions {
   /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
   /** The time of the history in ns, with which each line of the transcript begins. */
   readonly now: () => number;
   readonly onEvent: (event: ProgramNotification) => void;
-  /** Called once if the program ends without being asked to, or breaks the contract. */
-  readonly onFailure: (error: OperationError, kind: FailureKind) => void;
+  /**
+   * Called once if the program ends without being asked to, or breaks the contract. `exit` is "exit code 1".
+   */
+  readonly onFailure: (error: OperationError, exit?: string) => void;
 }
 
 /**
@@ -70,9 +69,9 @@ export class ProgramProcess {
     child.stdin.on("error", () => {});
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#readStdout(text));
     readWholeLines(child.stderr, (lines) => this.#readStderr(lines));
-    // Every exit goes to `#fail`, which ignores it if we have asked for it.
+    // Every exit goes to `fail`, which ignores it if we have asked for it.
     this.#exited = child.ended.then((how) =>
-      this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", "exited"),
+      this.fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", how),
     );
   }
 
@@ -143,7 +142,7 @@ export class ProgramProcess {
     this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
     this.#stderrCharacters += text.length;
     if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
-    this.#fail(
+    this.fail(
       `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
       "let it log less",
     );
@@ -161,13 +160,13 @@ export class ProgramProcess {
     try {
       appendFileSync(this.#options.transcript, `${time} ${lines}\n`);
     } catch (error) {
-      this.#fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
+      this.fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
     }
   }
 
   /** Stops the exchange of lines, and resolves all open requests to undefined. */
   #beginEnding(): void {
-    // This must come first. If the transcript cannot be written, `#fail` would otherwise call us again.
+    // This must come first. If the transcript cannot be written, `fail` would otherwise call us again.
     this.#phase = "ending";
     this.#appendToTranscript(this.#partialLine);
     this.#partialLine = "";
@@ -181,11 +180,11 @@ export class ProgramProcess {
     this.#partialLine = lines.pop() ?? "";
     this.#appendToTranscript(lines.join("\n"));
     if (this.#partialLine.length > lineMax)
-      return this.#fail("it wrote a line of over a million characters", protocolHint);
+      return this.fail("it wrote a line of over a million characters", protocolHint);
     for (const line of lines) {
       this.#countLine();
       if (this.#rateWindow.lines > linesPerSecondMax)
-        return this.#fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
+        return this.fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
       if (line.trim() !== "") this.#handleLine(line);
     }
   }
@@ -200,22 +199,19 @@ export class ProgramProcess {
     const parsed = parseProgramLine(line);
     if (parsed === undefined) {
       const shown = JSON.stringify(line.slice(0, shownMax));
-      return this.#fail(`it wrote ${shown}, which is not a response`, protocolHint);
+      return this.fail(`it wrote ${shown}, which is not a response`, protocolHint);
     }
     if (isProgramNotification(parsed)) return this.#options.onEvent(parsed);
     const resolve = this.#waiting.get(parsed.id)?.resolve;
     if (resolve === undefined) {
-      return this.#fail(
-        `it answered the request ${parsed.id}, which is not open`,
-        "answer each request once",
-      );
+      return this.fail(`it answered the request ${parsed.id}, which is not open`, "answer each request once");
     }
     this.#waiting.delete(parsed.id);
     resolve(parsed);
   }
 
   /** Kills the copy and reports the failure, unless the copy is already ending. */
-  #fail(what: string, hint: string, kind: FailureKind = "killed"): void {
+  fail(what: string, hint: string, exit?: string): void {
     if (this.#phase === "ending") return;
     this.#beginEnding();
     this.#process.kill();
@@ -225,7 +221,7 @@ export class ProgramProcess {
       `'${command}' failed: ${what}`,
       `${hint}; all that it wrote is in ${transcript}`,
     );
-    onFailure(error, kind);
+    onFailure(error, exit);
   }
 }
 

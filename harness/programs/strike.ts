@@ -23,19 +23,14 @@ export async function strike(
     case "freeze-client":
     case "freeze-clients":
       begun();
-      return client.freeze(holdMs);
+      client.freeze();
+      break;
     case "cut-client":
       begun();
-      return cutOff(client, holdMs);
+      client.silence();
   }
-}
-
-async function cutOff(client: ProgramClient, holdMs: number): Promise<void> {
-  client.network.cut();
-  client.recordEvent("cut");
   await client.pause(holdMs);
-  client.network.heal();
-  client.recordEvent("mended");
+  client.resume();
 }
 
 /** Loses the first reply to a request of this group (see `groupOf`), together with its connection. */

@@ -87,7 +87,10 @@ const operations: { readonly [op: string]: (value: Json) => Promise<OperationRes
     // A candidate responds at once, and reports by an event when it becomes leader.
     void acquireGrant({ take: client.lock!, reacquires: true, onChange: reportLeadership });
   },
-  leave: async () => possession?.giveBack(),
+  async leave(value) {
+    if (value === null) reportLeadership(false);
+    await possession?.giveBack();
+  },
   members: async () => ({ value: await client.members!() }),
 };
 
