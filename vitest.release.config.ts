@@ -32,6 +32,7 @@ const parts: readonly (readonly [name: string, pattern: string])[] = [
   ["documents", all("harness/documents")],
   ["nightly", all("harness/nightly")],
   ["faults", "harness/run/faults.large.test.ts"],
+  ["search", "harness/run/search.large.test.ts"],
   ["runs-large", large("harness/run")],
   ["runs", slow("harness/run")],
   ["workloads-large", large("harness/workloads")],

@@ -48,6 +48,7 @@ test.each([
   ["run register --cluster docker --faults kill", "--upgrade-to 3.9.6"],
   ["run register --connect 127.0.0.1:1 --faults none", "--fault-command true"],
   ["run register --cluster embedded", "--system etcd"],
+  ["run register", "--pairs all"],
   ["nightly embedded", "--fixed 4882"],
   ["check HISTORY", "--hash-paths"],
   ["check HISTORY", "--window 100"],

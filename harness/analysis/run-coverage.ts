@@ -3,7 +3,12 @@ import type { Verdict } from "../../checkers/index.ts";
 import { plural, type Event, formatCount } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteOutage } from "../../results/index.ts";
-import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
+import {
+  describeMachineLimits,
+  describeSearch,
+  describeTrials,
+  describeUnchecked,
+} from "../../results/text/index.ts";
 import { type Responses, HistoryTally } from "../clients/tally.ts";
 import { faultsIn } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
@@ -66,8 +71,11 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
   if (reasons.length > 0 && !hasSearchFoundViolation)
     return { ...verdictBase, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
-  if (run.search !== undefined)
-    return { ...verdictBase, verdict: "holds", detail: describeSearch(run.search), counts };
+  const { search } = run;
+  if (search !== undefined) {
+    const sentences = `${describeSearch(search)}. ${describeTrials(search)} Not checked: ${describeUnchecked(search)}.`;
+    return { ...verdictBase, verdict: "holds", detail: sentences, counts: { ...counts, ...search.sums } };
+  }
 
   let detail = describeCounts(counts);
   if (limits.length > 0) detail += `. ${limits.join(" ")}`;
@@ -87,20 +95,25 @@ function describeCounts({
 }
 
 /**
- * The share of its single faults that a search must try. It begins with those that differ most, so a smaller
- * share leaves out whole kinds of faults.
+ * A packet that a timer or a race has caused may not come again. This share of the single faults may miss.
  */
-const singlesShareMin = 0.2;
+const missedShareMax = 0.1;
 
 function missingTrials({ search }: RunCoverageInput): readonly string[] {
   if (search === undefined) return [];
-  const { scenarios, singles, unconfirmed } = search;
+  const { scenarios, singles, pairs, unconfirmed, estimatedMs } = search;
   if (unconfirmed > 0)
     return [
       `${plural(unconfirmed, "trial")} failed, but not again with fresh processes of the program: see the folder unconfirmed-1 beside the report.`,
     ];
-  const isTooLittle = scenarios.tried < scenarios.of || singles.tried < singlesShareMin * singles.of;
-  return isTooLittle ? [`Only ${describeSearch(search)} were tried: increase --time.`] : [];
+  if ([scenarios, singles, pairs].some(({ tried, missed, of }) => tried + missed < of)) {
+    const needs = estimatedMs === null ? "at least a minute" : `about ${duration(estimatedMs)}`;
+    return [`The plan is not finished, and needs ${needs}: increase --time.`];
+  }
+  if (singles.tried > 0 && singles.missed <= missedShareMax * singles.of) return [];
+  return [
+    `${singles.missed} of ${plural(singles.of, "single fault")} never met their packet: let the program send the same requests in each turn.`,
+  ];
 }
 
 function countOperations({ events, clients }: RunCoverageInput): ReadonlyMap<string, Responses> {

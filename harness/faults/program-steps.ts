@@ -1,21 +1,39 @@
-import { requestNames } from "../../clusters/protocol/index.ts";
+import { omitUndefined } from "../../checkers/omit-undefined.ts";
+import { isWriteRequest, requestNames } from "../../clusters/protocol/index.ts";
 
 /** The steps of a schedule that direct copies of a program in an election or at a lock (docs/programs.md). */
 export type ProgramStep = { readonly do: "program" } & (
-  | { readonly act: "joins" | "leaves" | "dies"; readonly client: number }
-  | { readonly act: "expire" | "disconnect" | "resume"; readonly client: number }
+  | { readonly act: "joins" | "leaves" | "dies" | "resume"; readonly client: number }
   | { readonly act: "time passes" | "outage" | "all take turns" }
-  | PacketFault
+  | CopyFault
 );
 
-/** Strikes the `nth` such packet of a client, counted from this step on. */
-export interface PacketFault {
-  readonly act: "lose" | "delay" | "expire at";
+/** A fault of one copy, with its place and its length. */
+export interface CopyFault {
+  readonly act: "lose" | "delay" | "lag" | "expire" | "disconnect" | "silence" | "freeze";
   readonly client: number;
-  /** "create request", "getChildren reply" or "watch event". */
-  readonly packet: string;
-  readonly nth: number;
+  /** "create request", "getChildren reply" or "watch event". Without it, the fault strikes at once. */
+  readonly packet?: string;
+  /** Which of these packets it strikes, counted from this step on. */
+  readonly nth?: number;
+  /** Without it, `delay`, `disconnect`, `silence` and `freeze` last until `resume`. */
+  readonly length?: keyof typeof faultLengths;
 }
+
+interface FaultLength {
+  /** In session timeouts. */
+  readonly timeouts: number;
+  readonly keepsSession: boolean;
+}
+
+/** A session outlives its timeout if the servers are down too. Some clients have given it up by then. */
+export const faultLengths: Readonly<
+  Record<"within the session" | "beyond the session" | "beyond the timeout", FaultLength>
+> = {
+  "within the session": { timeouts: 0.75, keepsSession: true },
+  "beyond the session": { timeouts: 1.5, keepsSession: false },
+  "beyond the timeout": { timeouts: 2, keepsSession: true },
+};
 
 /**
  * Takes a step. If it is a fault, `struck` is called if and when it takes effect, which may be during a later
@@ -25,12 +43,18 @@ export type TakeProgramStep = (step: ProgramStep, struck: () => void) => Promise
 
 const copy = String.raw`c(?<client>\d)`;
 const packets = `(?:${requestNames.join("|")}) (?:request|reply)|watch event`;
-// Such as "c1 joins", "expire c0", "outage" and "lose create reply 2 of c1".
+const writes = `(?:${requestNames.filter(isWriteRequest).join("|")}) request`;
+const place = (names: string): string => String.raw`(?<packet>${names}) (?<nth>[1-9]\d*) of `;
+const length = `(?<length>${Object.keys(faultLengths).join("|")})`;
+// Such as "c1 joins", "lose create reply 2 of c1" and "freeze at watch event 1 of c0 beyond the session".
 const forms = [
   `${copy} (?<act>joins|leaves|dies)`,
-  `(?<act>expire|disconnect|resume) ${copy}`,
+  `(?<act>resume) ${copy}`,
   "(?<act>time passes|outage|all take turns)",
-  String.raw`(?<act>lose|delay|expire at) (?<packet>${packets}) (?<nth>[1-9]\d*) of ${copy}`,
+  `(?<act>lose|delay) ${place(packets)}${copy}`,
+  `(?<act>lag) at ${place(writes)}${copy}`,
+  `(?<act>expire) (?:at ${place(packets)})?${copy}`,
+  `(?<act>disconnect|silence|freeze) (?:at ${place(packets)})?${copy}(?: ${length})?`,
 ].map((form) => new RegExp(`^${form}$`));
 
 /** Undefined for any other text. */
@@ -38,21 +62,26 @@ export function parseProgramStep(text: string): ProgramStep | undefined {
   const found = forms.map((form) => form.exec(text)?.groups).find((groups) => groups !== undefined);
   if (found === undefined) return undefined;
   // Each form captures exactly the fields of one member of `ProgramStep`, so the cast below is safe.
-  const step: Record<string, string | number> = { do: "program", ...found };
-  for (const field of ["client", "nth"]) if (field in found) step[field] = Number(found[field]);
+  const step: Record<string, string | number> = { do: "program", ...omitUndefined(found) };
+  for (const field of ["client", "nth"]) if (field in step) step[field] = Number(found[field]);
   return step as unknown as ProgramStep;
 }
 
 export function formatProgramStep(step: ProgramStep): string {
-  if ("packet" in step) return `${step.act} ${step.packet} ${step.nth} of c${step.client}`;
   if (!("client" in step)) return step.act;
-  return ["joins", "leaves", "dies"].includes(step.act)
-    ? `c${step.client} ${step.act}`
-    : `${step.act} c${step.client}`;
+  const name = `c${step.client}`;
+  if (!isCopyFault(step)) return step.act === "resume" ? `resume ${name}` : `${name} ${step.act}`;
+  const at = step.act === "lose" || step.act === "delay" ? "" : "at ";
+  const where = step.packet && `${at}${step.packet} ${step.nth} of`;
+  return [step.act, where, name, step.length].filter(Boolean).join(" ");
+}
+
+export function isCopyFault(step: ProgramStep): step is ProgramStep & CopyFault {
+  return "client" in step && !["joins", "leaves", "dies", "resume"].includes(step.act);
 }
 
 export function isProgramFault(step: ProgramStep): boolean {
-  return "packet" in step || ["dies", "expire", "disconnect", "outage"].includes(step.act);
+  return isCopyFault(step) || step.act === "dies" || step.act === "outage";
 }
 
 /** How many copies of the program these steps need. They are numbered from 0, and any step needs one. */

@@ -1,9 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { checkExits } from "../../checkers/index.ts";
 import { omitUndefined } from "../../checkers/omit-undefined.ts";
 import { nsPerMs } from "../../checkers/time-units.ts";
-import type { Event } from "../../model/index.ts";
-import { HistoryRecorder, type Recorded, runFiles } from "../../results/index.ts";
+import { type Event, OperationError, fieldsOf } from "../../model/index.ts";
+import { HistoryRecorder, type Recorded, type RunManifest, runFiles } from "../../results/index.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { makeWorker } from "../clients/worker.ts";
 import type { ProgramStep } from "../faults/program-steps.ts";
@@ -19,11 +20,18 @@ import { recoveryMs } from "./recovery.ts";
 
 /** What a trial has shown. */
 export interface TrialOutcome {
-  /** `missed`: nothing went wrong, but the packet at which a fault should strike never came. */
-  readonly outcome: "passed" | "missed" | "stuck" | "violated";
-  /** The packets after its last fault. Later trials add one more fault at each of them. */
+  /** "stuck" means that its history holds, but a copy has not finished. */
+  readonly failure: "stuck" | "violated" | undefined;
+  /** True if the packet at which a fault should strike never came. */
+  readonly isMissed: boolean;
+  /** The places after its last fault. Later trials add one more fault at each of them. */
   readonly places: readonly FaultPlace[];
 }
+
+/** What the copies have done in some trials. */
+export type TrialSums = NonNullable<RunManifest["search"]>["sums"];
+
+export const noSums: TrialSums = { claims: 0, tokens: 0, overlaps: 0, longestOverlapMs: 0, exits: 0 };
 
 /** How many trials a lane remembers, because they may have prepared a failure. */
 const recentMax = 3;
@@ -31,6 +39,7 @@ const recentMax = 3;
 /** The events about programs and sessions, which outlive a trial. */
 const lastingFunctions: ReadonlySet<string> = new Set([
   "program",
+  "fences",
   "connect",
   "session",
   "session-ended",
@@ -65,6 +74,8 @@ export class Lane {
   readonly folder: string;
   /** The steps of its last trials, the current one included. */
   recentSteps: readonly (readonly ProgramStep[])[] = [];
+  /** Those of the current trial, after its check. */
+  sums: TrialSums = noSums;
   readonly #run: PreparedRun;
   readonly #path: string;
   readonly #recorder: TrialRecorder;
@@ -87,7 +98,7 @@ export class Lane {
   }
 
   /** Throws OperationError if the program does not start. */
-  async start(): Promise<void> {
+  async start(copies: number): Promise<void> {
     await this.#createZnode();
 
     const { spec, cluster, workload } = this.#run;
@@ -100,10 +111,14 @@ export class Lane {
       endpoints: cluster.endpoints!(),
       keepMs: Number(spec.options["keepMs"] ?? 0),
     };
-    for (let i = 0; i < spec.clients; i++)
+    for (let i = 0; i < copies; i++)
       this.#clients.push(await ProgramClient.open(makeWorker(context, i), options));
     this.#stage = new Stage(this.#clients, workload.programs!.task.turns!, context);
     await Promise.all(this.#clients.map((client) => client.start()));
+  }
+
+  get startingCopies(): number {
+    return this.#clients.filter(({ isRunning, isReady }) => isRunning && !isReady).length;
   }
 
   async #createZnode(): Promise<void> {
@@ -121,24 +136,42 @@ export class Lane {
   /** Takes the trial's steps, and checks the history that they produce. */
   async play({ steps, faults }: FaultTrial): Promise<TrialOutcome> {
     this.#recorder.beginTrial();
+    this.#stage.beginTrial();
     this.recentSteps = [...this.recentSteps, steps].slice(-recentMax);
 
     const places: FaultPlace[] = [];
-    const pendingFaults = new Set(faults);
+    const pendingFaults = new Set<ProgramStep>(faults);
     for (const [at, step] of steps.entries()) {
+      const before = this.#clients.map((_, client) => ({
+        at,
+        client,
+        situation: this.#stage.situationOf(client),
+      }));
+      if (pendingFaults.size === 0) places.push(...before);
       // A packet is identified by counting within its step: for example, the second create of a client.
       const counts = new Map<string, number>();
       this.#stage.onPacket = (client, packet) => {
         const nth = (counts.get(client + packet) ?? 0) + 1;
         counts.set(client + packet, nth);
-        if (pendingFaults.size === 0) places.push({ at, client, packet, nth });
+        if (pendingFaults.size === 0) places.push({ ...before[client]!, packet, nth });
       };
       await this.#stage.performStep(step, () => pendingFaults.delete(step));
     }
 
-    const failure = await this.#findFailure();
-    if (failure !== undefined) return { outcome: failure, places };
-    return { outcome: pendingFaults.size === 0 ? "passed" : "missed", places };
+    this.#requireSessionTimeout();
+    return { failure: await this.#findFailure(), isMissed: pendingFaults.size > 0, places };
+  }
+
+  /** No fault would outlast a longer session, so the plan would pass without a test. */
+  #requireSessionTimeout(): void {
+    const { program, sessionTimeout } = this.#run.spec;
+    const grantedMs = Math.max(...this.#clients.map(({ network }) => network.credentials?.timeoutMs ?? 0));
+    if (grantedMs > sessionTimeout)
+      throw new OperationError(
+        "program",
+        `'${program}' has a session timeout of ${grantedMs} ms, and not ${sessionTimeout} ms`,
+        `let it ask for $ZABCHECK_SESSION_MS, or give --session-timeout ${grantedMs}ms`,
+      );
   }
 
   /** Gives the copies more time, and returns true if the last trial has then ended well. */
@@ -147,10 +180,19 @@ export class Lane {
     return (await this.#findFailure()) === undefined;
   }
 
-  /** Checks the current trial's history. "stuck" means that it holds, but a copy has not finished. */
-  async #findFailure(): Promise<"violated" | "stuck" | undefined> {
-    const verdicts = await runCheck(this.#run.workload.programs!.check, [...this.#recorder.events]);
-    if (verdicts.some(({ verdict }) => verdict !== "holds")) return "violated";
+  /** Checks the current trial's history. */
+  async #findFailure(): Promise<TrialOutcome["failure"]> {
+    const events = [...this.#recorder.events];
+    const verdicts = await runCheck(this.#run.workload.programs!.check, events);
+    const [holders, tokens] = verdicts;
+    this.sums = {
+      claims: holders?.coverage?.examined ?? 0,
+      tokens: tokens?.coverage?.examined ?? 0,
+      overlaps: holders?.counts?.["tolerated overlaps"] ?? 0,
+      longestOverlapMs: Number(fieldsOf(holders?.evidence)["longestOverlapMs"] ?? 0),
+      exits: events.filter(({ f }) => f === "exited").length,
+    };
+    if ([...verdicts, checkExits(events)].some(({ verdict }) => verdict !== "holds")) return "violated";
     return this.#stage.isEmpty ? undefined : "stuck";
   }
 

@@ -15,11 +15,37 @@ test("finds a repeated create, with a schedule that fails again and that the cor
   const wrong = { ...lock, program: `${program} repeats-create` };
   const { verdict, directory } = await run(wrong);
   expect(verdict).toBe("violated");
-  expect(readRunManifest(directory).search?.faults.join()).toMatch(/^lose create reply/);
+  expect(readRunManifest(directory).search?.faults.join()).toMatch(/create reply/);
   expect((await run({ ...wrong, schedule: directory })).verdict).toBe("violated");
   expect((await run({ ...lock, schedule: directory })).verdict).toBe("holds");
 });
 
-test("the correct lock survives the search", async () => {
-  expect((await run(lock)).verdict).toBe("holds");
+test.each([
+  ["lock", "node_lock.mjs"],
+  ["leader-election", "node_election.mjs"],
+])("the example for %s passes the whole plan", async (workload, file) => {
+  const example = `${process.execPath} ${packagePath(`examples/programs/${file}`)}`;
+  expect((await run({ workload, program: example, results })).verdict).toBe("holds");
+});
+
+/** The models' variants, except those that break only NoHerd or Fencing; then other mistakes. */
+test.each([
+  ...[
+    "no-protection",
+    "never-resigns",
+    "lead-when-notified",
+    "lost-wake-up",
+    "guid-of-closing-session",
+    "keeps-leadership",
+    "takes-leadership-back",
+    "lock-in-memory",
+    "lock-kept-by-the-dead",
+  ].map((name) => ["leader-election", name] as const),
+  ...["fixed-path", "fixed-path-never-held", "never-released", "lost-wake-up"].map(
+    (name) => ["lock", name] as const,
+  ),
+  ...["setup-once", "no-sync", "crashes"].map((name) => ["lock", name] as const),
+])("the default search of %s finds %s", async (workload, mistake) => {
+  const wrong = `${process.execPath} ${packagePath("harness/programs/testing/turns.mjs")} ${mistake}`;
+  expect((await run({ workload, program: wrong, results })).verdict).toBe("violated");
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -28,6 +28,10 @@ test("a search that has no time for its scenarios does not hold", async () => {
   expect((await run({ ...lock, clients: 2, time: "100ms" })).verdict).toBe("unknown");
 });
 
+test("a search refuses a program whose session would outlast every fault", async () => {
+  await expect(run({ ...lock, program: `ZABCHECK_SESSION_MS=4000 ${program}` })).rejects.toThrow("4000 ms");
+});
+
 test("a search stores its first failure as a schedule", async () => {
   const wrong = `${process.execPath} ${packagePath("harness/programs/testing/recipes.mjs")} wrong`;
   const { verdict, directory } = await run({ ...lock, program: wrong, sessionTimeout: "1s" });
@@ -35,19 +39,49 @@ test("a search stores its first failure as a schedule", async () => {
   expect(readRunManifest(directory).schedule).toContain("all take turns");
 });
 
-test("a leader must step down before it deletes its znode", async () => {
-  const [right, late] = [packagePath("examples/programs/node_election.mjs"), join(results, "late.mjs")];
-  const stepDownThenDelete = /^( +lead\(false\);\n)(.*?"remove", path\);\n)/ms;
-  writeFileSync(late, readFileSync(right, "utf8").replace(stepDownThenDelete, "$2$1"));
-  symlinkSync(packagePath("node_modules"), join(results, "node_modules"));
-  const handOver = ["c0 joins", "c1 joins", "delay delete reply 1 of c0", "c0 leaves"];
-  const schedule = ["all take turns", ...handOver, "all take turns", "end"];
-  const verdictOn = async (file: string): Promise<string> => {
-    const options = { workload: "leader-election", clients: 2, schedule, results };
-    return (await run({ ...options, program: `${process.execPath} ${file}` })).verdict;
-  };
-  expect(await verdictOn(right)).toBe("holds");
-  expect(await verdictOn(late)).toBe("violated");
+/** The kinds of findings of a program with these mistakes. */
+async function findingsOf(workload: string, mistakes: string, steps: string): Promise<readonly string[]> {
+  const turns = `${process.execPath} ${packagePath("harness/programs/testing/turns.mjs")} ${mistakes}`;
+  const schedule = [...steps.split(", "), "end"];
+  const { directory } = await run({ workload, program: turns, clients: 2, schedule, results });
+  const { verdicts } = readRunManifest(directory);
+  return [...new Set(verdicts.flatMap(({ findings = [] }) => findings.map(({ kind }) => kind)))];
+}
+
+const two = "c0 joins, c1 joins";
+const election = "leader-election";
+
+test.concurrent.for([
+  ["no-heartbeat", "unaware-holder", "lock", `${two}, silence c0 beyond the session`],
+  ["keeps-leadership", "unaware-holder", election, `${two}, freeze c0 beyond the session`],
+  ["no-sync", "no-progress", "lock", `lag at create request 2 of c0, ${two}`],
+  ["release-fails", "no-progress", "lock", `${two}, lose delete reply 1 of c0, c0 leaves`],
+  [
+    "gives-up-delete",
+    "no-progress",
+    "lock",
+    `${two}, disconnect at delete request 1 of c0 within the session, c0 leaves`,
+  ],
+  ["late-step-down", "two-holders", election, `${two}, c0 leaves`],
+  ["leads-on-error warms-up", "two-holders", election, `lose exists reply 1 of c1, ${two}, c0 leaves`],
+  ["crashes", "unexpected-exit", "lock", `delay exists request 1 of c1, ${two}, c0 leaves, resume c1`],
+] as const)("%s gives %s, where the right program passes", async ([mistakes, kind, workload, steps]) => {
+  expect(await findingsOf(workload, mistakes, steps)).toContain(kind);
+  expect(await findingsOf(workload, "", steps)).toEqual([]);
+});
+
+test.concurrent("a program that relies on fencing may step down late", async () => {
+  const steps = `${two}, silence c0, time passes, resume c0`;
+  expect(await findingsOf("lock", "no-heartbeat fencing", steps)).toEqual([]);
+});
+
+test.concurrent.for([
+  ["never-steps-down", '{"event": "leader", "value": false}'],
+  ["fencing no-tokens", '"token": 17'],
+] as const)("%s breaks the contract, and is told what to send", async ([mistakes, line]) => {
+  await expect(findingsOf(election, mistakes, "c0 joins, c0 leaves")).rejects.toMatchObject({
+    hint: expect.stringContaining(line),
+  });
 });
 
 test("other workloads have no scenarios", async () => {

@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { sumBy } from "../../checkers/collections.ts";
 import { plural } from "../../model/plural.ts";
 import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { describeSearch } from "../../results/text/index.ts";
@@ -8,18 +9,18 @@ import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program
 import { type TrialCounts, TrialQueue, levelOf } from "../scenarios/trial-queue.ts";
 import {
   type FaultTrial,
-  isSlowScenario,
+  isSlow,
   noMoreFaults,
   scenariosFor,
   takeTurns,
   withOneMoreFault,
 } from "../scenarios/trials.ts";
 import { tryCleanup } from "../terminal/cleanup.ts";
-import { duration, noProgress } from "../terminal/progress.ts";
+import { noProgress } from "../terminal/progress.ts";
+import { LaneLimit } from "./lane-limit.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun, warningsTo } from "./run.ts";
-import { Lane, type TrialOutcome } from "./search-lane.ts";
-import { LaneLimit, SearchClock } from "./search-limits.ts";
+import { Lane, type TrialOutcome, noSums } from "./search-lane.ts";
 
 /*
  * `--faults systematic` tries each fault at each request of a user's program.
@@ -42,37 +43,41 @@ import { LaneLimit, SearchClock } from "./search-limits.ts";
 type FaultSearch = NonNullable<RunManifest["search"]>;
 
 const pollMs = 50;
+/** No trial begins while more copies start. They would starve the others, whose sessions then expire too. */
+const startingMax = 2 * availableParallelism();
 /** A bound for the run of one trial, which ends with its last step. */
 const trialMsMax = 600_000;
 
 /**
  * The first requests of a copy differ from later ones, so a lane begins with this trial. It never enters the
- * queue, so nothing reads its `key`.
+ * queue, so nothing reads its `kind`.
  */
 const warmUp: FaultTrial = {
   scenario: "all join at once",
   steps: [takeTurns],
   faults: [],
   firstFaultStep: noMoreFaults,
-  key: "",
+  kind: "",
 };
 
 /** How often a trial is repeated within one run, to give a race within the program more chances. */
-const raceRounds = { usual: 12, slowScenario: 2 };
+const raceRounds = { quick: 12, slow: 2 };
+/** How often a trial is played if the packet for its fault does not come. */
+const attemptsMax = 3;
+/** After one unconfirmed failure, the search cannot hold. After this many, it gives up on finding a cause. */
+const unconfirmedMax = 3;
 
 /** The schedules that may show a lane's failure again, in the order in which they are tried. */
 function repetitionsOf(trial: FaultTrial, lane: Lane): readonly (readonly ProgramStep[])[] {
   const { steps } = trial;
-  const roundCount = isSlowScenario(trial) ? raceRounds.slowScenario : raceRounds.usual;
+  if (trial.isFirstTurn === true) return [steps, steps, steps];
+  const roundCount = isSlow(trial) ? raceRounds.slow : raceRounds.quick;
   const rounds = Array.from({ length: roundCount }, () => steps);
   const afterWarmUp = [takeTurns, ...steps];
   const withRecentTrials = [takeTurns, ...lane.recentSteps.flat()];
   const repeatedForRaces = [takeTurns, ...rounds.flat()];
   return [steps, afterWarmUp, withRecentTrials, repeatedForRaces];
 }
-
-/** What becomes of a lane after a trial. */
-type LaneFate = "continues" | "closes";
 
 /**
  * `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws.
@@ -101,7 +106,9 @@ class Search {
   readonly #queue = new TrialQueue();
   readonly #lanes: Lane[] = [];
   readonly #laneLimit = new LaneLimit();
-  readonly #clock: SearchClock;
+  /** When the first lane was ready, by `performance.now()`. */
+  #startMs: number | undefined;
+  #sums = noSums;
   /** How many trials have passed. */
   readonly #passedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Lanes whose failure no fresh run has repeated. */
@@ -110,13 +117,13 @@ class Search {
   readonly #warnings: string[] = [];
   readonly #warn = (warning: string): void => void this.#warnings.push(warning);
   /** Trials in which the targeted packet never came. */
-  #missedTrials = 0;
+  readonly #missedByLevel: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
   /** Trials that a lane has taken from the queue, and still plays or investigates. */
   #activeTrials = 0;
   /** Lanes that are not closed yet. `#lanes` also has the closed ones. */
   #activeLanes = 0;
-  /** While one lane starts its copies, no other lane is added. */
-  #isLaneStarting = false;
+  /** Starts are expensive. While copies start, no lane is added, and no first turn begins. */
+  #startingLanes = 0;
   /** While a suspicion is examined, no trial begins. */
   #isConfirming = false;
   /** The fresh run that has confirmed a violation. It ends the search. */
@@ -127,7 +134,6 @@ class Search {
   constructor(run: PreparedRun, environment: RunEnvironment) {
     this.#run = run;
     this.#environment = environment;
-    this.#clock = new SearchClock(run.spec.time);
   }
 
   async perform(): Promise<RunResult> {
@@ -138,7 +144,7 @@ class Search {
 
     progress.stage(`starting ${plural(cluster.servers.length, "server")}`);
     await cluster.start();
-    progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
+    progress.stage("trying each fault at each request");
     await this.#runLanes();
     // The error's message may name a file in the temporary folder, so the folder is not deleted.
     if (this.#laneError !== undefined && this.#violatingRun === undefined) throw this.#laneError.error;
@@ -164,9 +170,21 @@ class Search {
     return hasResult || this.#environment.signal.aborted;
   }
 
+  get #elapsedMs(): number {
+    return this.#startMs === undefined ? 0 : performance.now() - this.#startMs;
+  }
+
+  /** The time of the whole plan at the pace so far; undefined until some faults were tried. */
+  get #estimatedMs(): number | undefined {
+    return this.#passedByLevel.singles === 0
+      ? undefined
+      : Math.round(this.#elapsedMs / this.#queue.doneShare);
+  }
+
   /** True if no further trial may begin. */
   get #isOver(): boolean {
-    if (this.#isAborted || this.#clock.isTimeUp) return true;
+    if (this.#isAborted || this.#elapsedMs >= this.#run.spec.time) return true;
+    if (this.#unconfirmedLanes.length >= unconfirmedMax) return true;
     // An empty queue is not enough, because a trial that is still running may add more.
     return this.#queue.isEmpty && this.#activeTrials === 0;
   }
@@ -180,82 +198,95 @@ class Search {
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
-        this.#clock.elapsedShare,
+        this.#queue.doneShare,
         describeSearch(this.#shares(this.#passedByLevel)),
       );
 
       // How late this sleep ends shows how busy the machine is, which limits the number of lanes.
       const dueMs = performance.now() + pollMs;
       await this.#run.cluster.clock.sleep(pollMs);
-      this.#laneLimit.addLag(performance.now() - dueMs);
-      // No trial begins during a confirmation, so that time does not count against `--time`.
-      if (this.#isConfirming && !this.#isOver) this.#clock.exclude(pollMs);
+      this.#laneLimit.addLag(performance.now() - dueMs, this.#activeLanes);
     }
   }
 
+  #mayBeginTrial(): boolean {
+    const starting = sumBy(this.#lanes, ({ startingCopies }) => startingCopies);
+    return !this.#isConfirming && (this.#activeTrials === 0 || starting <= startingMax);
+  }
+
   #shouldAddLane(): boolean {
-    const isOccupied = this.#isLaneStarting || this.#isConfirming;
-    if (this.#isOver || isOccupied) return false;
-    return this.#laneLimit.allowsAnother(this.#activeLanes, this.#clock);
+    const isOccupied = this.#startingLanes > 0 || !this.#mayBeginTrial();
+    if (this.#isOver || isOccupied || this.#queue.isEmpty) return false;
+    return this.#laneLimit.allowsAnother(this.#activeLanes);
   }
 
   #addLane(): void {
+    this.#activeLanes++;
+    void this.#withLane(this.#run.spec.clients, (lane) => this.#runLane(lane))
+      .catch((error: unknown) => (this.#laneError ??= { error }))
+      .finally(() => this.#activeLanes--);
+  }
+
+  /** Starts copies below a new znode, and ends them after `use`. */
+  async #withLane<T>(copies: number, use: (lane: Lane) => Promise<T>): Promise<T> {
     const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
     this.#lanes.push(lane);
-    this.#activeLanes++;
-    const fail = (error: unknown): void => {
-      this.#laneError ??= { error };
-    };
-    void this.#runLane(lane)
-      .catch(fail)
-      .then(() => tryCleanup(() => lane.close(), this.#warn))
-      .finally(() => this.#activeLanes--);
+    try {
+      this.#startingLanes++;
+      await lane.start(copies);
+      this.#startingLanes--;
+      this.#startMs ??= performance.now();
+      return await use(lane);
+    } finally {
+      await tryCleanup(() => lane.close(), this.#warn);
+    }
   }
 
   /** Lets a new lane play trials until it fails, the search is over, or the machine is overloaded. */
   async #runLane(lane: Lane): Promise<void> {
-    this.#isLaneStarting = true;
-    await lane.start();
-    this.#clock.start();
-    this.#isLaneStarting = false;
-
-    let fate = await this.#concludeTrial(lane, warmUp, await lane.play(warmUp));
-    while (fate === "continues" && !this.#isOver) {
-      if (this.#laneLimit.isExceededBy(this.#activeLanes)) return;
-      const trial = this.#isConfirming ? undefined : this.#queue.next();
+    const isPossible = ({ isFirstTurn = false }: FaultTrial): boolean =>
+      !isFirstTurn || (this.#startingLanes === 0 && !this.#shouldAddLane());
+    let isUsable = (await this.#play(lane, warmUp)) !== undefined;
+    while (isUsable && !this.#isOver && !this.#laneLimit.isExceededBy(this.#activeLanes)) {
+      const trial = this.#mayBeginTrial() ? this.#queue.next(isPossible) : undefined;
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
-      else fate = await this.#runTrial(lane, trial);
+      else isUsable = await this.#runTrial(lane, trial);
     }
   }
 
-  async #runTrial(lane: Lane, trial: FaultTrial): Promise<LaneFate> {
+  /** Plays a trial, counts it, and queues its successors. Returns false if it has failed. */
+  async #runTrial(lane: Lane, trial: FaultTrial): Promise<boolean> {
+    const play = (): Promise<TrialOutcome | undefined> =>
+      trial.isFirstTurn === true
+        ? this.#withLane(copiesIn(trial.steps), (fresh) => this.#play(fresh, trial))
+        : this.#play(lane, trial);
     this.#activeTrials++;
-    let played = await lane.play(trial);
-    // A trial whose packet never came gets a second chance.
-    if (played.outcome === "missed") played = await lane.play(trial);
-    const fate = await this.#concludeTrial(lane, trial, played);
-    if (fate === "continues") this.#countAndQueueSuccessors(trial, played);
+    let outcome = await play();
+    for (let attempt = 1; attempt < attemptsMax && outcome?.isMissed === true; attempt++)
+      outcome = await play();
     this.#activeTrials--;
-    return fate;
+    this.#queue.noteDone(trial);
+    if (outcome === undefined) return false;
+
+    (outcome.isMissed ? this.#missedByLevel : this.#passedByLevel)[levelOf(trial)]++;
+    this.#queue.add(withOneMoreFault(trial, outcome.places, this.#run.spec.pairs ?? "recovery"));
+    return true;
   }
 
-  #countAndQueueSuccessors(trial: FaultTrial, { outcome, places }: TrialOutcome): void {
-    if (outcome === "missed") {
-      this.#missedTrials++;
-      return;
-    }
-    const level = levelOf(trial);
-    this.#passedByLevel[level]++;
-    if (level !== "pairs") this.#queue.add(withOneMoreFault(trial, places));
-  }
-
-  /** Investigates a trial that has failed. Once the search is aborted, no trial's outcome means anything. */
-  async #concludeTrial(lane: Lane, trial: FaultTrial, { outcome }: TrialOutcome): Promise<LaneFate> {
-    if (outcome === "violated" || outcome === "stuck") {
-      const finding = await this.#investigate(lane, trial, outcome);
-      if (finding === "failed") return "closes";
-    }
-    return this.#isAborted ? "closes" : "continues";
+  /** Undefined if the trial has failed. Once the search is aborted, no trial's outcome means anything. */
+  async #play(lane: Lane, trial: FaultTrial): Promise<TrialOutcome | undefined> {
+    const outcome = await lane.play(trial);
+    const finding = outcome.failure && (await this.#investigate(lane, trial, outcome.failure));
+    if (finding === "failed" || this.#isAborted) return undefined;
+    const { claims, tokens, overlaps, longestOverlapMs, exits } = this.#sums;
+    this.#sums = {
+      claims: claims + lane.sums.claims,
+      tokens: tokens + lane.sums.tokens,
+      overlaps: overlaps + lane.sums.overlaps,
+      longestOverlapMs: Math.max(longestOverlapMs, lane.sums.longestOverlapMs),
+      exits: exits + lane.sums.exits,
+    };
+    return outcome;
   }
 
   /**
@@ -319,7 +350,7 @@ class Search {
     // The warm-up names no copy, and uses all of them. Other steps need only the copies that they name.
     const clients = steps[0] === takeTurns ? spec.clients : copiesIn(steps);
     const run = await prepareRun(
-      { ...spec, faults: "none", schedule, clients, time: trialMsMax },
+      { ...spec, faults: "none", pairs: undefined, schedule, clients, time: trialMsMax },
       noProgress,
       { workload },
     );
@@ -329,18 +360,21 @@ class Search {
 
   /** For each level, how many trials were tried, and how many the queue knows of. */
   #shares(triedCounts: TrialCounts): Pick<FaultSearch, "scenarios" | "singles" | "pairs"> {
-    const { totals } = this.#queue;
-    return {
-      scenarios: { tried: triedCounts.scenarios, of: totals.scenarios },
-      singles: { tried: triedCounts.singles, of: totals.singles },
-      pairs: { tried: triedCounts.pairs, of: totals.pairs },
-    };
+    const share = (level: keyof TrialCounts): FaultSearch["pairs"] => ({
+      tried: triedCounts[level],
+      missed: this.#missedByLevel[level],
+      of: this.#queue.totals[level],
+    });
+    return { scenarios: share("scenarios"), singles: share("singles"), pairs: share("pairs") };
   }
 
   #summary({ scenario, faults }: FaultTrial, triedCounts: TrialCounts): FaultSearch {
     return {
       ...this.#shares(triedCounts),
-      missed: this.#missedTrials,
+      estimatedMs: this.#estimatedMs ?? null,
+      hasAllPairs: this.#run.spec.pairs === "all",
+      copies: this.#run.spec.clients,
+      sums: this.#sums,
       unconfirmed: this.#unconfirmedLanes.length,
       scenario,
       faults: faults.map(formatProgramStep),

@@ -43,6 +43,11 @@ function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
   if (spec.app !== undefined && spec.program !== undefined) throw exclusionError("app", "program", spell);
   if (spec.app !== undefined && spec.clients !== 1) throw exclusionError("app", "clients", spell);
 
+  if (spec.pairs !== undefined && spec.faults !== "systematic")
+    throw new InputError(
+      `${spell("pairs")} does not apply to faults that are not systematic`,
+      "leave it out",
+    );
   if (spec.election !== undefined && spec.app === undefined) throw dependencyError("election", "app", spell);
   if (spec.guards !== undefined && spec.election === undefined)
     throw dependencyError("guards", "election", spell);

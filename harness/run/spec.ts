@@ -74,9 +74,15 @@ export class RunOptionTable {
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
     default: {
-      described: "60s; 80s with systematic faults",
-      derive: ({ faults }) => (faults === "systematic" ? "80s" : "60s"),
+      described: "60s; at most 30m with systematic faults",
+      derive: ({ faults }) => (faults === "systematic" ? "30m" : "60s"),
     },
+  };
+  readonly pairs: RunOption<"recovery" | "all" | undefined> = {
+    ...word("pairs", ["recovery", "all"]),
+    group: "Faults",
+    help: "systematic faults: a second fault in each kind of recovery (the default), or all pairs",
+    isHarmless: true,
   };
   readonly seed: RunOption<number> = {
     ...wholeNumber(0, 2 ** 32 - 1),

@@ -1,7 +1,7 @@
-import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { ProgramClient } from "../programs/client.ts";
 import type { Turns } from "../programs/task.ts";
+import { Holdings } from "./holdings.ts";
 
 /**
  * A copy counts as idle after this long without a packet. The wait is short if there is a sign that the copy
@@ -9,8 +9,6 @@ import type { Turns } from "../programs/task.ts";
  */
 const silenceMs = { withSign: 15, withoutSign: 300 };
 const retryMs = 100;
-/** A copy that fails this often to give up its role is replaced. */
-const refusalsMax = 3;
 
 /**
  * One call of a `ProgramClient`. It resolves to the program's report of success, whose content does not
@@ -24,16 +22,13 @@ type PlayerOperation = () => Promise<unknown>;
  */
 export class Player {
   readonly client: ProgramClient;
+  readonly holdings: Holdings = new Holdings();
   readonly #turns: Turns;
   readonly #context: RunContext;
   #wantsRole = false;
   /** True while an operation that `advance` has begun is in progress. */
   #isBusy = false;
-  /** True from a request that sets a watch until the next watch event. */
-  #isWatching = false;
   #lastActivityNs = 0;
-  /** How many attempts in a row to give up the role have failed. */
-  #refusals = 0;
   /** The error of an operation, which the next `advance` throws. */
   #failure: { readonly error: unknown } | undefined;
 
@@ -41,24 +36,27 @@ export class Player {
     this.client = client;
     this.#turns = turns;
     this.#context = context;
+    client.onTraffic = (event) => this.holdings.observe(event);
   }
 
   setWantsRole(wantsRole: boolean): void {
+    if (this.isOut) this.holdings.forgetWatches();
     this.#wantsRole = wantsRole;
-    this.#isWatching = false;
-    this.#lastActivityNs = this.#context.now();
+    this.noteActivity();
   }
 
-  /** Ends the faults of its network. */
   resume(): void {
-    if (this.client.network.hasActiveFault) this.#lastActivityNs = this.#context.now();
-    this.client.network.resume();
+    if (this.client.hasActiveFault) this.noteActivity();
+    this.client.resume();
   }
 
-  observePacket({ kind, setsWatch }: ClientPacket): void {
+  noteActivity(): void {
     this.#lastActivityNs = this.#context.now();
-    if (kind === "event") this.#isWatching = false;
-    else this.#isWatching ||= setsWatch === true;
+  }
+
+  get standing(): "out" | "waits" | "holds" {
+    if (this.isOut) return "out";
+    return this.hasTurn ? "holds" : "waits";
   }
 
   /**
@@ -76,14 +74,10 @@ export class Player {
     return this.#nextOperation() === undefined;
   }
 
-  /** Updates the signs of activity from the state of the network, as `observePacket` does from a packet. */
+  /** A copy that waits for a reply or a connection is silent, but not done, so its silence starts again. */
   observeNetwork(): void {
-    const { network } = this.client;
-    if (network.hasActiveFault) return;
-    // A watch is a sign of being done only while the copy is connected.
-    if (!network.isConnected) this.#isWatching = false;
-    // A copy that waits for a reply or a connection is silent, but not done, so its silence starts again.
-    if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
+    const { hasActiveFault, network } = this.client;
+    if (!hasActiveFault && network.isWaiting && !this.isOut) this.noteActivity();
   }
 
   /**
@@ -92,10 +86,10 @@ export class Player {
    */
   get isIdle(): boolean {
     // We are blocking this copy ourselves, so it is no use to wait for it.
-    if (this.client.network.hasActiveFault) return true;
+    if (this.client.hasActiveFault) return true;
 
     const hasReachedGoal = this.isOut || this.hasTurn;
-    const waitsForRole = this.#wantsRole && this.#isWatching;
+    const waitsForRole = this.#wantsRole && this.holdings.isListening;
     const neededMs = hasReachedGoal || waitsForRole ? silenceMs.withSign : silenceMs.withoutSign;
     return this.#context.now() - this.#lastActivityNs >= 1e6 * neededMs;
   }
@@ -126,11 +120,11 @@ export class Player {
     const { client } = this;
     if (client.operation !== undefined) return () => client.finish();
     // A new copy could not connect while its network has a fault, so it is started afterwards.
-    if (!client.isReady) return client.network.hasActiveFault ? undefined : () => client.start();
+    if (!client.isReady) return client.hasActiveFault ? undefined : () => client.start();
     if (this.#wantsRole) return this.#operationToTakeRole();
 
     const isTakingPart = client.hasAcquired || client.isCandidate;
-    return isTakingPart ? () => this.#leave() : undefined;
+    return isTakingPart ? () => client.giveUp(this.#turns.give) : undefined;
   }
 
   #operationToTakeRole(): PlayerOperation | undefined {
@@ -141,12 +135,5 @@ export class Player {
     const isLeading = client.isCandidate && client.claimsRole;
     if (isLeading) return undefined;
     return () => client.leadUnless(() => !this.#wantsRole);
-  }
-
-  async #leave(): Promise<unknown> {
-    const done = await this.client.giveUp(this.#turns.give);
-    this.#refusals = done === undefined ? this.#refusals + 1 : 0;
-    if (this.#refusals >= refusalsMax) await this.client.restart();
-    return done;
   }
 }

@@ -1,13 +1,22 @@
 import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
-import { type PacketFault, type ProgramStep, isProgramFault } from "../faults/program-steps.ts";
+import {
+  type CopyFault,
+  type ProgramStep,
+  faultLengths,
+  isCopyFault,
+  isProgramFault,
+} from "../faults/program-steps.ts";
 import type { PacketAction } from "../programs/client-network.ts";
 import type { ProgramClient } from "../programs/client.ts";
 import type { Turns } from "../programs/task.ts";
 import { Player } from "./player.ts";
 import { expireSession, keepSession } from "./sessions.ts";
 
-const pollMs = 5;
+/**
+ * The stage looks often at first. Many stages that wait for seconds would otherwise keep a processor busy.
+ */
+const pollMs = { min: 5, max: 40, shareOfWait: 0.1 };
 /** How long a copy may take to start again. */
 const startMs = 60_000;
 /** How long the stage waits, in session timeouts. */
@@ -19,13 +28,20 @@ const timeouts = {
   turn: 3,
   /** For two claims to end. The checker gives a holder less time to notice the end of its session. */
   overlap: 2.5,
-  /** In the step `time passes`, and for a stall to end. */
+  /** In the step `time passes`, for a stall to end, and for a claim that the state lets us expect. */
   passing: 2,
   outage: 2,
 };
 
+interface LastingFault {
+  /** Resolves when its time is over. */
+  readonly elapsed: Promise<void>;
+  /** Ends it, once the other copies have reacted. Absent if it has ended with its time. */
+  readonly end?: () => void;
+}
+
 interface ArmedFault {
-  readonly fault: PacketFault;
+  readonly fault: CopyFault;
   readonly onApplied: () => void;
   /** The number of matching packets since the fault was armed. */
   seen: number;
@@ -35,7 +51,7 @@ interface ArmedFault {
 class ArmedFaults {
   #faults: ArmedFault[] = [];
 
-  arm(fault: PacketFault, onApplied: () => void): void {
+  arm(fault: CopyFault, onApplied: () => void): void {
     this.#faults.push({ fault, onApplied, seen: 0 });
   }
 
@@ -65,8 +81,8 @@ export class Stage {
   readonly #context: RunContext;
   readonly #players: readonly Player[];
   readonly #armedFaults = new ArmedFaults();
-  /** The ends of sessions that `#intercept` has begun, and that `#awaitQuiescence` has not awaited yet. */
-  readonly #expiries: Promise<void>[] = [];
+  /** The faults that end by themselves, and that `#awaitQuiescence` has not dealt with yet. */
+  readonly #lastingFaults: LastingFault[] = [];
   /** True once two copies have both claimed the role for all of `timeouts.overlap`. */
   #hasPersistentOverlap = false;
   /** True if the last `drain` could not get all copies out. Further steps could only hide why. */
@@ -84,28 +100,34 @@ export class Stage {
     return this.#players.every(({ isOut }) => isOut);
   }
 
+  /** What a copy is doing, and whether it has a rival: "waits, contended". */
+  situationOf(client: number): string {
+    const hasRival = this.#players.some(({ isOut }, other) => other !== client && !isOut);
+    return `${this.#players[client]!.standing}, ${hasRival ? "contended" : "alone"}`;
+  }
+
+  /** Lets the stage wait for the end of an overlap again. */
+  beginTrial(): void {
+    this.#hasPersistentOverlap = false;
+  }
+
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
   async performStep(step: ProgramStep, onApplied: () => void): Promise<void> {
     if (this.#context.stopping || this.#isStuck) return;
-    if ("packet" in step) {
-      // This fault strikes later, when `#intercept` sees its packet.
-      this.#armedFaults.arm(step, onApplied);
-      return;
-    }
+    // This fault strikes later, when `#intercept` sees its packet.
+    if (isCopyFault(step) && step.packet !== undefined) return this.#armedFaults.arm(step, onApplied);
     if (isProgramFault(step)) onApplied();
     if (step.act === "all take turns") return this.takeTurns(this.#timeoutMs("turn"));
 
-    if ("client" in step) await this.#actOn(this.#players[step.client]!, step.act);
+    if (isCopyFault(step)) this.#strike(step);
+    else if ("client" in step) await this.#actOn(this.#players[step.client]!, step.act);
     else if (step.act === "outage") await this.#outage();
     else await this.#letTimePass();
     await this.#awaitQuiescence();
   }
 
   async #actOn(player: Player, act: ProgramStep["act"]): Promise<void> {
-    const { client } = player;
-    if (act === "dies") await client.restart();
-    else if (act === "expire") await expireSession(client, this.#context);
-    else if (act === "disconnect") client.network.disconnect();
+    if (act === "dies") await player.client.restart();
     else if (act === "resume") player.resume();
     else if (act === "joins") player.setWantsRole(true);
     else await this.#leave(player);
@@ -160,39 +182,92 @@ export class Stage {
   }
 
   #intercept(number: number, packet: ClientPacket): PacketAction {
-    const player = this.#players[number]!;
-    player.observePacket(packet);
+    this.#players[number]!.noteActivity();
     const name = `${packet.op} ${packet.kind}`;
     this.onPacket?.(number, name);
     const triggered = this.#armedFaults.countPacket(number, name);
     if (triggered === undefined) return "pass";
     triggered.onApplied();
-    if (triggered.fault.act !== "expire at") return triggered.fault.act;
-    const expiry = expireSession(player.client, this.#context);
+    return this.#strike(triggered.fault);
+  }
+
+  /** Begins a fault. Returns what becomes of its packet, if it has one. */
+  #strike({ act, client: number, length }: CopyFault): PacketAction {
+    if (act === "lose" || act === "delay" || act === "lag") return act;
+    const player = this.#players[number]!;
+    const { client } = player;
+    if (act === "expire") this.#addLasting({ elapsed: expireSession(client, this.#context) });
+    else if (act === "disconnect") client.network.disconnect();
+    else client[act]();
+    if (length !== undefined) this.#addLasting(this.#endAfter(length, player));
+    return ({ expire: "lose", disconnect: "lose", silence: "delay", freeze: "pass" } as const)[act];
+  }
+
+  #endAfter(length: keyof typeof faultLengths, player: Player): LastingFault {
+    const { client } = player;
+    const forMs = faultLengths[length].timeouts * this.#context.options.sessionTimeoutMs;
+    const end = (): void => {
+      // The session has moved or ended, so no server would keep the old connections.
+      client.network.disconnect();
+      player.resume();
+    };
+    return faultLengths[length].keepsSession
+      ? { elapsed: keepSession(client, this.#context, forMs).then(end) }
+      : { elapsed: client.pause(forMs), end };
+  }
+
+  #addLasting(fault: LastingFault): void {
     // `#awaitQuiescence` awaits this promise later. Until then, its error must not count as unhandled.
-    expiry.catch(() => {});
-    this.#expiries.push(expiry);
-    return "lose";
+    fault.elapsed.catch(() => {});
+    this.#lastingFaults.push(fault);
   }
 
   /** True if copies wait although nobody holds the role and no fault is active. */
   get #isStalled(): boolean {
-    return (
-      !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.network.hasActiveFault)
-    );
+    return !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.hasActiveFault);
   }
 
   get #overlaps(): boolean {
-    return this.#players.filter(({ client }) => client.claimsRole).length > 1;
+    return this.#players.filter(({ client }) => client.canStepDown).length > 1;
   }
 
   /**
-   * Waits until the copies have reacted to the last step. A timeout here is no error: a program may poll
-   * forever, or never reconnect. The checkers judge that from the history.
+   * True if a claim may come without any further step: from a waiter that listens to nothing, or from any
+   * waiter while the claimant owns no znode. If the holder left now, the two claims would never meet.
    */
+  get #expectsClaim(): boolean {
+    const healthy = this.#players.filter(({ client }) => !client.hasActiveFault);
+    const isUnfounded = healthy.some(({ client, holdings }) => client.canStepDown && !holdings.ownsZnode);
+    return healthy.some(
+      ({ standing, holdings }) => standing === "waits" && (isUnfounded || !holdings.isListening),
+    );
+  }
+
+  /** Waits until the faults with a length are over, and the copies have reacted to all that has happened. */
   async #awaitQuiescence(): Promise<void> {
+    await this.#awaitReactions();
+    // A reaction can trigger a further fault.
+    for (let fault; (fault = this.#lastingFaults.shift()) !== undefined;) {
+      let hasElapsed = false;
+      await Promise.all([
+        fault.elapsed.finally(() => (hasElapsed = true)),
+        this.#runUntil(() => hasElapsed, Infinity),
+      ]);
+      await this.#awaitReactions();
+      if (fault.end === undefined) continue;
+      fault.end();
+      await this.#awaitReactions();
+    }
+    for (const { client } of this.#players) client.network.catchUp();
+  }
+
+  /**
+   * A timeout here is no error: a program may poll forever, or never reconnect. The checkers judge that from
+   * the history.
+   */
+  async #awaitReactions(): Promise<void> {
     const allWithoutFault = (test: (client: ProgramClient) => boolean): boolean =>
-      this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
+      this.#players.every(({ client }) => client.hasActiveFault || test(client));
     const areConnected = (): boolean => allWithoutFault(({ network }) => network.isConnected);
     const areReady = (): boolean => allWithoutFault(({ isReady }) => isReady);
     const areIdle = (): boolean => {
@@ -200,14 +275,13 @@ export class Stage {
       return this.#players.every(({ isIdle }) => isIdle);
     };
 
-    // The reaction to the step can trigger faults that end sessions.
-    await this.#context.sleep(pollMs);
+    for (const { holdings } of this.#players) holdings.forgetPolls();
+    await this.#context.sleep(pollMs.min);
+    // Copies reconnect, unless they fall silent, or they restart. They react to that, too.
     await this.#runUntil(areIdle, this.#timeoutMs("rest"));
-    await Promise.all(this.#expiries.splice(0));
-
-    // Copies then reconnect, unless they fall silent, or they restart. They react to that, too.
     await this.#runUntil(() => areIdle() || areConnected(), this.#timeoutMs("reconnect"));
     await this.#runUntil(areReady, startMs);
+    await this.#runUntil(() => !this.#expectsClaim, this.#timeoutMs("passing"));
     await this.#runUntil(areIdle, this.#timeoutMs("rest"));
 
     // One persistent overlap is enough, so we wait for such an overlap only once.
@@ -227,12 +301,13 @@ export class Stage {
    * Keeps the copies working until the condition is true. Returns false if this time or the run ends first.
    */
   async #runUntil(isMet: () => boolean, forMs: number): Promise<boolean> {
-    const untilNs = this.#context.now() + forMs * 1e6;
+    const startNs = this.#context.now();
     while (!this.#context.stopping) {
       for (const player of this.#players) player.advance();
       if (isMet()) return true;
-      if (this.#context.now() > untilNs) break;
-      await this.#context.sleep(pollMs);
+      const waitedMs = (this.#context.now() - startNs) / 1e6;
+      if (waitedMs > forMs) break;
+      await this.#context.sleep(Math.min(pollMs.max, pollMs.min + pollMs.shareOfWait * waitedMs));
     }
     return false;
   }

@@ -1,4 +1,4 @@
-import { type FaultTrial, isSlowScenario, losesWrite } from "./trials.ts";
+import { type FaultTrial, isSlow } from "./trials.ts";
 
 /** The trials with no, one and two faults. */
 const levels = ["scenarios", "singles", "pairs"] as const;
@@ -12,73 +12,61 @@ export function levelOf({ faults }: FaultTrial): TrialLevel {
   return levels[faults.length]!;
 }
 
-interface RankedTrial {
-  readonly trial: FaultTrial;
-  readonly rank: number;
-}
-
-/*
- * The trial with the lowest rank is tried first. A trial's rank is the number of earlier trials with its key,
- * plus and minus these two amounts.
- */
-/** Added for each position by which a pair's second fault is later in the list of possible second faults. */
-const rankPerDistance = 0.25;
-/** Subtracted if a fault loses a write, which is the hardest case for a program. */
-const lostWriteBonus = 0.5;
-
-/** While single faults wait, only one in this many trials is a slow scenario. */
-const slowScenarioPeriod = 3;
-
 /**
- * The trials that remain. Those with fewer faults come first, and among them those that are least like
- * earlier ones.
+ * The trials of the plan that remain. Those with fewer faults come first, and among them those of new kinds.
  */
 export class TrialQueue {
   /** How many trials were ever added. */
   readonly totals: TrialCounts = { scenarios: 0, singles: 0, pairs: 0 };
-  readonly #waiting: Record<TrialLevel, RankedTrial[]> = { scenarios: [], singles: [], pairs: [] };
-  readonly #countsByKey = new Map<string, number>();
-  /** How often a slow scenario has competed with single faults. */
-  #contests = 0;
+  /** `rank` is the number of earlier trials of the same kind. */
+  readonly #waiting: { readonly trial: FaultTrial; readonly rank: number }[] = [];
+  readonly #countsByKind = new Map<string, number>();
+  readonly #work = { done: 0, added: 0 };
 
-  /** Adds the scenarios, or the whole result of one call of `withOneMoreFault`. */
   add(trials: readonly FaultTrial[]): void {
-    for (const [position, trial] of trials.entries()) {
-      const level = levelOf(trial);
-      const similarCount = this.#countsByKey.get(trial.key) ?? 0;
-      this.#countsByKey.set(trial.key, similarCount + 1);
-
-      let rank = similarCount;
-      // A second fault is most promising soon after the first, and such trials come early in the list.
-      if (level === "pairs") rank += position * rankPerDistance;
-      if (trial.faults.some(losesWrite)) rank -= lostWriteBonus;
-
-      this.totals[level]++;
-      this.#waiting[level].push({ trial, rank });
+    for (const trial of trials) {
+      const rank = this.#countsByKind.get(trial.kind) ?? 0;
+      if (rank > 0 && trial.standsForKind === true) continue;
+      this.#countsByKind.set(trial.kind, rank + 1);
+      this.totals[levelOf(trial)]++;
+      this.#work.added += workOf(trial) + expectedPairs(trial);
+      this.#waiting.push({ trial, rank });
     }
+    this.#waiting.sort((one, other) => phaseOf(one.trial) - phaseOf(other.trial) || one.rank - other.rank);
+  }
+
+  noteDone(trial: FaultTrial): void {
+    this.#work.done += workOf(trial);
+    this.#work.added -= expectedPairs(trial);
+  }
+
+  /** An estimate of how much of the plan's time is over, from 0 to 1. */
+  get doneShare(): number {
+    return this.#work.done / this.#work.added;
   }
 
   get isEmpty(): boolean {
-    return levels.every((level) => this.#waiting[level].length === 0);
+    return this.#waiting.length === 0;
   }
 
-  /** Removes the trial to try next, and returns it. */
-  next(): FaultTrial | undefined {
-    let level = levels.find((each) => this.#waiting[each].length > 0);
-    if (level === undefined) return undefined;
-
-    // The slow scenarios must not use up a short search, so they take turns with single faults.
-    if (this.#slowScenarioMeetsSingles) {
-      this.#contests++;
-      level = this.#contests % slowScenarioPeriod === 0 ? "scenarios" : "singles";
-    }
-    const waitingTrials = this.#waiting[level].sort((one, other) => one.rank - other.rank);
-    return waitingTrials.shift()?.trial;
+  /** Removes the first trial that is possible now, and returns it. */
+  next(isPossible: (trial: FaultTrial) => boolean): FaultTrial | undefined {
+    const position = this.#waiting.findIndex(({ trial }) => isPossible(trial));
+    return position < 0 ? undefined : this.#waiting.splice(position, 1)[0]!.trial;
   }
+}
 
-  /** True if the next scenario is a slow one, and trials with a single fault wait, too. */
-  get #slowScenarioMeetsSingles(): boolean {
-    const [scenario] = this.#waiting.scenarios;
-    return scenario !== undefined && isSlowScenario(scenario.trial) && this.#waiting.singles.length > 0;
-  }
+/** Common libraries fail under `lag`. It comes last, so that it does not hide the user's own mistakes. */
+function phaseOf({ faults }: FaultTrial): number {
+  return faults.length + (faults.some(({ act }) => act === "lag") ? levels.length : 0);
+}
+
+/** Its rough time, in quick trials. */
+function workOf(trial: FaultTrial): number {
+  return isSlow(trial) || trial.isFirstTurn === true ? 8 : 1;
+}
+
+/** A single fault shows its pairs only when it is tried. */
+function expectedPairs({ faults }: FaultTrial): number {
+  return faults.length === 1 ? 2 : 0;
 }

@@ -31,7 +31,7 @@ const base = {
 };
 
 const count = z.int().nonnegative();
-const share = z.object({ tried: count, of: count });
+const share = z.object({ tried: count, missed: count, of: count });
 const names = z.array(z.string());
 /** A server's name is also that of its folder. */
 const servers = z.array(
@@ -82,7 +82,16 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
         scenarios: share,
         singles: share,
         pairs: share,
-        missed: count,
+        estimatedMs: count.nullable(),
+        hasAllPairs: z.boolean(),
+        copies: count,
+        sums: z.object({
+          claims: count,
+          tokens: count,
+          overlaps: count,
+          longestOverlapMs: count,
+          exits: count,
+        }),
         unconfirmed: count,
         scenario: z.string(),
         faults: z.array(z.string()),

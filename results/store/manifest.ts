@@ -107,10 +107,17 @@ export interface RunManifest extends ManifestBase {
   readonly stoppedAt?: string;
   /** What `--faults systematic` has tried. This run is one of its trials. */
   readonly search?: {
-    readonly [trials in "scenarios" | "singles" | "pairs"]: { readonly tried: number; readonly of: number };
+    /** A trial is `missed` if its fault waited for a packet that did not come again. */
+    readonly [trials in "scenarios" | "singles" | "pairs"]: Readonly<
+      Record<"tried" | "missed" | "of", number>
+    >;
   } & {
-    /** Trials whose fault waited for a packet that did not come again. They do not count as tried. */
-    readonly missed: number;
+    /** The time that the whole plan needs; null if too little was tried to tell. */
+    readonly estimatedMs: number | null;
+    readonly hasAllPairs: boolean;
+    readonly copies: number;
+    /** Over all trials that passed, so the contract allows these overlaps and exits. */
+    readonly sums: Readonly<Record<"claims" | "tokens" | "overlaps" | "longestOverlapMs" | "exits", number>>;
     /** Trials that failed, but not with fresh processes of the program. */
     readonly unconfirmed: number;
     /** The scenario of this run, and the faults that were added to it. */

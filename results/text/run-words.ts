@@ -33,7 +33,7 @@ export function workSentence({
   return `${who} sent ${plural(operations, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
 }
 
-/** "10 of 10 scenarios, 180 of 180 single faults, 95 of 7,000 pairs" */
+/** "10 of 10 scenarios, 180 of 180 single faults, 95 of 400 pairs" */
 export function describeSearch({
   scenarios,
   singles,
@@ -42,4 +42,30 @@ export function describeSearch({
   const share = ({ tried, of }: typeof pairs, what: string): string =>
     `${formatCount(tried)} of ${plural(of, what)}`;
   return `${share(scenarios, "scenario")}, ${share(singles, "single fault")}, ${share(pairs, "pair")}`;
+}
+
+/** What the copies did in all trials of a search, in sentences. */
+export function describeTrials({ sums }: NonNullable<RunManifest["search"]>): string {
+  const { claims, tokens, overlaps, longestOverlapMs, exits } = sums;
+  const fenced = tokens === 0 ? "" : ` with ${plural(tokens, "token")}`;
+  const overlapped =
+    overlaps === 0
+      ? "None overlapped."
+      : `${formatCount(overlaps)} overlapped after the end of a session, for up to ${duration(longestOverlapMs)}: only a fencing token prevents harm then.`;
+  return `It made ${plural(claims, "claim")}${fenced}. ${overlapped} It exited ${plural(exits, "time")} after a loss of contact.`;
+}
+
+/** What even a finished search has left out. */
+export function describeUnchecked(search: NonNullable<RunManifest["search"]>): string {
+  const missed = search.singles.missed + search.pairs.missed;
+  return [
+    missed > 0 && `${plural(missed, "trial")} whose packet did not come again`,
+    search.copies < 3 && "scenarios with three copies",
+    !search.hasAllPairs && "other pairs (--pairs all)",
+    "herd effects",
+    "faults during start",
+    "faults of servers",
+  ]
+    .filter(Boolean)
+    .join(", ");
 }

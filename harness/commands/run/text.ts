@@ -1,7 +1,6 @@
 import { maxBy } from "../../../checkers/collections.ts";
 import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
 import { nsPerMs } from "../../../checkers/time-units.ts";
-import { plural } from "../../../model/index.ts";
 import { type RunEvidence, type RunManifest, titleOf, workSentence } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
@@ -21,7 +20,12 @@ import {
   paragraph,
 } from "../../terminal/summary.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
-import { describeMachineLimits, describeSearch } from "../../../results/text/index.ts";
+import {
+  describeMachineLimits,
+  describeSearch,
+  describeTrials,
+  describeUnchecked,
+} from "../../../results/text/index.ts";
 import { effectSentences, evidenceLines, faultSentences } from "./evidence-text.ts";
 
 const missedBugHint =
@@ -136,16 +140,11 @@ function failedTrialLines(
 }
 
 function passedSearchLines(search: Search): readonly string[] {
-  const { scenario, singles, pairs, missed } = search;
-  const sentences = [`The program passed ${describeSearch(search)}.`];
-  if (missed > 0)
-    sentences.push(
-      `In ${plural(missed, "other trial")}, the program did not send the packet that the fault targets.`,
-    );
-  const hasUntriedSingles = pairs.tried === 0 && singles.tried + missed < singles.of;
-  if (hasUntriedSingles) sentences.push("Increase --time to try every single fault.");
-  sentences.push(`The report and the figures below show one scenario: ${scenario}.`);
-  return paragraph(sentences.join(" "));
+  const sample = `The report and the figures below show one scenario: ${search.scenario}.`;
+  return [
+    ...paragraph(`The program passed ${describeSearch(search)}. ${describeTrials(search)}`),
+    ...paragraph(`Not checked: ${describeUnchecked(search)}. ${sample}`),
+  ];
 }
 
 /** The last fault before the first event that cannot be explained. It need not be the cause. */
