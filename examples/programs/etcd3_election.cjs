@@ -23,6 +23,7 @@ const requests = {
   async leave() {
     const own = campaign;
     campaign = undefined;
+    say({ event: "leader", value: false });
     await own.resign();
   },
 };

@@ -2,7 +2,17 @@
 import json, os, sys, threading
 from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import KazooException, SessionMovedError
+from kazoo.recipe.lock import Lock
 from kazoo.retry import KazooRetry
+
+
+class SyncedLock(Lock):
+    """After a lost create, kazoo looks for its znode without a sync (zabcheck reproduce kazoo-lag)."""
+
+    def _find_node(self):
+        self.client.sync(self.path)
+        return super()._find_node()
+
 
 printing = threading.Lock()
 
@@ -13,7 +23,7 @@ def say(**line):
 
 
 path = os.environ["ZABCHECK_PATH"]
-forever = KazooRetry(max_tries=-1, max_delay=1)
+forever = KazooRetry(max_tries=-1, max_delay=0.5)
 zookeeper = KazooClient(os.environ["ZABCHECK_SERVERS"], int(os.environ["ZABCHECK_SESSION_MS"]) / 1000,
                         connection_retry=forever, command_retry=forever.copy())
 stop = threading.Event()  # somebody else may lead from now on
@@ -21,8 +31,8 @@ taking_part = threading.Event()
 
 
 def lead():
-    stop.clear()
-    if taking_part.is_set() and zookeeper.connected:
+    # After a disconnection, the session may have ended just after the last reply. If in doubt, queue again.
+    if taking_part.is_set() and not stop.is_set():
         say(event="leader", value=True)
         stop.wait()
         say(event="leader", value=False)
@@ -30,6 +40,7 @@ def lead():
 
 def take_part(election):
     while taking_part.is_set():
+        stop.clear()
         try:
             election.run(lead)
         except KazooException:
@@ -37,7 +48,7 @@ def take_part(election):
     # kazoo tries only once to delete the znode of a candidate that gives up. If it stays, nobody leads.
     while True:
         try:
-            for name in zookeeper.retry(zookeeper.get_children, path):
+            for name in zookeeper.retry(lambda: zookeeper.sync(path) and zookeeper.get_children(path)):
                 if name.startswith(election.lock.prefix):
                     zookeeper.retry(zookeeper.delete, f"{path}/{name}", recursive=True)
             return
@@ -57,7 +68,8 @@ for line in sys.stdin:
         zookeeper.start(timeout=30)
     elif request["op"] == "join":
         # One that was cancelled while it led would give up at once.
-        election = zookeeper.Election(path, os.environ["ZABCHECK_CLIENT"])
+        election = zookeeper.Election(path)
+        election.lock = SyncedLock(zookeeper, path, os.environ["ZABCHECK_CLIENT"])
         taking_part.set()
         candidate = threading.Thread(target=take_part, args=[election])
         candidate.start()

@@ -14,7 +14,7 @@ import { OperationError } from "../../model/index.ts";
 import { shellQuote } from "../terminal/command-line.ts";
 
 /*
- * Command lines for the programs in examples/programs, each with one version of its library. They throw
+ * Command lines for the programs in examples/, each with one version of its library. They throw
  * OperationError if the library cannot be installed.
  */
 
@@ -56,28 +56,30 @@ export async function javaApplication(
   };
 }
 
-async function curatorElection(version: string, onProgress: ProgressListener): Promise<string> {
+/** `choice` is a version, and may have the program's argument after a "+". */
+async function curatorElection(choice: string, onProgress: ProgressListener): Promise<string> {
+  const [version, argument = ""] = choice.split("+");
   const artifacts = [`org.apache.curator:curator-recipes:${version}`];
   const wanted = { name: `Curator ${version}`, artifacts, otherwise: "use --program (docs/programs.md)" };
   const folder = await cachedFolder(`curator-${version}`, onProgress, (into) =>
     copyJars(wanted, into, onProgress),
   );
   const java = "java -Xmx128m -XX:TieredStopAtLevel=1";
-  return `${java} -cp ${shellQuote(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;
+  return `${java} -cp ${shellQuote(`${folder}/lib/*`)} ${program("programs/CuratorElection.java")} ${argument}`.trim();
 }
 
 async function kazooLock(version: string, onProgress: ProgressListener): Promise<string> {
   const folder = await cachedFolder(`kazoo-${version}`, onProgress, (into) =>
     install("python3", ["-m", "pip", "install", "--target", into, `kazoo==${version}`]),
   );
-  return `PYTHONPATH=${shellQuote(folder)} python3 ${program("kazoo_lock.py")}`;
+  return `PYTHONPATH=${shellQuote(folder)} python3 ${program("defects/kazoo_plain.py")}`;
 }
 
 async function etcd3Election(version: string, onProgress: ProgressListener): Promise<string> {
   const folder = await cachedFolder(`etcd3-${version}`, onProgress, (into) =>
     install("npm", ["install", "--ignore-scripts", "--prefix", into, `etcd3@${version}`]),
   );
-  return `NODE_PATH=${shellQuote(`${folder}/node_modules`)} node ${program("etcd3_election.cjs")}`;
+  return `NODE_PATH=${shellQuote(`${folder}/node_modules`)} node ${program("programs/etcd3_election.cjs")}`;
 }
 
 async function install(tool: string, words: readonly string[]): Promise<void> {
@@ -88,5 +90,5 @@ async function install(tool: string, words: readonly string[]): Promise<void> {
 }
 
 function program(name: string): string {
-  return shellQuote(packagePath(`examples/programs/${name}`));
+  return shellQuote(packagePath(`examples/${name}`));
 }

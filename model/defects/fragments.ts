@@ -107,3 +107,12 @@ export const earlyTruncRepair: DefectRepair = {
   rules: "early-trunc",
   does: "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
 };
+
+/**
+ * The disks are so slow that a program's create outlasts its connection. The servers keep their quorum, and
+ * the other follower answers reads before that create is committed. The client may try the leader first.
+ */
+export const slowCreate: Required<Pick<Reproduction, "run" | "steps">> = {
+  run: { clients: 2, cluster: "docker", sessionTimeout: "6s", time: "3m", set: { syncLimit: 200 } },
+  steps: ["c1 joins", "slow-disk all by 14s", "c0 joins", "wait 4s", "heal", "end"],
+};
