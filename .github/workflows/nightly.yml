@@ -34,6 +34,7 @@ jobs:
           - release documents
           - release nightly
           - release faults
+          - release search
           - release runs-large
           - release runs
           - release workloads-large
