@@ -62,6 +62,12 @@ test.concurrent.for([
     "lock",
     `${two}, disconnect at delete request 1 of c0 within the session, c0 leaves`,
   ],
+  [
+    "guid-of-closing-session fencing",
+    "two-holders",
+    election,
+    `disconnect at create reply 2 of c0 beyond the timeout, ${two}, c0 leaves`,
+  ],
   ["late-step-down", "two-holders", election, `${two}, c0 leaves`],
   ["leads-on-error warms-up", "two-holders", election, `lose exists reply 1 of c1, ${two}, c0 leaves`],
   ["crashes", "unexpected-exit", "lock", `delay exists request 1 of c1, ${two}, c0 leaves, resume c1`],
@@ -78,7 +84,7 @@ test.concurrent("a program that relies on fencing may step down late", async () 
 test.concurrent.for([
   ["never-steps-down", '{"event": "leader", "value": false}'],
   ["fencing no-tokens", '"token": 17'],
-] as const)("%s breaks the contract, and is told what to send", async ([mistakes, line]) => {
+] as const)("the error for %s says what to send", async ([mistakes, line]) => {
   await expect(findingsOf(election, mistakes, "c0 joins, c0 leaves")).rejects.toMatchObject({
     hint: expect.stringContaining(line),
   });

@@ -34,6 +34,8 @@ export class Holdings {
 
   observe({ process, type, f, value }: EventDraft): void {
     const { path, watch, resumed } = fieldsOf(value);
+    // Curator always watches the ensemble's configuration. That watch never wakes a waiter.
+    if (path === "/zookeeper/config") return;
     if (process === watchesProcess) this.#watchedPaths.delete(path);
     if (f === "disconnect") this.#areWatchesSet = false;
     if (f === "connect" && resumed !== true) {

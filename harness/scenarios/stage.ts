@@ -237,7 +237,7 @@ export class Stage {
    */
   get #expectsClaim(): boolean {
     const healthy = this.#players.filter(({ client }) => !client.hasActiveFault);
-    const isUnfounded = healthy.some(({ client, holdings }) => client.canStepDown && !holdings.ownsZnode);
+    const isUnfounded = healthy.some(({ client, holdings }) => client.claimsRole && !holdings.ownsZnode);
     return healthy.some(
       ({ standing, holdings }) => standing === "waits" && (isUnfounded || !holdings.isListening),
     );
