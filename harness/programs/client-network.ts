@@ -270,7 +270,7 @@ const closed = "the connection was closed";
 
 /** Notes a server's frame, and returns true if it answers a request of `catchUp`. */
 function takeOwnReply({ sent }: Link, { bytes }: Piece): boolean {
-  // Some clients count their xids anew on each connection, so the position decides between equal ones.
+  // A client may reuse an xid after it reconnects. Replies come in order, so take the oldest match.
   const position = sent.findIndex(({ xid }) => xid === xidOf(bytes));
   return position >= 0 && sent.splice(position, 1)[0]!.isOwn;
 }
