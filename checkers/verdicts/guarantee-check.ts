@@ -3,6 +3,7 @@ import { formatCount } from "../../model/plural.ts";
 import { blameAll } from "./blame.ts";
 import { omitUndefined, sumBy } from "../support/collections.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
+import { type Tolerance, ToleranceTally } from "./tolerances.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
 import { initialZxid } from "../support/zxids.ts";
@@ -47,6 +48,7 @@ export class GuaranteeCheck {
   readonly #counts: { [name: string]: number } = {};
   /** By reason. */
   readonly #notChecked = new Map<string, number>();
+  readonly #tolerated = new ToleranceTally();
 
   constructor(name: string, meaning: string) {
     this.meaning = meaning;
@@ -61,6 +63,11 @@ export class GuaranteeCheck {
   /** Notes a case that could not be checked because the history lacks information. */
   notChecked(why: string, times = 1): void {
     if (times > 0) this.#notChecked.set(why, (this.#notChecked.get(why) ?? 0) + times);
+  }
+
+  /** Notes something suspicious that is forgiven. This counts no case. */
+  tolerate(tolerance: Tolerance, times = 1): void {
+    this.#tolerated.add(tolerance, times);
   }
 
   /** Adds to a statistic in the verdict's `counts`. */
@@ -101,6 +108,7 @@ export class GuaranteeCheck {
       ...conclusion,
       findings: observations.map(toFinding),
       coverage: { examined: this.#checkedCount, skipped },
+      ...this.#tolerated.field,
       counts,
     };
     return evidence === undefined ? verdict : { ...verdict, evidence };

@@ -2,6 +2,7 @@ import { type Severity, diskKinds } from "../../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../../model/index.ts";
 import { omitUndefined } from "../support/collections.ts";
 import { storedFinding } from "./sentences/index.ts";
+import { type Tolerated, sumTolerated } from "./tolerances.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided.
@@ -35,6 +36,8 @@ export interface Verdict {
    */
   readonly findings?: readonly Finding[];
   readonly coverage?: CheckCoverage;
+  /** What the check has forgiven, and how often. The reference of checks lists the names. */
+  readonly tolerated?: Tolerated;
   /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
   /**
@@ -162,6 +165,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     vacuous: verdict.vacuous,
     findings: verdict.findings,
     coverage: verdict.coverage,
+    tolerated: verdict.tolerated,
     violation: verdict.violation && limitEvents(verdict.violation),
     sameCauseAs: verdict.sameCauseAs,
     causedBy: verdict.causedBy,
@@ -219,11 +223,14 @@ export function groupByCause(verdicts: readonly Verdict[]): {
 }
 
 /** The findings and the coverage of a property that was checked in parts, such as key by key. */
-export function combinedFindings(parts: readonly Verdict[]): Pick<Verdict, "findings" | "coverage"> {
+export function combinedFindings(
+  parts: readonly Verdict[],
+): Pick<Verdict, "findings" | "coverage" | "tolerated"> {
   const sum = (field: "examined" | "skipped"): number =>
     parts.reduce((before, { coverage }) => before + (coverage?.[field] ?? 0), 0);
   return {
     findings: parts.flatMap(({ findings = [] }) => findings),
     coverage: { examined: sum("examined"), skipped: sum("skipped") },
+    ...sumTolerated(parts),
   };
 }

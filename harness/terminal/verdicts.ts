@@ -1,5 +1,6 @@
 import type { Outcome, ServerMessage, Verdict, Observation } from "../../checkers/index.ts";
 import { describeEachOnce } from "../../checkers/verdicts/known-issues.ts";
+import { describeTolerated } from "../../checkers/verdicts/tolerances.ts";
 import { groupByCause } from "../../checkers/verdicts/verdict.ts";
 import type { KnownIssue } from "../../model/index.ts";
 import { formatEvent } from "../../results/text/index.ts";
@@ -51,12 +52,13 @@ function indented(text: string, { isUnexplained = false } = {}): string {
 
 /** The lines for one verdict. */
 function verdictLines(verdict: Verdict, describe: (issue: KnownIssue) => string): readonly string[] {
-  const { name, detail, meaning, violation } = verdict;
+  const { name, detail, meaning, violation, tolerated } = verdict;
   const vacuous = verdict.vacuous === true ? " (not exercised)" : "";
   const lines = [`${verdictMarks[verdict.verdict]}  ${name.padEnd(nameColumns)} ${detail}${vacuous}`];
 
   if (violation !== undefined && violation.isInDetail !== true) lines.push(indented(violation.summary));
   if (verdict.verdict !== "holds" && meaning !== undefined) lines.push(indented(`expected: ${meaning}`));
+  if (tolerated !== undefined) lines.push(indented(`tolerated: ${describeTolerated(tolerated)}`));
   for (const issue of verdict.issues ?? []) lines.push(indented(describe(issue)));
   for (const issue of verdict.resembles ?? []) lines.push(indented(`resembles ${describe(issue)}`));
 

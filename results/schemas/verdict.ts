@@ -73,6 +73,10 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .exactOptional()
     .describe("up to 20 with the same kind, blame and cause"),
   coverage: z.object({ examined: z.number(), skipped: z.number() }).exactOptional(),
+  tolerated: z
+    .record(z.string(), z.number())
+    .exactOptional()
+    .describe("what the check has forgiven, and how often"),
   violation: z
     .object({
       summary: z.string(),

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { checkList, sources } from "./check-list.ts";
 import { notice } from "./reference.ts";
 import { repository } from "./sessions.ts";
+import { toleranceList } from "./tolerances/index.ts";
 
 /** The ways in which code declares the name of a check and its meaning. */
 const declarations = [
@@ -60,5 +61,24 @@ export function checksPage(): string {
       }
     }
   }
-  return `${lines.join("\n")}\n`;
+  return `${[...lines, ...toleranceLines()].join("\n")}\n`;
+}
+
+function toleranceLines(): readonly string[] {
+  const lines = [
+    "",
+    "## Tolerances",
+    "",
+    "A correct system can look suspicious, so the checks forgive the following. A real fault within one of these bounds can pass.",
+    "A verdict counts each use under `tolerated`, which `--verbose`, `--json` and the page show. Each name links to the tests of its bound.",
+    "A verdict also counts the cases that it has skipped, or checked only in part, because evidence is missing.",
+  ];
+  for (const [heading, rows] of Object.entries(toleranceList)) {
+    lines.push("", `### ${heading}`, "", "| tolerated | by | reason | bound |", "| --- | --- | --- | --- |");
+    for (const [name, { checks, reason, bound, tests }] of Object.entries(rows))
+      lines.push(
+        `| [${name}](../../${tests[0]}) | \`${checks.replaceAll(" ", "`, `")}\` | ${reason} | ${bound} |`,
+      );
+  }
+  return lines;
 }

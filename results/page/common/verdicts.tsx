@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { describeFinding } from "../../../checkers/verdicts/sentences/index.ts";
 import type { KnownIssue } from "../../../model/defects/index.ts";
 import { describeEachOnce } from "../../../checkers/verdicts/known-issues.ts";
+import { describeTolerated } from "../../../checkers/verdicts/tolerances.ts";
 import { type Verdict, groupByCause } from "../../../checkers/verdicts/verdict.ts";
 import { fromTheWorst } from "../../text/headline.ts";
 import { Badge } from "./entry.tsx";
@@ -177,11 +178,11 @@ const usuallyNone: ReadonlySet<string> = new Set(["violations", "violated", "und
 /** Counts that the verdict's sentence already contains. */
 const inSentence: ReadonlySet<string> = new Set(["checked", "planned", "applied"]);
 
-function Counts({ verdict: { counts = {} } }: { readonly verdict: Verdict }): ComponentChild {
+function Counts({ verdict: { counts = {}, tolerated } }: { readonly verdict: Verdict }): ComponentChild {
   const entries = Object.entries(counts).filter(
     ([name, value]) => !inSentence.has(name) && (value !== 0 || !usuallyNone.has(name)),
   );
-  if (entries.length === 0) return null;
+  if (entries.length === 0 && tolerated === undefined) return null;
   return (
     <div class="counts">
       {entries.map(([name, value]) => (
@@ -190,6 +191,7 @@ function Counts({ verdict: { counts = {} } }: { readonly verdict: Verdict }): Co
           <b>{Number.isInteger(value) ? formatCount(value) : Number(value.toPrecision(4))}</b>
         </span>
       ))}
+      {tolerated === undefined ? null : <span>tolerated: {describeTolerated(tolerated)}</span>}
     </div>
   );
 }

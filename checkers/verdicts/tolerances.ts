@@ -1,0 +1,53 @@
+import { formatCount } from "../../model/plural.ts";
+
+/**
+ * Something suspicious that a check forgives, named by what it counts. docs/reference/checks.md has the
+ * reason, the bound and the tests of each.
+ */
+export type Tolerance = HistoryTolerance | RecipeTolerance | ServerTolerance | RunTolerance;
+
+/** Of ZooKeeper's guarantees. */
+export type HistoryTolerance = never;
+
+/** Of recipes and applications. */
+export type RecipeTolerance = never;
+
+/** Of the servers' disks and logs. */
+export type ServerTolerance = never;
+
+/** Of the servers' messages, and of what a run must exercise. */
+export type RunTolerance = never;
+
+/** How often each tolerance was used. One that was not used is absent. */
+export type Tolerated = { readonly [tolerance in Tolerance]?: number };
+
+/** Counts the tolerances that a check uses. */
+export class ToleranceTally {
+  readonly #counts = new Map<string, number>();
+
+  add(tolerance: Tolerance, times: number = 1): void {
+    if (times > 0) this.#counts.set(tolerance, (this.#counts.get(tolerance) ?? 0) + times);
+  }
+
+  /** To spread into a verdict. */
+  get field(): ToleratedField {
+    return this.#counts.size === 0 ? {} : { tolerated: Object.fromEntries(this.#counts) };
+  }
+}
+
+type ToleratedField = { readonly tolerated?: Tolerated };
+
+/** The sum over several verdicts, to spread into the one that stands for them. */
+export function sumTolerated(parts: Iterable<ToleratedField>): ToleratedField {
+  const tally = new ToleranceTally();
+  for (const { tolerated = {} } of parts)
+    for (const [name, times] of Object.entries<number>(tolerated)) tally.add(name as Tolerance, times);
+  return tally.field;
+}
+
+/** "torn logs (2), fuzzy snapshots (1)" */
+export function describeTolerated(tolerated: Tolerated): string {
+  return Object.entries<number>(tolerated)
+    .map(([name, times]) => `${name} (${formatCount(times)})`)
+    .join(", ");
+}
