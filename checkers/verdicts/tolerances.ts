@@ -10,13 +10,35 @@ export type Tolerance = HistoryTolerance | RecipeTolerance | ServerTolerance | R
 export type HistoryTolerance = never;
 
 /** Of recipes and applications. */
-export type RecipeTolerance = never;
+export type RecipeTolerance =
+  | "overlaps with a zombie"
+  | "lost participants"
+  | "missing members"
+  | "elements of unanswered dequeues"
+  | "balances with unanswered transfers"
+  | "failed attempts after the faults"
+  | "exits after a loss of contact"
+  | "herds of unknown changes"
+  | "reads in flight at a takeover"
+  | "creates by others than the owner";
 
 /** Of the servers' disks and logs. */
 export type ServerTolerance = never;
 
 /** Of the servers' messages, and of what a run must exercise. */
-export type RunTolerance = never;
+export type RunTolerance =
+  | "late greetings"
+  | "SNAPs in place of a DIFF"
+  | "truncations within a term"
+  | "rewritten proposals"
+  | "repeated proposals"
+  | "first ACKs that skip proposals"
+  | "commits by a smaller quorum"
+  | "ACKs just before their sync"
+  | "kinds of operation without a response"
+  | "outages of more than half the run"
+  | "faults without effect"
+  | "trials that missed their packet";
 
 /** How often each tolerance was used. One that was not used is absent. */
 export type Tolerated = { readonly [tolerance in Tolerance]?: number };

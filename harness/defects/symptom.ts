@@ -57,8 +57,9 @@ function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): s
   return found && describeFinding(found);
 }
 
-function sumOfCounts({ counts = {} }: Verdict, names: readonly string[]): number {
-  return sumBy(names, (name) => counts[name] ?? 0);
+function sumOfCounts({ counts, tolerated }: Verdict, names: readonly string[]): number {
+  const all: Record<string, number> = { ...counts, ...tolerated };
+  return sumBy(names, (name) => all[name] ?? 0);
 }
 
 function sightingIn(

@@ -188,7 +188,7 @@ export class Lane {
     this.sums = {
       claims: holders?.coverage?.examined ?? 0,
       tokens: tokens?.coverage?.examined ?? 0,
-      overlaps: holders?.counts?.["tolerated overlaps"] ?? 0,
+      overlaps: holders?.tolerated?.["overlaps with a zombie"] ?? 0,
       longestOverlapMs: Number(fieldsOf(holders?.evidence)["longestOverlapMs"] ?? 0),
       exits: events.filter(({ f }) => f === "exited").length,
     };

@@ -126,6 +126,17 @@ test("a split ensemble and a stranger's write have one finding each", () => {
   expect(writes?.findings).toMatchObject([{ kind: "unguarded-write", session: "0x2", path: "/l" }]);
 });
 
+test("the verdicts count what they forgive", () => {
+  expect(evaluate(`${stolen}; c1 ping`)[0]?.tolerated).toEqual({ "reads in flight at a takeover": 1 });
+  const [, writes] = evaluate(`c1 create /s/a; ${take(1)}; ${write(1)}; ${write(2)} -> lost`, {
+    guards: ["/s"],
+  });
+  expect(writes).toMatchObject({
+    tolerated: { "creates by others than the owner": 1 },
+    coverage: { examined: 1, skipped: 2 },
+  });
+});
+
 test("the implied claims name owners, and no waiter", () => {
   const events = eventsOf(`${join(1)}; ${join(2)}; ${join(3)}; c1 expires; c2 getChildren /q`);
   const tenures = tenuresIn(withImpliedClaims(events, { election: "/q" }));

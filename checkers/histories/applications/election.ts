@@ -67,6 +67,10 @@ function checkOwners(
   for (const { previous: older, current: newer } of withPrevious(tenures)) {
     const overlap = findOverlap(older, newer, history, options);
     if (overlap !== undefined) overlaps.push(overlap);
+    else if (older.session !== newer.session) {
+      const late = older.ownerResponses.filter(({ zxid }) => zxid >= newer.begin.zxid);
+      guarantee.tolerate("reads in flight at a takeover", late.length);
+    }
     // `doubtfulZxid` is the newest zxid at which a session was served while we cannot tell whether it still
     // believed that it was the owner. If the next tenure had begun by then, an overlap is possible but
     // unproven.

@@ -53,10 +53,9 @@ export function checkGuardedWrites(
     const standing = standingAt(write);
     if (standing === "owner") {
       guarantee.checked();
-    } else if (preparesLayout(write.step, candidacies)) {
-      guarantee.notChecked("a candidate may create empty znodes before it joins");
-    } else if (write.isSetup && isFirst) {
-      guarantee.notChecked("anybody may create the guarded znode once");
+    } else if (preparesLayout(write.step, candidacies) || (write.isSetup && isFirst)) {
+      guarantee.notChecked("they only set up the znodes");
+      guarantee.tolerate("creates by others than the owner");
     } else if (standing === "unknown") {
       guarantee.notChecked("the traffic does not show whether the writer was the owner");
     } else {
@@ -65,6 +64,10 @@ export function checkGuardedWrites(
       guarantee.broken({ ...reportWrite(write, election), doubt });
     }
   }
+  const unanswered = history.open
+    .flatMap(writesOf)
+    .filter(({ path }) => !isWithin(path, election) && guards.some((root) => isWithin(path, root)));
+  guarantee.notChecked("they were not answered", unanswered.length);
 
   const verdict = guarantee.verdict(`only the owner of ${election} writes`, "writes");
   // A guard without any write turns `holds` into `unknown`, even if the writes of other guards were right.

@@ -1,4 +1,5 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../../model/index.ts";
+import { getOrCreate } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
@@ -26,7 +27,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
   const operations = pairOperations(events);
   const bounds = new Map<string, Bounds>();
   const boundsFor = (path: string): Bounds => {
-    const account = bounds.get(path) ?? { least: initial, most: initial };
+    const account = bounds.get(path) ?? { least: initial, most: initial, acknowledged: initial };
     bounds.set(path, account);
     return account;
   };
@@ -41,27 +42,36 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
   return [
     audits.verdict("balances that are read at one time have the correct sum", "audits"),
     failedMultis.verdict("a multi whose check fails is refused", "multis"),
-    checkFinalBalances(operations, prefix, boundsFor),
+    checkFinalBalances(operations, { prefix, initial }, bounds),
   ];
 }
 
 function checkFinalBalances(
   operations: readonly Operation[],
-  prefix: string,
-  boundsFor: (path: string) => Bounds,
+  { prefix, initial }: AccountOptions,
+  bounds: ReadonlyMap<string, Bounds>,
 ): Verdict {
   const final = new GuaranteeCheck(
     "final-balances",
     "Every acknowledged transfer is in the final balances once.",
   );
+  const balancesByState = new Map<string, Map<string, number>>();
   for (const { f, invocation, completion } of operations) {
     const path = String(field(invocation, "path"));
     if (f !== "sync+getData" || completion?.type !== "ok" || !isFinalRead(invocation)) continue;
     if (!path.startsWith(prefix)) continue;
     final.checked();
-    const { least, most } = boundsFor(path);
+    const { least = initial, most = initial, acknowledged = initial } = bounds.get(path) ?? {};
     const balance = Number(field(completion, "data"));
-    if (balance >= least && balance <= most) continue;
+    if (balance >= least && balance <= most) {
+      if (balance !== acknowledged) final.tolerate("balances with unanswered transfers");
+      if (completion.zxid === undefined || !bounds.has(path)) continue;
+      // An unanswered transfer is atomic too, so the balances of one server at one zxid have the right sum.
+      const state = getOrCreate(balancesByState, `${completion.server} ${completion.zxid}`, () => new Map());
+      state.set(path, balance);
+      if (state.size === bounds.size) checkSum([...state.values()], completion, invocation, initial, final);
+      continue;
+    }
     final.broken({
       kind: "wrong-final-balance",
       details: { path, balance, least, most },
@@ -78,22 +88,28 @@ function checkFinalBalances(
 interface Bounds {
   least: number;
   most: number;
+  /** After the acknowledged transfers alone. */
+  acknowledged: number;
+}
+
+function checkSum(
+  balances: readonly number[],
+  completion: Event,
+  invocation: Event,
+  initial: number,
+  guarantee: GuaranteeCheck,
+): void {
+  const sum = balances.reduce((all, balance) => all + balance, 0);
+  const due = balances.length * initial;
+  if (sum === due) return;
+  const details = { balances, sum, due };
+  guarantee.broken({ kind: "wrong-sum", details, at: completion, with: [invocation], blame: unknownBlame });
 }
 
 function checkAudit(completion: Event, invocation: Event, initial: number, audits: GuaranteeCheck): void {
   audits.checked();
   const balances = field(completion, "balances") as readonly number[];
-  const sum = balances.reduce((all, balance) => all + balance, 0);
-  // An audit reads all accounts, and each of them began with the same balance.
-  const due = balances.length * initial;
-  if (sum !== due)
-    audits.broken({
-      kind: "wrong-sum",
-      details: { balances, sum, due },
-      at: completion,
-      with: [invocation],
-      blame: unknownBlame,
-    });
+  checkSum(balances, completion, invocation, initial, audits);
   if (balances.some((balance) => balance < 0))
     audits.broken({
       kind: "negative-balance",
@@ -131,6 +147,8 @@ function applyTransfer({ invocation, completion }: Operation, boundsFor: (path: 
   if (completion?.type !== "ok") return;
   from.most -= amount;
   to.least += amount;
+  from.acknowledged -= amount;
+  to.acknowledged += amount;
 }
 
 function field({ value }: Event, name: string): Json | undefined {

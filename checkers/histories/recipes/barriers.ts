@@ -5,7 +5,8 @@ import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
-import { lossesOf } from "./losses.ts";
+import { lossAfter, lossesOf } from "./losses.ts";
+import { SessionEnds } from "./session-ends.ts";
 import { signsOfLife } from "./signs-of-life.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
@@ -26,9 +27,8 @@ const lateShown = 20;
  * returns before a fourth participant has begun, it has passed too early.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
- * session (an event as in `checkLocks`), because its znode may be gone. The same applies if its session
- * (evidence of its `leave`) showed no further sign of life: a client that loses its session loses its place,
- * and cannot know that.
+ * session before its next `enter`, because its znode may be gone. The same applies if the session of its
+ * `leave` has ended without a further sign of life: a client cannot know at once that it has lost its place.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
   const guarantee = new GuaranteeCheck(
@@ -37,26 +37,22 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   );
   const operations = barrierOperations(events);
 
-  const losses = lossesOf(events);
-  const mayHaveNoZnode = ({ process, completion }: Operation): boolean => {
-    if (completion?.type !== "ok") return true;
-    return losses.has(process) || losses.has(completion.session ?? process);
-  };
-  const mayHaveExpired = expiryTest(events, operations);
+  const allDropouts = findDropouts(events, operations);
+  const sessionAt = sessionStates(events);
 
   for (const [name, group] of groupBy(operations, ({ invocation }) => barrierName(invocation.value))) {
     const entries = group.filter(({ f }) => f === "enter");
     const exits = group.filter(({ f }) => f === "leave");
     const size = inferSize(entries.length > 0 ? entries : exits);
-    const dropouts = entries.filter(mayHaveNoZnode).length;
+    const dropouts = entries.filter((entry) => allDropouts.has(entry)).length;
 
     // A participant whose znode vanishes lets the others leave sooner, but never enter sooner. So only the
     // exits get excuses.
     checkRounds(
-      { key: `enter ${name}`, operations: entries, ...size, dropouts: 0, mayHaveExpired: () => false },
+      { key: `enter ${name}`, operations: entries, ...size, dropouts: 0, sessionAt: () => "alive" },
       guarantee,
     );
-    checkRounds({ key: `leave ${name}`, operations: exits, ...size, dropouts, mayHaveExpired }, guarantee);
+    checkRounds({ key: `leave ${name}`, operations: exits, ...size, dropouts, sessionAt }, guarantee);
   }
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
@@ -76,20 +72,33 @@ function barrierOperations(events: readonly Event[]): Operation[] {
   return operations;
 }
 
-/**
- * A *sign of life* is an event that proves that a session still existed. After the last, it may have expired.
- */
-function expiryTest(events: readonly Event[], operations: readonly Operation[]): Phase["mayHaveExpired"] {
-  const hasSessions = operations.some(
-    ({ f, invocation }) => f === "leave" && invocation.session !== undefined,
-  );
-  if (!hasSessions) return () => false;
+/** The entries whose znode may be gone before their client leaves. */
+function findDropouts(events: readonly Event[], operations: readonly Operation[]): ReadonlySet<Operation> {
+  const losses = lossesOf(events);
+  const dropouts = new Set<Operation>();
+  const nextEntryAt = new Map<Event["process"], number>();
+  for (const entry of operations.filter(({ f }) => f === "enter").reverse()) {
+    const { process, invocation, completion } = entry;
+    const isLost = [process, completion?.session ?? process].some(
+      (loser) =>
+        (lossAfter(losses, loser, invocation)?.index ?? Infinity) < (nextEntryAt.get(process) ?? Infinity),
+    );
+    if (completion?.type !== "ok" || isLost) dropouts.add(entry);
+    nextEntryAt.set(process, invocation.index);
+  }
+  return dropouts;
+}
 
-  const lastSignBySession = signsOfLife(events);
+function sessionStates(events: readonly Event[]): Phase["sessionAt"] {
+  // These read the whole history, so they are made only if somebody is late.
+  let lastSigns: ReadonlyMap<string, number> | undefined;
+  let ends: SessionEnds | undefined;
   return ({ invocation: { session } }, index) => {
-    if (session === undefined) return false;
-    const lastSign = lastSignBySession.get(session);
-    return lastSign === undefined || lastSign <= index;
+    if (session === undefined) return "alive";
+    lastSigns ??= signsOfLife(events);
+    if ((lastSigns.get(session) ?? -1) > index) return "alive";
+    ends ??= new SessionEnds(events);
+    return ends.endOf(session) === Infinity ? "unknown" : "ended";
   };
 }
 
@@ -100,8 +109,8 @@ interface Phase extends BarrierSize {
   readonly operations: readonly Operation[];
   /** The number of participants that nobody has to wait for. */
   readonly dropouts: number;
-  /** True if an operation's session may have ended by the event with this index. */
-  readonly mayHaveExpired: (operation: Operation, index: number) => boolean;
+  /** What is known about an operation's session at the event with this index. */
+  readonly sessionAt: (operation: Operation, index: number) => "alive" | "ended" | "unknown";
 }
 
 /** Assigns the operations to rounds, and reports the first one that returns before its round is full. */
@@ -121,22 +130,23 @@ function checkRounds(phase: Phase, guarantee: GuaranteeCheck): void {
     const arrivedCount = arrivals.takeRound(passIndex, phase.size);
     if (arrivedCount === "in an earlier round") continue;
 
-    // A dropout explains one empty place, in one round.
     const emptyPlaces = phase.size - arrivedCount;
-    if (emptyPlaces <= unusedDropouts) {
-      unusedDropouts -= emptyPlaces;
-      continue;
-    }
+    if (emptyPlaces === 0) continue;
 
-    // Latecomers explain the rest, if their sessions may have ended by now.
-    const { latecomers } = arrivals;
-    const expiredLatecomers = latecomers.filter((other) => phase.mayHaveExpired(other, passIndex));
-    if (emptyPlaces > unusedDropouts + expiredLatecomers.length) {
+    // A dropout, or a latecomer whose session has ended, explains one empty place in one round.
+    const latecomers = arrivals.latecomers.filter((other) => !excused.has(other));
+    const expired = latecomers.filter((other) => phase.sessionAt(other, passIndex) === "ended");
+    if (emptyPlaces > unusedDropouts + expired.length) {
       const lateInvocations = latecomers.slice(0, lateShown).map(({ invocation }) => invocation);
-      guarantee.broken(reportEarlyPass(phase, operation, arrivedCount, lateInvocations));
+      const report = reportEarlyPass(phase, operation, arrivedCount, lateInvocations);
+      const silent = latecomers.filter((other) => phase.sessionAt(other, passIndex) !== "alive");
+      const isCertain = emptyPlaces > unusedDropouts + silent.length;
+      guarantee.broken(isCertain ? report : { ...report, doubt: "unseen-expiry" });
       return;
     }
-    for (const other of expiredLatecomers) excused.add(other);
+    guarantee.tolerate("lost participants", emptyPlaces);
+    for (const other of expired.slice(0, emptyPlaces)) excused.add(other);
+    unusedDropouts -= Math.max(0, emptyPlaces - expired.length);
   }
 }
 

@@ -93,11 +93,14 @@ function checkLost(
   const empty = dequeues.findLast(({ result }) => result === null);
   if (empty === undefined) return;
   // Each unanswered dequeue may have taken one element.
-  const unanswered = dequeues.filter(({ result }) => result === undefined).length;
+  const unanswered = dequeues.filter(
+    ({ result, call }) => result === undefined && call < empty.return,
+  ).length;
   const missing = sumBy([...elements.values()], ({ enqueues, dequeues }) =>
     Math.max(0, enqueues.filter((each) => each.return < empty.call).length - dequeues.length),
   );
-  if (unanswered > 0 && missing <= unanswered) return;
+  if (unanswered > 0 && missing <= unanswered)
+    return guarantee.tolerate("elements of unanswered dequeues", missing);
   guarantee.checked();
   for (const element of elements.values()) {
     const { name, enqueues } = element;

@@ -21,6 +21,7 @@ const lives = (session: string, zxid = 9): RecipeScript =>
   call("setData", { path: "/a", data: "", version: -1 }, undefined, { process: 1, session, zxid });
 const inSession = (session: string, lines: RecipeScript): RecipeScript =>
   lines.map((line) => ({ ...line, session }));
+const expires: RecipeScript = [{ process: "program-1", type: "info", f: "session-ended", value: "0x1" }];
 const one = { session: "0x1" };
 
 const enter = (client: number, size: Json = 2): RecipeScript =>
@@ -114,7 +115,20 @@ testRules("edges", {
     ],
     ["a loss before its acquire", twoHolders("2,4"), loses(1), lock("acquire", 1), lock("acquire", 2)],
     ["its session lives on", twoHolders("1,3"), lock("acquire", 1, one), lock("acquire", 2), lives("0x1")],
-    ["its session may have expired", "ok 2", lock("acquire", 1, one), lives("0x1"), lock("acquire", 2)],
+    [
+      "its session ends only afterwards",
+      "mutual-exclusion: two-holders? 1,3",
+      lock("acquire", 1, one),
+      lock("acquire", 2),
+      expires,
+    ],
+    [
+      "its session has ended",
+      "ok 2; overlaps with a zombie (1)",
+      lock("acquire", 1, one),
+      expires,
+      lock("acquire", 2),
+    ],
     [
       "its session releases as another process",
       "ok 2",
@@ -168,8 +182,31 @@ testRules("edges", {
       inSession("0x1", leave(2)),
       lives("0x1"),
     ],
-    ["it may have expired", "ok 2", bothEnter, lives("0x1"), leave(1), inSession("0x1", leave(2))],
-    ["it never showed life", "ok 2", bothEnter, leave(1), inSession("0x1", leave(2))],
+    [
+      "it has expired",
+      "ok 2; lost participants (1)",
+      bothEnter,
+      lives("0x1"),
+      leave(1),
+      inSession("0x1", leave(2)),
+      expires,
+    ],
+    [
+      "nothing shows its expiry",
+      "double-barrier: barrier-passed-early? 4,5,6",
+      bothEnter,
+      leave(1),
+      inSession("0x1", leave(2)),
+    ],
+    ["a loss before its entry", "double-barrier: barrier-passed-early 5,6", loses(2), bothEnter, leave(1)],
+    [
+      "a loss at its next barrier",
+      "double-barrier: barrier-passed-early 4,5",
+      bothEnter,
+      leave(1),
+      call("enter", { barrier: "c", size: 1 }, undefined, by(2)),
+      loses(2),
+    ],
     ["it names no session", "double-barrier: barrier-passed-early 4,5,6", bothEnter, leave(1), leave(2)],
     [
       "that excuses no entry",
@@ -179,7 +216,7 @@ testRules("edges", {
     ],
     [
       "another process has lost its session",
-      "ok 2",
+      "ok 2; lost participants (1)",
       during(inSession("0x1", enter(1)), enter(2)),
       loses(5, one),
       leave(2),
@@ -200,6 +237,45 @@ testRules("edges", {
     ["a list without a zxid", "ok 1", joins(1), leaves(2), lists("a")],
     ["leaves that overlap", absent("3,4,6,7"), joins(1), during(leaves(4), leaves(2)), lists("a", 3)],
     ["joins that overlap", "ok 1", during(joins(4), joins(2)), lists("a", 3)],
+  ],
+  "missing members": [
+    checkMembership,
+    [
+      "at the zxid of its join",
+      "membership: stale-members 0,1,2,3",
+      inSession("0x1", joins(2)),
+      lists("", 2),
+      lives("0x1"),
+    ],
+    ["one zxid earlier", "ok 1; missing members (1)", inSession("0x1", joins(2)), lists("", 1), lives("0x1")],
+    [
+      "its session may be gone",
+      "ok 1; missing members (1)",
+      inSession("0x1", joins(2)),
+      lives("0x1"),
+      lists("", 9),
+    ],
+    [
+      "it leaves meanwhile",
+      "ok 1",
+      inSession("0x1", joins(2)),
+      during(leaves(3), lists("", 3)),
+      lives("0x1"),
+    ],
+    [
+      "beside a later member",
+      "membership: stale-members 0,1,4,5",
+      inSession("0x1", joins()),
+      joins(0, "b"),
+      lists("b"),
+      lives("0x1"),
+    ],
+    [
+      "in its own list",
+      "membership: stale-members 0,1,2,3",
+      inSession("0x1", [...joins(), ...lists("")]),
+      lives("0x1"),
+    ],
   ],
   "members by time": [
     checkMembership,
@@ -244,7 +320,7 @@ testRules("edges", {
     ["it returns", "membership: member-returns 6,7", joins(), lists("a"), lists(""), lists("a")],
     [
       "in a list that overlaps the others",
-      "ok 3",
+      "ok 3; missing members (1)",
       joins(),
       inSession("0x1", during(lists("a"), lists("a"), lists(""))),
     ],
@@ -260,14 +336,5 @@ test.for<readonly [number, ...RecipeScript[]]>([
   [1, joins(), joins(0, "b"), leaves(0, "b"), lists(""), leaves(), lists("")],
   [1, during(joins(), joins(0, "b"), lists(""))],
 ])("stale lists lack %i members", ([count, ...history]) => {
-  expect(checkMembership(numbered(history))[0]!.counts?.["members missing from stale lists"]).toBe(
-    count || undefined,
-  );
-});
-
-test("a hold that outlasts its session's last sign of life is counted", () => {
-  const countIn = (...history: readonly RecipeScript[]): number | undefined =>
-    checkLocks(numbered(history))[0]!.counts?.["held beyond the last sign of life"];
-  expect(countIn(lock("acquire", 1, one), lives("0x1"), lock("acquire", 2))).toBe(1);
-  expect(countIn(lock("acquire", 1, one), lock("release", 1), lives("0x1"))).toBeUndefined();
+  expect(checkMembership(numbered(history))[0]!.tolerated?.["missing members"]).toBe(count || undefined);
 });

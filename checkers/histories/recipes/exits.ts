@@ -14,7 +14,7 @@ export function checkExits(events: readonly Event[]): Verdict {
     if (event.f !== "exited") continue;
     const { how, hasLostContact } = fieldsOf(event.value);
     const details = { process: event.process, how: String(how) };
-    if (hasLostContact === true) guarantee.count("exits after a loss of contact");
+    if (hasLostContact === true) guarantee.tolerate("exits after a loss of contact");
     else guarantee.broken({ kind: "unexpected-exit", details, at: event, blame: unknownBlame });
   }
   return guarantee.verdict("none has crashed with a healthy connection", "processes");

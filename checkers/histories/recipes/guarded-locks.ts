@@ -6,7 +6,9 @@ import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
-import { certainHolds } from "./lock-holds.ts";
+import { certainPart, collectHolds, lockOperations } from "./lock-holds.ts";
+import { SessionEnds } from "./session-ends.ts";
+import { signsOfLife } from "./signs-of-life.ts";
 
 /*
  * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they
@@ -53,7 +55,7 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
 }
 
 /**
- * Nobody writes while others read: all reads of a guarded znode within one certain hold of a read lock show
+ * Nobody writes while others read: all reads of a guarded znode within one hold of a read lock show
  * one version. `guardOf` names a lock's guarded znode. O(n log n).
  */
 export function checkGuardReaders(
@@ -68,7 +70,10 @@ export function checkGuardReaders(
     readEvents(events).answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
     ({ session, path }) => `${session} ${path}`,
   );
-  for (const { lock, shared, from, endIndex } of certainHolds(events)) {
+  const holds = collectHolds(lockOperations(events).operations, events).map(certainPart);
+  const lastSigns = signsOfLife(events);
+  let ends: SessionEnds | undefined;
+  for (const { lock, shared, from, endIndex } of holds) {
     if (!shared) continue;
     // A lock's name is stored as JSON.
     const guard = guardOf(String(JSON.parse(lock)));
@@ -83,6 +88,12 @@ export function checkGuardReaders(
     const { version } = first.stat;
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
+    const isAlive = (lastSigns.get(other.session) ?? -1) > other.completedAt;
+    ends ??= new SessionEnds(events);
+    if (!isAlive && ends.endOf(other.session) <= other.completedAt) {
+      guarantee.tolerate("overlaps with a zombie");
+      continue;
+    }
     guarantee.broken({
       kind: "write-under-read-lock",
       details: { read: referTo(other), version: other.stat!.version, earlier: version },
@@ -90,6 +101,7 @@ export function checkGuardReaders(
       with: [from, first.completion],
       blame: unknownBlame,
       path: other.path,
+      doubt: isAlive ? undefined : "unseen-expiry",
     });
   }
   return guarantee.verdict("nobody writes while others read", "holds for reading");

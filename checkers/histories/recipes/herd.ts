@@ -7,6 +7,7 @@ import {
   sequenceNumber,
 } from "../../../model/index.ts";
 import { noHerd } from "../../../model/recipes/index.ts";
+import { getOrCreate } from "../../support/collections.ts";
 import { blameOneOf } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
@@ -31,9 +32,13 @@ export function checkHerd(events: readonly Event[], isRelevant: (path: string) =
       guarantee.notChecked("their watch events have no zxid");
       continue;
     }
+    const { session } = watch;
+    if (deletion === "no deletion" && !deletedPaths.has(watch.zxid)) {
+      const first = getOrCreate(woken, `${watch.path} ${watch.zxid}`, () => ({ first: event, session }));
+      if (first.session !== session) guarantee.tolerate("herds of unknown changes");
+    }
     if (deletion === "no deletion" || !isRelevant(deletion.path)) continue;
 
-    const { session } = watch;
     const { path, key } = deletion;
     const before = woken.get(key);
     if (before === undefined) {
@@ -69,7 +74,10 @@ function identifyDeletion(path: string | undefined, zxid: Zxid): Deletion | "lac
   return path === undefined ? "no deletion" : { path, key: `${path} ${zxid}` };
 }
 
-/** The znode that each zxid removed. For a closeSession, that is the last znode that the session created. */
+/**
+ * The znode that each zxid removed, if any. For a closeSession, that is the last znode that the session
+ * created.
+ */
 function deletedPathsByZxid(events: readonly Event[]): ReadonlyMap<Zxid, string | undefined> {
   const deletedPaths = new Map<Zxid, string | undefined>();
   const lastCreatedBySession = new Map<Event["session"], string>();
@@ -77,6 +85,7 @@ function deletedPathsByZxid(events: readonly Event[]): ReadonlyMap<Zxid, string 
     if (type !== "ok") continue;
     if (f === "create") lastCreatedBySession.set(session, String(fieldsOf(value)["path"]));
     if (zxid === undefined) continue;
+    if (f === "create") deletedPaths.set(zxid, undefined);
     if (f === "delete") deletedPaths.set(zxid, String(fieldsOf(value)["path"]));
     if (f === "closeSession") deletedPaths.set(zxid, lastCreatedBySession.get(session));
   }

@@ -61,7 +61,7 @@ describe("a system without sessions", () => {
     ];
     const verdict = checkHolders(history(...frozen, [61, 0, "believes-no-more"]).events, oneLeader);
     expect(verdict.verdict).toBe("holds");
-    expect(verdict.counts).toMatchObject({ "tolerated overlaps": 1 });
+    expect(verdict.tolerated).toEqual({ "overlaps with a zombie": 1 });
     expect(evaluate("OneLeader", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
   });
 

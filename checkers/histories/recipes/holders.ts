@@ -41,7 +41,7 @@ export function checkOverlaps(
     else guarantee.broken(finding);
   }
 
-  guarantee.count("tolerated overlaps", toleratedDurationsMs.length);
+  guarantee.tolerate("overlaps with a zombie", toleratedDurationsMs.length);
   const verdict = guarantee.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || toleratedDurationsMs.length === 0) return verdict;
   const longestOverlapMs = Math.ceil(toleratedDurationsMs.reduce((one, other) => Math.max(one, other)));

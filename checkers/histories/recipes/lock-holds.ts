@@ -9,14 +9,8 @@ import {
   withPlainRefusals,
 } from "../../../model/index.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
-import { signsOfLife } from "./signs-of-life.ts";
 
-/*
- * Finds out who held which lock when. `lockOperations` reads the calls, `collectHolds` pairs them into what
- * the clients believed, and `limitToLiveSessions` cuts that down to what is certain.
- */
-
-/** An interval in which a client certainly held a lock: from the response to its acquire to its release. */
+/** An interval in which a client believes that it holds a lock: from the grant to its release. */
 export interface Hold {
   /** Its name, as JSON. */
   readonly lock: string;
@@ -39,13 +33,6 @@ export interface LockOperation extends LockCall {
   readonly owner: string;
   readonly invocation: Event;
   readonly completion: Event | undefined;
-}
-
-/** All holds that are certain, in the order of their invocations. */
-export function certainHolds(events: readonly Event[]): readonly Hold[] {
-  const { operations } = lockOperations(events);
-  const believedHolds = collectHolds(operations, events);
-  return limitToLiveSessions(believedHolds, events).map(certainPart);
 }
 
 /** `valuesName` says what a plain argument, as in `acquire "a"`, names in this history. */
@@ -170,22 +157,13 @@ function upToLoss(hold: Hold, losses: Losses): Hold {
   return shortest;
 }
 
-/**
- * The certain holds, each ending at its session's last sign of life. An unchanged hold stays the same object.
- */
-export function limitToLiveSessions(holds: readonly Hold[], events: readonly Event[]): readonly Hold[] {
-  if (holds.every(({ from }) => from.session === undefined)) return holds;
-
-  const lastSignBySession = signsOfLife(events);
+/** Ends each hold with its session at the latest. A hold that was granted only after that is left out. */
+export function limitBySession(holds: readonly Hold[], endOf: (session: string) => number): readonly Hold[] {
   return holds.flatMap((hold) => {
     const { session, index: grantIndex } = hold.from;
-    if (session === undefined) return [hold];
-
-    const lastSign = lastSignBySession.get(session);
-    // A *sign of life* is an event that proves that the session still existed. Without one since the grant,
-    // the session may have expired before its client got the response. No part of the hold is then certain.
-    if (lastSign === undefined || lastSign < grantIndex) return [];
-    return [lastSign < hold.endIndex ? { ...hold, endIndex: lastSign, end: undefined } : hold];
+    const endIndex = session === undefined ? Infinity : endOf(session);
+    if (endIndex < grantIndex) return [];
+    return [endIndex < hold.endIndex ? { ...hold, endIndex, end: undefined } : hold];
   });
 }
 

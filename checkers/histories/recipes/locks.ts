@@ -1,4 +1,4 @@
-import { compareNumbers, type Event, mayNameLocks, type ValuesName } from "../../../model/index.ts";
+import { compareNumbers, type Event, mayNameLocks } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -9,11 +9,13 @@ import {
   certainPart,
   collectHolds,
   isPartlyReleased,
-  limitToLiveSessions,
+  limitBySession,
   lockOperations,
   type Hold,
   type LockOperation,
 } from "./lock-holds.ts";
+import { SessionEnds } from "./session-ends.ts";
+import { signsOfLife } from "./signs-of-life.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
 export interface LockCheckOptions {
@@ -28,9 +30,8 @@ export interface LockCheckOptions {
  * has released it equally often.
  *
  * A hold ends when the lock is `lost` (see `lossesOf`) or at an unanswered release. A release that failed or
- * returned `false` releases nothing. If a lock was taken with a session (evidence of the acquire), the hold
- * ends no later than that session's last sign of life. After that, the session may have expired without its
- * client knowing. Such holds are counted.
+ * returned `false` releases nothing. If a lock was taken with a session, an overlap is a violation if both
+ * sessions lived on, tolerated if one had ended before, and undecided otherwise.
  *
  * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if
  * their certain intervals do not overlap, because each can be taken to acquire at the response and release at
@@ -45,62 +46,65 @@ export function checkLocks(
     "mutual-exclusion",
     "No two clients hold conflicting locks at the same time.",
   );
-  const believedHolds = collectHolds(operations, events);
-  const certainHolds = limitToLiveSessions(believedHolds, events);
+  const holds = collectHolds(operations, events);
+  guarantee.checked(holds.length);
 
   // If values that were taken for owners name locks after all, two holders need not conflict.
-  const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? "unclear-values" : undefined;
-  for (const holds of groupBy(certainHolds, ({ lock }) => lock).values()) {
-    reportConflicts(holds, guarantee, { valuesName, doubt });
+  const isUnclear = valuesName !== "lock" && mayNameLocks(calls, isExcerpt);
+  const believed = findConflicts(holds);
+  const dependsOnSessions = believed.size > 0 && holds.some(({ from }) => from.session !== undefined);
+  const conflicts = dependsOnSessions ? conflictsOfLiveSessions(holds, events) : believed;
+  guarantee.tolerate("overlaps with a zombie", believed.size - conflicts.size);
+  for (const { hold, other, doubt } of conflicts.values()) {
+    guarantee.broken({
+      kind: "two-holders",
+      details: {
+        lock: hold.lock,
+        process: hold.process,
+        given: placeOfEvent(hold.from),
+        holder: other.process,
+        since: placeOfEvent(other.from),
+        valuesName,
+      },
+      at: hold.from,
+      with: [other.from, other.innerRelease, other.end],
+      blame: unknownBlame,
+      doubt: doubt ?? (isUnclear ? "unclear-values" : undefined),
+    });
   }
-
-  // A hold that was shortened is a new object, so this counts the shortened ones and the dropped ones.
-  const certainSet = new Set(certainHolds);
-  const doubtfulCount = believedHolds.filter((hold) => !certainSet.has(hold)).length;
-  if (doubtfulCount > 0) guarantee.count("held beyond the last sign of life", doubtfulCount);
 
   const verdict = guarantee.verdict("no two clients hold conflicting locks at the same time", "acquisitions");
   return [verdict, ...checkFences(operations)];
 }
 
-/**
- * Goes through the holds of one lock in the order of their starts, and reports each one that begins while
- * another owner has the lock. `doubt` is a reason that makes every finding uncertain.
- */
-function reportConflicts(
-  holds: readonly Hold[],
-  guarantee: GuaranteeCheck,
-  { valuesName, doubt }: { readonly valuesName: ValuesName; readonly doubt: Doubt | undefined },
-): void {
-  const certainHolders = new Holders();
-  // After "acquire, acquire, release", a hold may have lasted forever. A conflict with that is in doubt.
-  const possibleHolders = new Holders();
+/** By its grant: each hold that begins while another owner has the lock. */
+type Conflicts = Map<Event, { readonly hold: Hold; readonly other: Hold; readonly doubt: Doubt | undefined }>;
 
-  for (const hold of holds.toSorted((a, b) => a.from.index - b.from.index)) {
-    guarantee.checked();
-    const certainConflict = certainHolders.findConflict(hold);
-    const other = certainConflict ?? possibleHolders.findConflict(hold);
-    if (other !== undefined) {
-      const evidence = [other.from, other.innerRelease, other.end];
-      guarantee.broken({
-        kind: "two-holders",
-        details: {
-          lock: hold.lock,
-          process: hold.process,
-          given: placeOfEvent(hold.from),
-          holder: other.process,
-          since: placeOfEvent(other.from),
-          valuesName,
-        },
-        at: hold.from,
-        with: evidence,
-        blame: unknownBlame,
-        doubt: certainConflict === undefined ? "partly-released" : doubt,
-      });
+function conflictsOfLiveSessions(holds: readonly Hold[], events: readonly Event[]): Conflicts {
+  const lastSigns = signsOfLife(events);
+  const ends = new SessionEnds(events);
+  const conflicts = findConflicts(limitBySession(holds, (session) => lastSigns.get(session) ?? -1));
+  for (const [grant, conflict] of findConflicts(limitBySession(holds, (session) => ends.endOf(session))))
+    if (!conflicts.has(grant)) conflicts.set(grant, { ...conflict, doubt: "unseen-expiry" });
+  return conflicts;
+}
+
+function findConflicts(holds: readonly Hold[]): Conflicts {
+  const conflicts: Conflicts = new Map();
+  for (const holdsOfLock of groupBy(holds, ({ lock }) => lock).values()) {
+    const certainHolders = new Holders();
+    // After "acquire, acquire, release", a hold may have lasted forever. A conflict with that is in doubt.
+    const possibleHolders = new Holders();
+    for (const hold of holdsOfLock.sort((a, b) => a.from.index - b.from.index)) {
+      const certain = certainHolders.findConflict(hold);
+      const other = certain ?? possibleHolders.findConflict(hold);
+      const doubt = certain === undefined ? "partly-released" : undefined;
+      if (other !== undefined) conflicts.set(hold.from, { hold, other, doubt });
+      certainHolders.add(certainPart(hold));
+      if (isPartlyReleased(hold)) possibleHolders.add({ ...hold, end: undefined });
     }
-    certainHolders.add(certainPart(hold));
-    if (isPartlyReleased(hold)) possibleHolders.add({ ...hold, end: undefined });
   }
+  return conflicts;
 }
 
 /** Earlier holds that may exclude a later one. */

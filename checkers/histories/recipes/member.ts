@@ -1,5 +1,5 @@
 import type { Event, Operation, Zxid } from "../../../model/index.ts";
-import { firstAtLeast, firstThat } from "../../support/ascending.ts";
+import { firstAtLeast, firstThat, searchFirst } from "../../support/ascending.ts";
 import type { DetailsOf } from "../../verdicts/sentences/index.ts";
 
 /*
@@ -50,6 +50,8 @@ export class Member {
   readonly #firstJoinWithoutZxid: number;
   readonly #joinsByZxid: readonly Operation[];
   readonly #leavesByZxid: readonly Operation[];
+  /** In call order, each with the time by which it and all before it had happened. */
+  readonly #leaves: { readonly calledAt: number; readonly allDoneBy: number }[] = [];
   /** For each response to a leave: the last-called leave among those answered by then. */
   readonly #leaveResponses: { readonly time: number; readonly lastCalled: Operation }[] = [];
 
@@ -85,11 +87,22 @@ export class Member {
   }
 
   #indexLeaves(leaves: readonly Operation[]): void {
+    let allDoneBy = 0;
+    for (const leave of leaves) {
+      allDoneBy = Math.max(allDoneBy, responseTime(leave));
+      this.#leaves.push({ calledAt: callTime(leave), allDoneBy });
+    }
+
     let lastCalled: Operation | undefined;
     for (const leave of leaves.filter(isAnswered).sort((a, b) => responseTime(a) - responseTime(b))) {
       if (lastCalled === undefined || callTime(leave) > callTime(lastCalled)) lastCalled = leave;
       this.#leaveResponses.push({ time: responseTime(leave), lastCalled });
     }
+  }
+
+  /** The call of the first leave that can have undone this join. */
+  staysUntil(join: Operation): number {
+    return searchFirst(this.#leaves, ({ allDoneBy }) => allDoneBy > callTime(join))?.calledAt ?? never;
   }
 
   /** The number of joins that had begun before a time. */

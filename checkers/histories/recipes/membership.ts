@@ -4,13 +4,14 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
 import { Member, completionOf } from "./member.ts";
+import { SessionEnds } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 import { firstAtLeast } from "../../support/ascending.ts";
 
 /**
  * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear
- * with its session at any time, so missing members are only counted and reported. A list is a violation if it
- * contains
+ * with its session. So a list must have a member only if it must reflect the join, and the session of that
+ * join writes again later. A list is also a violation if it contains
  *
  * - a member that had not begun to join;
  * - a member that had left in every state that the list may show. These states are no older than the list's
@@ -23,7 +24,7 @@ import { firstAtLeast } from "../../support/ascending.ts";
  * session. O(n log n + l), where l is the total length of all lists.
  */
 export function checkMembership(events: readonly Event[]): Verdict[] {
-  const check = new MembershipCheck(pairOperations(events));
+  const check = new MembershipCheck(events);
   return [check.run().verdict("member lists have no client before it joined, or after it left", "lists")];
 }
 
@@ -95,15 +96,19 @@ class Session {
 class MembershipCheck {
   readonly #guarantee = new GuaranteeCheck(
     "membership",
-    "A list of members has everybody who has joined, and nobody who has left.",
+    "A list of members shows one state of the group, which may be stale.",
   );
   readonly #operations: readonly Operation[];
   readonly #members: ReadonlyMap<string, Member>;
   readonly #missingMembers: MissingMembers;
   readonly #sessions = new Map<string, Session>();
+  readonly #sessionEnds: SessionEnds;
+  /** The answered joins, each with the time until which its member surely stays. */
+  readonly #stays = new Map<Operation, number>();
 
-  constructor(operations: readonly Operation[]) {
-    this.#operations = operations.filter(({ completion }) => completion?.type !== "fail");
+  constructor(events: readonly Event[]) {
+    this.#sessionEnds = new SessionEnds(events);
+    this.#operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
     this.#members = collectMembers(this.#operations);
     this.#missingMembers = new MissingMembers(this.#members.values());
   }
@@ -115,11 +120,9 @@ class MembershipCheck {
     for (const operation of answeredOperations) {
       const session = this.#sessionOf(operation);
       if (isWrite(operation)) session.noteWrite(operation);
-      if (operation.f === "members") {
-        const names = parseMembers(completionOf(operation));
-        this.#checkList(operation, session, names);
-        this.#countMissing(operation, names);
-      }
+      if (operation.f === "join") this.#noteStay(operation);
+      if (operation.f === "members")
+        this.#checkList(operation, session, parseMembers(completionOf(operation)));
       // This comes last, because `#checkList` needs the time of the session's previous response.
       session.lastResponseTime = completionOf(operation).index;
     }
@@ -141,6 +144,8 @@ class MembershipCheck {
     let sinceIndex = isSequential ? session.freshness : beforeHistory;
     // The list's state is no older than the first join of any member in it.
     for (const member of members.values()) sinceIndex = Math.max(sinceIndex, member.firstBegun);
+
+    this.#checkMissing(list, names, sinceIndex);
 
     const possibleNames = new Set<string>();
     for (const [name, member] of members) {
@@ -177,10 +182,27 @@ class MembershipCheck {
     return members;
   }
 
-  #countMissing(list: Operation, names: ReadonlySet<string>): void {
+  #noteStay(join: Operation): void {
+    const livesUntil = this.#sessionEnds.lastWriteOf(completionOf(join).session);
+    this.#stays.set(join, Math.min(livesUntil, this.#members.get(memberNameOf(join))!.staysUntil(join)));
+  }
+
+  #checkMissing(list: Operation, names: ReadonlySet<string>, sinceIndex: number): void {
+    const { index, session, zxid = 0 } = completionOf(list);
     const listedMembers = [...names].flatMap((name) => this.#members.get(name) ?? []);
-    const count = this.#missingMembers.countMissing(list, listedMembers);
-    if (count > 0) this.#guarantee.count("members missing from stale lists", count);
+    let missing = this.#missingMembers.countMissing(list, listedMembers);
+    for (const [join, until] of this.#stays) {
+      if (until < index) this.#stays.delete(join);
+      if (until < index || names.has(memberNameOf(join))) continue;
+      const joined = completionOf(join);
+      const isOwn = joined.session === session && joined.index < list.invocation.index;
+      const isBelowZxid = joined.zxid !== undefined && joined.zxid > 0 && joined.zxid <= zxid;
+      if (!isOwn && !isBelowZxid && joined.index > sinceIndex) continue;
+      const details = { member: join.invocation.value, reader: list.process };
+      this.#addViolation({ kind: "stale-members", details }, list, [join.invocation, joined]);
+      missing--;
+    }
+    this.#guarantee.tolerate("missing members", missing);
   }
 
   #addViolation(

@@ -3,6 +3,7 @@ import { programOf, type Tenure } from "../../../model/recipes/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { BrokenGuarantee } from "../../verdicts/guarantee-check.ts";
 import type { NamedOverlap, RuleReport } from "../../verdicts/sentences/index.ts";
+import { minBy } from "../../support/collections.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { ProgramTimeline } from "./program-timeline.ts";
 import { SessionEnds } from "./session-ends.ts";
@@ -89,7 +90,7 @@ function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds):
   };
   return (overlap) => {
     const zombies = tenuresWithSession("ended", overlap, sessionEnds);
-    if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
+    if (zombies.length > 0) return zombies.flatMap((zombie) => checkZombie(overlap, zombie) ?? [])[0];
 
     const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
     return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
@@ -98,11 +99,15 @@ function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds):
 
 /** A program gets time to react. The history may lack the traffic of its session, and so miss the end. */
 function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: SessionEnds): OverlapRules {
-  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined =>
-    timeline.reliesOnFencing ? checkFence(overlap, zombie) : checkLateStepDown(overlap, zombie, timeline);
   return (overlap) => {
     const zombies = tenuresWithSession("ended", overlap, sessionEnds);
-    if (zombies.length > 0) return unlessExcused(zombies.map((zombie) => checkZombie(overlap, zombie)));
+    if (zombies.length > 0 && isFenced(overlap, timeline))
+      return checkFence(
+        overlap,
+        minBy(zombies, ({ token }) => token!)!,
+      );
+    if (zombies.length > 0)
+      return zombies.flatMap((zombie) => checkLateStepDown(overlap, zombie, timeline) ?? [])[0];
 
     const tenures = [overlap.older, overlap.newer];
     const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
@@ -120,7 +125,7 @@ function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: Se
 function rulesForProgramsWithoutSessions(timeline: ProgramTimeline): OverlapRules {
   return (overlap) =>
     checkEarlyTakeover(overlap, timeline) ??
-    (timeline.reliesOnFencing ? undefined : checkLateStepDown(overlap, overlap.older, timeline));
+    (isFenced(overlap, timeline) ? undefined : checkLateStepDown(overlap, overlap.older, timeline));
 }
 
 /**
@@ -135,9 +140,8 @@ function tenuresWithSession(
   return [older, newer].filter(({ session }) => sessionEnds.stateAt(session, newer.begin) === state);
 }
 
-/** One zombie that has stepped down in time excuses the overlap. Otherwise the first one is reported. */
-function unlessExcused(findings: readonly (BrokenGuarantee | undefined)[]): BrokenGuarantee | undefined {
-  return findings.includes(undefined) ? undefined : findings[0];
+function isFenced({ older, newer }: Overlap, { reliesOnFencing }: ProgramTimeline): boolean {
+  return reliesOnFencing && older.token !== undefined && newer.token !== undefined;
 }
 
 /** The event that told a zombie of its expiry. A notice that came only after the overlap does not count. */

@@ -1,5 +1,6 @@
 import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../../model/index.ts";
 import { hindranceOf } from "../../../model/recipes/index.ts";
+import { groupBy } from "../../support/collections.ts";
 import { doubtFromHindrance } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
@@ -23,19 +24,26 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   const operations = pairOperations(events);
   // By path: the response to the last successful create so far.
   const created = new Map<string, Event>();
-  // A delete may explain why a znode is missing. So no lookup of its path is checked, whenever the delete was
-  // sent and however it ended.
-  const deleteTargets = new Set(
-    operations.filter(({ f }) => f === "delete").map(({ invocation }) => pathOf(invocation)),
+  const deletesByPath = groupBy(
+    operations.filter(({ f, completion }) => f === "delete" && completion?.type !== "fail"),
+    ({ invocation }) => pathOf(invocation),
   );
+  // By path: from when on a delete may have removed that znode.
+  const deletableFrom = new Map<string, number>();
   const doubt = doubtFromHindrance(hindranceOf(events));
 
   for (const { f, invocation, completion } of operations) {
     const path = pathOf(invocation);
     if (completion === undefined) continue;
-    if (f === "create" && completion.type === "ok") created.set(path, completion);
+    if (f === "create" && completion.type === "ok") {
+      const deletion = deletesByPath
+        .get(path)
+        ?.find(({ completion: end }) => end?.type !== "ok" || end.index > invocation.index);
+      created.set(path, completion);
+      deletableFrom.set(path, deletion?.invocation.index ?? Infinity);
+    }
     const isLookup = f === "exists" || f === "sync+exists";
-    if (isLookup && !deleteTargets.has(path))
+    if (isLookup && completion.index < (deletableFrom.get(path) ?? 0))
       checkLookup(invocation, completion, created.get(path), survival);
 
     const listsParent = f === "sync+getChildren" && path === parent;

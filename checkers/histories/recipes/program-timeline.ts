@@ -50,9 +50,16 @@ export class ProgramTimeline {
       fromNs: time - Number(value) * nsPerMs,
       toNs: time,
     }));
+    const pauses = [...(this.#freezes.get(program) ?? []), ...starvations].sort(
+      (a, b) => a.fromNs - b.fromNs,
+    );
     let pausedNs = 0;
-    for (const pause of [...(this.#freezes.get(program) ?? []), ...starvations])
-      pausedNs += Math.max(0, Math.min(toNs, pause.toNs) - Math.max(fromNs, pause.fromNs));
+    // Pauses may overlap, and no moment may count twice.
+    let countedToNs = fromNs;
+    for (const pause of pauses) {
+      pausedNs += Math.max(0, Math.min(toNs, pause.toNs) - Math.max(countedToNs, pause.fromNs));
+      countedToNs = Math.max(countedToNs, pause.toNs);
+    }
     return Math.max(0, toNs - fromNs - pausedNs) / nsPerMs;
   }
 

@@ -83,7 +83,7 @@ function checkWaits(
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
   const settlingNs = end.time - begin.time;
-  for (const { process, f, invocation, completion } of operationsOfClients(events, begin)) {
+  for (const { process, f, invocation, completion } of operationsOfClients(events, begin, guarantee)) {
     const endedBeforeSettling = completion !== undefined && completion.index < begin.index;
     // An operation that ended during the faults is no case, unless it gave its client the lead or the lock.
     const gotTurn = isWaiting(f) && completion?.type === "ok";
@@ -110,7 +110,7 @@ function checkWaits(
 }
 
 /**
- * How often a client may fail to get its turn after all faults are undone. An old session or an old request
+ * How often a client may fail after all faults are undone. An old session or an old request
  * may cause that.
  */
 const failuresMax = 2;
@@ -119,33 +119,40 @@ type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {
   readonly completion?: Event | undefined;
 };
 
-/** If a client's attempts to get or to end its turn keep failing, they count as one endless operation. */
-function operationsOfClients(events: readonly Event[], settling: Event): readonly ClientOperation[] {
+/** If a client's last attempts keep failing, they count as one endless operation. */
+function operationsOfClients(
+  events: readonly Event[],
+  settling: Event,
+  guarantee: GuaranteeCheck,
+): readonly ClientOperation[] {
   // A recipe's operations belong to named processes such as "client-1". Numbered processes send single
   // requests.
   const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
   const takesTurns = operations.some(({ f }) => isWaiting(f));
   const attempts = operations.filter(
-    ({ f }) => isWaiting(f) || (takesTurns && ["release", "leave"].includes(f)),
+    ({ f }) => !takesTurns || isWaiting(f) || ["release", "leave"].includes(f),
   );
+  // A refusal, such as that of a dequeue from an empty queue, is progress. The refusal of a turn is not.
+  const isProgress = ({ completion }: Operation): boolean =>
+    completion?.type === "ok" || (!takesTurns && completion?.type === "fail");
   const endsAfterFaults = ({ completion }: Operation): boolean =>
     completion !== undefined && completion.index > settling.index;
 
   const endlessWaits: ClientOperation[] = [];
   const mergedAttempts = new Set<Operation>();
   for (const attemptsOfClient of groupBy(attempts, ({ process }) => process).values()) {
-    const failures = sinceLastSuccess(attemptsOfClient);
-    if (failures.filter(endsAfterFaults).length <= failuresMax) continue;
+    const failures = attemptsOfClient.slice(attemptsOfClient.findLastIndex(isProgress) + 1);
+    const lateFailures = failures.filter(endsAfterFaults).length;
+    if (lateFailures <= failuresMax) {
+      guarantee.tolerate("failed attempts after the faults", lateFailures);
+      continue;
+    }
 
     // The merged operation begins with the first of these attempts, and has no completion.
     endlessWaits.push({ ...failures[0]!, completion: undefined });
     for (const failure of failures) mergedAttempts.add(failure);
   }
   return [...endlessWaits, ...operations.filter((operation) => !mergedAttempts.has(operation))];
-}
-
-function sinceLastSuccess(attempts: readonly Operation[]): readonly Operation[] {
-  return attempts.slice(attempts.findLastIndex(({ completion }) => completion?.type === "ok") + 1);
 }
 
 /**

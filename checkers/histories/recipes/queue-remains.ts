@@ -19,7 +19,11 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     guarantee.checked();
     const remaining = new Set(childrenIn(completion).map(elementOf));
     for (const [element, event] of acknowledged) {
-      if (remaining.has(element) || dequeued.has(element) || doubtful.has(element)) continue;
+      if (remaining.has(element) || dequeued.has(element)) continue;
+      if (doubtful.has(element)) {
+        guarantee.tolerate("elements of unanswered dequeues");
+        continue;
+      }
       guarantee.broken({
         kind: "lost-queue-element",
         details: { element },

@@ -191,7 +191,7 @@ describe("queues, ids, barriers, membership", () => {
     ];
     expect(outcome(checkMembership(members("a")), "membership")).toBe("holds");
     expect(outcome(checkMembership(members("a", "b")), "membership")).toBe("violated");
-    expect(checkMembership(members())[0]?.counts?.["members missing from stale lists"]).toBe(1);
+    expect(checkMembership(members())[0]?.tolerated?.["missing members"]).toBe(1);
   });
 
   test("a list of members holds nobody who was known to have left", () => {

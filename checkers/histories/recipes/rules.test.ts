@@ -67,6 +67,7 @@ const settling: RecipeScript = [{ ...settlingDraft("settling"), time: 10e9 }];
 const settled = (hindrance?: string): RecipeScript => [
   { ...settlingDraft("settled", hindrance), time: 20e9 },
 ];
+const givesUp = ending("info", call("enqueue"));
 const waits = (second: number): RecipeScript =>
   ending("open", call("acquire", null, null, { time: second * 1e9 }));
 
@@ -88,11 +89,18 @@ const rules: Record<RecipeKind, RecipeRule> = {
       holds(9.9, 1),
       ends(10),
     ],
-    ["after a quarter of its timeout", "ok 2", started, holds(9, 0), holds(10, 1), ends(11)],
+    [
+      "after a quarter of its timeout",
+      "ok 2; overlaps with a zombie (1)",
+      started,
+      holds(9, 0),
+      holds(10, 1),
+      ends(11),
+    ],
     ["in turn", "ok 2", started, holds(9, 0), ends(9), holds(9, 1), holds(9, 1)],
     [
       "it was cut off just before",
-      "ok 2",
+      "ok 2; overlaps with a zombie (1)",
       started,
       says(1, 0, "cut"),
       says(5, 0, "mended"),
@@ -138,8 +146,24 @@ const rules: Record<RecipeKind, RecipeRule> = {
       holds(3, 1),
       ends(8.1),
     ],
-    ["for just that time", "ok 2", started, holds(1, 0), holds(3, 1), ends(8, 1), ends(30)],
-    ["frozen to the end", "ok 2", started, holds(1, 0), holds(3, 1), says(4, 0, "frozen"), ends(30, 1)],
+    [
+      "for just that time",
+      "ok 2; overlaps with a zombie (1)",
+      started,
+      holds(1, 0),
+      holds(3, 1),
+      ends(8, 1),
+      ends(30),
+    ],
+    [
+      "frozen to the end",
+      "ok 2; overlaps with a zombie (1)",
+      started,
+      holds(1, 0),
+      holds(3, 1),
+      says(4, 0, "frozen"),
+      ends(30, 1),
+    ],
     [
       "frozen before",
       "OneLeader: unaware-holder 1,4",
@@ -161,7 +185,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     [
       "after a loss of contact",
-      "ok 1",
+      "ok 1; exits after a loss of contact (1)",
       started,
       says(1, 0, "exited", { how: "exit code 1", hasLostContact: true }),
     ],
@@ -216,6 +240,23 @@ const rules: Record<RecipeKind, RecipeRule> = {
         looks,
         (r) => r.act(2, { op: "setData", path: guardPath, data: "", version: -1 }),
         lives,
+      ),
+    ],
+    [
+      "without a sign of life",
+      "guard-readers: write-under-read-lock? 13,15,19",
+      elected(locks("acquire-read"), looks, writes("5"), looks),
+    ],
+    [
+      "after its expiry",
+      "ok 1; overlaps with a zombie (1)",
+      elected(
+        locks("acquire-read"),
+        looks,
+        (r) => r.expire(2),
+        (r) => r.act(1, { op: "getChildren", path: candidatesPath }),
+        writes("5"),
+        looks,
       ),
     ],
     ["one read", "ok 0", elected(locks("acquire-read"), looks, lives)],
@@ -282,10 +323,10 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     ["it gives up", "ok 0", call("enter", { size: 2 }, false)],
     ["it leaves alone", "double-barrier: barrier-passed-early 4,5", during(enter, enter), leave],
-    ["the other one never got in", "ok 2", ending("open", enter), enter, leave],
+    ["the other one never got in", "ok 2; lost participants (1)", ending("open", enter), enter, leave],
     [
       "the other one is lost",
-      "ok 2",
+      "ok 2; lost participants (1)",
       during(enter, enter),
       [{ process: "client-9", type: "info", f: "lost", value: null }],
       leave,
@@ -303,6 +344,15 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ["it ends in time", "ok 2", call("acquire"), settling, call("acquire"), settled()],
     ["it has had half the time", "progress: no-progress 1,2", settling, waits(15), settled()],
     ["it has had less", "progress: no-progress? 1,2", settling, waits(16), settled()],
+    [
+      "it gives up twice",
+      "ok 2; failed attempts after the faults (2)",
+      settling,
+      givesUp,
+      givesUp,
+      settled(),
+    ],
+    ["it gives up three times", "progress: no-progress 1,7", settling, givesUp, givesUp, givesUp, settled()],
     ["a busy machine", "progress: no-progress? 0,2", waits(0), settling, settled("busy")],
     ["a request", "ok 0", call("getData", null, null, { process: 1 }).slice(0, 1), settling, settled()],
     ["an excerpt of its end", "ok 0", waits(0), settled()],
@@ -329,7 +379,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "member-returns": [
     checkMembership,
     ["without a join", "membership: member-returns 4,5", joins, members([]), members(["a"])],
-    ["with one", "ok 2", joins, members([]), joins, members(["a"])],
+    ["with one", "ok 2; missing members (1)", joins, members([]), joins, members(["a"])],
   ],
   "stale-members": [
     (events) => checkCurrentMembers(events, 5000),
@@ -450,6 +500,15 @@ testRules("further-rules", {
       refused("exists", "NoNode"),
       refused("exists", "NoNode", {}),
     ],
+    [
+      "it is deleted only before and afterwards",
+      "own-ephemerals-stay: missing-ephemeral 3,4,5",
+      deleted,
+      made(),
+      refused("exists", "NoNode"),
+      deleted,
+    ],
+    ["it may be deleted", "ok 0,0", made(), ending("info", deleted), refused("exists", "NoNode")],
     ["it is there at the end", "ephemerals-go: surviving-ephemeral 1,2,3", made(), finalList("/s", ["a"])],
     [
       "it is in other lists",

@@ -98,14 +98,21 @@ test.each([
   [`${programs} ended1 lead2 second3 starved1 second7 resign1`, "holds"],
   [`${programs} ended1 lead2 second3 starved1 second8 resign1`, "unaware-holder"],
   [`${programs} ended1 lead2 second3 starved2 second7 resign1`, "unaware-holder"],
+  [`${programs} ended1 lead2 second3 starved1 starved1 second8 resign1`, "unaware-holder"],
+  [`${programs} second4 join2 ended1 ended2 lead2 second6 resign1`, "unaware-holder"],
+  ["join1 lead1 told1 ended2 lead2 resign1", "unaware-holder"],
+  [`${fenced} leadHigh1 ended1 ended2 leadLow2 second9 resign1`, "holds"],
+  [`${fenced} lead1 ended1 leadHigh2 second9 resign1`, "unaware-holder"],
   [`${fenced} leadLow1 ended1 leadHigh2 second9 resign1`, "holds"],
   [`${fenced} leadHigh1 ended1 leadLow2 resign1`, "falling-token"],
   [`${fenced} leadLow1 leadHigh2 resign1`, "two-holders"],
 ])("%s: %s", (words, expected) => {
   const recorder = election();
   for (const word of words.split(" ")) moves[word.slice(0, -1)]!(recorder, Number(word.at(-1)));
-  const { verdict, findings = [] } = checkHolders(recorder.builder.events, oneLeader);
+  const { verdict, findings = [], tolerated } = checkHolders(recorder.builder.events, oneLeader);
   expect(verdict === "violated" ? findings[0]?.kind : verdict).toBe(expected);
+  if (verdict === "holds" && /ended|expire/.test(words))
+    expect(tolerated).toEqual({ "overlaps with a zombie": 1 });
 });
 
 const step = fc.tuple(fc.constantFrom("lead", "lead", "resign", "expire"), fc.integer({ min: 1, max: 4 }));

@@ -62,6 +62,16 @@ export class SessionEnds {
     return perhapsEndedBy < index ? "perhaps ended" : "not ended";
   }
 
+  /** From when on it had surely ended; Infinity if nothing shows its end. */
+  endOf(session: string | undefined): EventIndex {
+    return Math.max(this.#evidenceOf(session).endedBy, this.lastWriteOf(session));
+  }
+
+  /** Until when it surely lived; -1 if nothing shows that. */
+  lastWriteOf(session: string | undefined): EventIndex {
+    return this.#evidenceOf(session).lastWrite ?? -1;
+  }
+
   /** The event from which the session's own client knows of its end. */
   noticeOf(session: string | undefined): Event | undefined {
     return this.#evidenceOf(session).notice;

@@ -29,6 +29,7 @@ test.each<[string, WatchEventType, number[], string]>([
   ["two deletions of it", "NodeDeleted", [6, 8], "holds"],
   ["deletions without zxids", "NodeDeleted", [-1, -1], "unknown"],
   ["a new child", "NodeChildrenChanged", [5, 5], "holds"],
+  ["a change without a response", "NodeChildrenChanged", [9, 9], "holds"],
   ["a deleted child", "NodeChildrenChanged", [6, 6], "violated"],
   ["a child whose session was closed", "NodeChildrenChanged", [8, 8], "violated"],
 ])("two sessions are woken by %s", (_, type, zxids, verdict) => {
@@ -40,7 +41,9 @@ test.each<[string, WatchEventType, number[], string]>([
       watchEventDraft({ type, path, zxid }, { session: `0x${process + 1}`, server: "s1", process }),
     ),
   );
-  expect(checkHerd(events, () => true).verdict).toBe(verdict);
+  const checked = checkHerd(events, () => true);
+  expect(checked.verdict).toBe(verdict);
+  expect(checked.tolerated).toEqual(zxids[0] === 9 ? { "herds of unknown changes": 1 } : undefined);
 });
 
 test.each([

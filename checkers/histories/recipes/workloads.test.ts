@@ -28,11 +28,9 @@ describe("what sessions prove", () => {
     return checkLocks(builder.events);
   }
 
-  test("a client that holds a lock after its session's last sign of life is a zombie", () => {
+  test("a client that holds a lock after its session's last sign of life may be a zombie", () => {
     expect(outcome(taken(true), "mutual-exclusion")).toBe("violated");
-    const verdicts = taken(false);
-    expect(outcome(verdicts, "mutual-exclusion")).toBe("holds");
-    expect(verdicts[0]?.counts?.["held beyond the last sign of life"]).toBe(2);
+    expect(outcome(taken(false), "mutual-exclusion")).toBe("unknown");
   });
 
   test("a client that is late to leave a barrier counts if its session was still alive", () => {
@@ -45,7 +43,7 @@ describe("what sessions prove", () => {
       return checkBarriers(r.builder.events);
     };
     expect(outcome(left(true), "double-barrier")).toBe("violated");
-    expect(outcome(left(false), "double-barrier")).toBe("holds");
+    expect(outcome(left(false), "double-barrier")).toBe("unknown");
   });
 
   test("a guarded token that decreases is found, and so is a change under a read lock", () => {

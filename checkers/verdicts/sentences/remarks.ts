@@ -18,6 +18,7 @@ type PlainDoubt =
   | "unclear-values"
   | "partly-released"
   | "session-unseen"
+  | "unseen-expiry"
   | "still-busy";
 
 /** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
@@ -45,6 +46,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unclear-values": unclearValues,
   "partly-released": "it had released it before, though not as often as acquired",
   "session-unseen": "the history lacks requests or replies that might show it",
+  "unseen-expiry": "a session may have expired, but the history does not show that",
   "still-busy": "its client was still busy when the time was up",
 };
 

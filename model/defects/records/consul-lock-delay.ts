@@ -9,7 +9,7 @@ export const consulLockDelay: OtherDefect = {
       compares: "option",
       affected: ["lockDelay=0s"],
       unaffected: ["lockDelay=15s"],
-      shows: { counts: ["tolerated overlaps"], atLeast: 1 },
+      shows: { counts: ["overlaps with a zombie"], atLeast: 1 },
       run: {
         workload: "lock",
         system: "consul",

@@ -31,6 +31,8 @@ const [a, b, c] = [append("a"), append("b"), append("c")];
 const accounts: RecipeCheck = (events) => checkAccounts(events, { prefix: "/a", initial: 10 });
 const audit = (...balances: readonly number[]): RecipeScript => call("audit", null, { balances });
 const transfer = call("transfer", { from: "/a1", to: "/a2", amount: 3 });
+const atOnce = (first: string, second: string): RecipeScript =>
+  [...finalData("/a1", first), ...finalData("/a2", second)].map((event) => ({ ...event, zxid: 5 }));
 
 const write = (number: number): RecipeScript => call("write", number);
 const seen = (version: number, number: number, f = "read"): RecipeScript =>
@@ -72,7 +74,14 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
       ending("info", take()),
       take(null),
     ],
-    ["somebody may have taken it", "ok 0,1", put, ending("info", take()), take(null), empty],
+    [
+      "somebody may have taken it",
+      "ok 0,1; elements of unanswered dequeues (1); elements of unanswered dequeues (1)",
+      put,
+      ending("info", take()),
+      take(null),
+      empty,
+    ],
     [
       "the final list lacks it",
       "queue-remains: lost-queue-element 1,4,5",
@@ -180,8 +189,21 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
       finalData("/a1", "7"),
     ],
     [
+      "all of an open one",
+      "ok 0,0,2; balances with unanswered transfers (2)",
+      ending("open", transfer),
+      atOnce("7", "13"),
+    ],
+    ["half of an open one", "final-balances: wrong-sum 3,4", ending("open", transfer), atOnce("7", "10")],
+    [
+      "more than an open one",
+      "final-balances: wrong-final-balance 1,2",
+      ending("open", transfer),
+      finalData("/a1", "6"),
+    ],
+    [
       "with or without an open one",
-      "ok 0,0,2",
+      "ok 0,0,2; balances with unanswered transfers (1)",
       ending("open", transfer),
       finalData("/a1", "7"),
       finalData("/a2", "10"),

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Event, Json } from "../../../../model/index.ts";
 import { expectDetails, type RowFindings } from "../../../testing/details.ts";
 import { expectReadable } from "../../../testing/readable.ts";
+import { describeTolerated } from "../../../verdicts/tolerances.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 
 /** Events without their indexes. One without a time comes 1 ns after the event before it. */
@@ -47,7 +48,8 @@ export type RecipeCheck = (events: readonly Event[]) => Verdict | readonly Verdi
 
 /**
  * What is expected, and the history. Findings are written "check: kind events", with "?" if they are
- * undecided. If there are none, it is the number of cases that each verdict has examined: "ok 1,0".
+ * undecided. If there are none, it is the number of cases that each verdict has examined: "ok 1,0". What they
+ * have tolerated follows: "ok 1; missing members (1)".
  */
 export type RecipeRow = readonly [what: string, expected: string, ...history: readonly RecipeScript[]];
 
@@ -78,9 +80,11 @@ export function testRules(table: string, rules: { readonly [name: string]: Recip
             `${name}: ${kind}${severity === "undecided" ? "?" : ""} ${events.join()}`,
         ),
       );
-      expect(found.join("; ") || `ok ${verdicts.map(({ coverage }) => coverage?.examined).join()}`).toBe(
-        expected,
-      );
+      const passed = [
+        `ok ${verdicts.map(({ coverage }) => coverage?.examined).join()}`,
+        ...verdicts.flatMap(({ tolerated }) => (tolerated === undefined ? [] : describeTolerated(tolerated))),
+      ];
+      expect((found.length > 0 ? found : passed).join("; ")).toBe(expected);
     });
 
     test.for(rows)("%s: a run that is killed at any moment can be checked", ([, , ...history]) => {
