@@ -21,8 +21,8 @@ import {
 /** The record of what a run's servers sent each other. */
 export interface MessageInput {
   readonly path: string;
-  /** The record of `--disk-events`, which need not exist. */
-  readonly disks?: string;
+  /** The record of `--disk-events`, if the run has asked for one. */
+  readonly disks?: string | undefined;
   /** The history of the run, with its faults. */
   readonly events: readonly Event[];
   /** The servers that a repair has given an empty disk. */
@@ -55,6 +55,12 @@ export function analyzeMessages(input: MessageInput): readonly Verdict[] {
     ];
     if (disks !== undefined && existsSync(disks))
       verdicts.push(checkSyncedAcks(messages, readDiskRecord(disks), zeroMs));
+    else if (disks !== undefined)
+      verdicts.push({
+        name: "synced-acks",
+        verdict: "unknown",
+        detail: "The run has no record of --disk-events.",
+      });
     return verdicts;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -165,8 +165,10 @@ export function evidenceInRun(
     // The manifest of an unfinished run lacks the repairs. Then only those in the history are known.
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
-    restores: existsSync(restores) ? restores : undefined,
-    crashStates: readCrashStates(join(directory, runFiles.crashStates)),
+    restores: existsSync(restores) ? restores : goneSince(manifest, "restores", runFiles.restores),
+    crashStates:
+      readCrashStates(join(directory, runFiles.crashStates)) ??
+      goneSince(manifest, "crash-states", runFiles.crashStates),
     requests: history.requests && {
       ...present(history.requests),
       ...(hasDisks ? serversOf(manifest, present(disks)) : { hasUnknownRights: true }),
@@ -175,6 +177,11 @@ export function evidenceInRun(
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
+}
+
+/** For a file that not every run has. This one had it, if it has a verdict of its check. */
+function goneSince({ verdicts }: RunManifest, check: string, file: string): Missing | undefined {
+  return verdicts.some(({ name }) => name === check) ? new Missing(`The run has lost ${file}.`) : undefined;
 }
 
 const crashStateSchema = z.object({
@@ -232,7 +239,7 @@ function recordedMessages(
   const emptyingRepairs = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied);
   return {
     path,
-    disks: join(directory, runFiles.disks),
+    disks: spec["diskEvents"] === true ? join(directory, runFiles.disks) : undefined,
     events,
     emptied: emptyingRepairs.map(({ server }) => server),
     releases: modeledReleases(manifest, logs),

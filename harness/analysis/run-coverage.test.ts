@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Tolerance } from "../../checkers/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
 import { HistoryTally } from "../clients/tally.ts";
@@ -146,4 +147,47 @@ test.each([
     coverage: { skipped: 1 },
     detail: expect.stringContaining(`${name}: EPERM`),
   });
+});
+
+type Change = Partial<RunCoverageInput>;
+
+const unansweredWrites = (count: number): Change => ({
+  events: [...run(3, "ok").events, ...run(count, "info").events.map((event) => ({ ...event, f: "setData" }))],
+});
+const outageOf = (ms: number, durationMs: number): Change => ({
+  longestOutage: { fromMs: 0, ms },
+  durationMs,
+});
+const twoKills = (first: string): Change => ({
+  ...run(3, "ok", [[first], ["skipped", "x"]]),
+  schedule: of(kill, kill),
+  requestedFaults: ["kill"],
+});
+
+function missing(singles: number, pairs: number): Change {
+  const trials = (missed: number) => ({ tried: 100 - missed, missed, of: 100 });
+  const sums = { claims: 1, tokens: 0, overlaps: 0, longestOverlapMs: 0, exits: 0 };
+  const search = {
+    scenarios: trials(0),
+    singles: trials(singles),
+    pairs: trials(pairs),
+    unconfirmed: 0,
+    sums,
+  };
+  return { search: search as RunCoverageInput["search"] };
+}
+
+test.for<readonly [Tolerance, count: number, inside: Change, outside: Change]>([
+  ["kinds of operation without a response", 1, unansweredWrites(10), unansweredWrites(11)],
+  ["outages of more than half the run", 1, outageOf(16_000, 20_000), outageOf(16_001, 20_000)],
+  ["outages of more than half the run", 1, outageOf(19_999, 19_999), outageOf(19_999, 20_000)],
+  ["faults without effect", 1, twoKills("applied"), twoKills("skipped")],
+  ["trials that missed their packet", 10, missing(10, 0), missing(11, 0)],
+  ["trials that missed their packet", 25, missing(0, 25), missing(0, 26)],
+])("%s are counted, and have a bound", ([name, count, inside, outside]) => {
+  expect(checkRunCoverage({ ...run(3, "ok"), ...inside })).toMatchObject({
+    verdict: "holds",
+    tolerated: { [name]: count },
+  });
+  expect(checkRunCoverage({ ...run(3, "ok"), ...outside }).verdict).toBe("unknown");
 });

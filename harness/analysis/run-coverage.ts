@@ -1,5 +1,5 @@
 import { sumBy } from "../../checkers/support/collections.ts";
-import type { Verdict } from "../../checkers/index.ts";
+import { ToleranceTally, type Verdict } from "../../checkers/index.ts";
 import { plural, type Event, formatCount } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteOutage } from "../../results/index.ts";
@@ -48,10 +48,11 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const faults = faultOutcomes(run.events);
   const planned = faultsIn(run.schedule);
   const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
+  const tolerated = new ToleranceTally();
   // Each `missing...` function returns a sentence for each shortcoming that it finds.
   const reasons = [
     ...missingResponses(operations),
-    ...missingWork(run),
+    ...missingWork(run, tolerated),
     ...missingTrials(run),
     ...missingByMachine(run),
     ...missingFaults(run, faults),
@@ -71,15 +72,24 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
   if (reasons.length > 0 && !hasSearchFoundViolation)
     return { ...verdictBase, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
+
   const { search } = run;
+  const unanswered = [...operations.values()].filter((kind) => kind.answered === 0);
+  tolerated.add("kinds of operation without a response", unanswered.length);
+  tolerated.add("faults without effect", planned.length - applied);
+  tolerated.add(
+    "trials that missed their packet",
+    search === undefined ? 0 : search.singles.missed + search.pairs.missed,
+  );
+  const passed = { ...verdictBase, ...tolerated.field, verdict: "holds" } as const;
   if (search !== undefined) {
     const sentences = `${describeSearch(search)}. ${describeTrials(search)} Not checked: ${describeUnchecked(search)}.`;
-    return { ...verdictBase, verdict: "holds", detail: sentences, counts: { ...counts, ...search.sums } };
+    return { ...passed, detail: sentences, counts: { ...counts, ...search.sums } };
   }
 
   let detail = describeCounts(counts);
   if (limits.length > 0) detail += `. ${limits.join(" ")}`;
-  return { ...verdictBase, verdict: "holds", detail, counts };
+  return { ...passed, detail, counts };
 }
 
 /** "980 of 1,000 operations were answered, and 3 of 4 faults took effect" */
@@ -95,9 +105,9 @@ function describeCounts({
 }
 
 /**
- * A packet that a timer or a race has caused may not come again. This share of the single faults may miss.
+ * A packet that a timer or a race has caused may not come again. These shares of the trials may miss.
  */
-const missedShareMax = 0.1;
+const missedShareMax = { singles: 0.1, pairs: 0.25 };
 
 function missingTrials({ search }: RunCoverageInput): readonly string[] {
   if (search === undefined) return [];
@@ -110,10 +120,12 @@ function missingTrials({ search }: RunCoverageInput): readonly string[] {
     const needs = estimatedMs === null ? "at least a minute" : `about ${duration(estimatedMs)}`;
     return [`The plan is not finished, and needs ${needs}: increase --time.`];
   }
-  if (singles.tried > 0 && singles.missed <= missedShareMax * singles.of) return [];
-  return [
-    `${singles.missed} of ${plural(singles.of, "single fault")} never met their packet: let the program send the same requests in each turn.`,
-  ];
+  const advice = "never met their packet: let the program send the same requests in each turn.";
+  if (singles.tried === 0 || singles.missed > missedShareMax.singles * singles.of)
+    return [`${singles.missed} of ${plural(singles.of, "single fault")} ${advice}`];
+  if (pairs.missed > missedShareMax.pairs * pairs.of)
+    return [`${pairs.missed} of ${plural(pairs.of, "pair")} of faults ${advice}`];
+  return [];
 }
 
 function countOperations({ events, clients }: RunCoverageInput): ReadonlyMap<string, Responses> {
@@ -150,11 +162,15 @@ export const outage: { readonly shareMax: number; readonly fromRunMs: number } =
   fromRunMs: 20_000,
 };
 
-function missingWork({ longestOutage, durationMs, workedMs = 0 }: RunCoverageInput): readonly string[] {
-  if (longestOutage === undefined || durationMs < outage.fromRunMs) return [];
+function missingWork(
+  { longestOutage, durationMs, workedMs = 0 }: RunCoverageInput,
+  tolerated: ToleranceTally,
+): readonly string[] {
+  if (longestOutage === undefined) return [];
   // A run can last longer than planned, so the outage is compared with the latest end that we know of.
   const ranMs = Math.max(durationMs, workedMs, longestOutage.fromMs + longestOutage.ms);
-  if (longestOutage.ms <= outage.shareMax * ranMs) return [];
+  if (longestOutage.ms > ranMs / 2) tolerated.add("outages of more than half the run");
+  if (durationMs < outage.fromRunMs || longestOutage.ms <= outage.shareMax * ranMs) return [];
   const share = `${duration(longestOutage.ms)} of ${duration(ranMs)}`;
   return [`Too few operations succeeded: no write completed for ${share}. ${lessStressHint}`];
 }

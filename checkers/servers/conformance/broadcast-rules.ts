@@ -1,9 +1,12 @@
 import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { isLater, type ZabZxid } from "../../../model/zab/index.ts";
 import { getOrCreate } from "../../support/collections.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances.ts";
 import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, lastSyncedZxid, collectLinks } from "./links.ts";
 import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
+
+const reconfigOp = "16";
 
 /**
  * Checks messages from position `from` on by the rules of the broadcast alone. They need no history of the
@@ -14,25 +17,30 @@ export function checkBroadcast(
   events: readonly MessageEvent[],
   from: number,
   voters: number,
+  tolerated: ToleranceTally,
 ): { readonly checked: number; readonly deviations: readonly Deviation[] } {
-  // A commit needs the ACKs of this many followers. The leader's own ACK completes the quorum, but is not a
-  // message. A reconfiguration may have removed one voter: of 4 voters, 3 may be left, and then one
-  // follower suffices.
-  const followersMin = Math.floor((voters - 1) / 2);
   const links = collectLinks(events);
   const acksByEpoch = new Map<number, NewestAcks>();
+  const lossyLinks = new Set<string>();
+  let votersMin = voters;
 
   let checked = 0;
   const deviations: Deviation[] = [];
   for (const [at, event] of events.entries()) {
+    if (event.action === "drop") lossyLinks.add(event.link);
+    // A reconfiguration may have removed one voter.
+    if (event.type === "PROPOSAL" && event.details?.["op"] === reconfigOp) votersMin = voters - 1;
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
     const acks = getOrCreate(acksByEpoch, link.epoch, (): NewestAcks => new Map());
-    // Earlier messages are not reported, but they build the state for the later ones.
-    const problem = trackMessage(event, link, acks, followersMin);
-    if (at < from || !isBroadcast(event)) continue;
+    // Earlier messages, and those behind a dropped one, are not reported. Their ACKs still count.
+    const disorder = trackMessage(event, link, acks);
+    if (at < from || !isBroadcast(event) || lossyLinks.has(event.link)) continue;
     checked++;
-    if (problem !== undefined) deviations.push({ at, event, server: event.from, wrong: problem });
+    const wrong = disorder ?? checkQuorum(event, link, acks, votersMin);
+    if (wrong !== undefined) deviations.push({ at, event, server: event.from, wrong });
+    else if (checkQuorum(event, link, acks, voters) !== undefined)
+      tolerated.add("commits by a smaller quorum");
   }
   return { checked, deviations };
 }
@@ -48,12 +56,11 @@ function trackMessage(
   { type, zxid: hex = "0" }: MessageEvent,
   link: LearnerConnection,
   acks: NewestAcks,
-  followersMin: number,
 ): WrongMessage | undefined {
   const zxid = parseZxid(hex);
   switch (type) {
     case "PROPOSAL":
-      link.order.trackProposal(zxid);
+      link.order.trackProposal(zxid, link.seen.upToDate);
       return undefined;
     case "UPTODATE":
       link.seen.upToDate = true;
@@ -61,7 +68,7 @@ function trackMessage(
     case "ACK":
       return trackAck(zxid, link, acks);
     case "COMMIT":
-      return link.order.trackCommit(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
+      return link.order.trackCommit(zxid);
     case "COMMITANDACTIVATE":
       // This commits a reconfiguration, by the quorums of two configurations, and is not checked. It is only
       // tracked, so that the next COMMIT does not seem to skip a transaction.
@@ -82,14 +89,16 @@ function trackAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): Wro
 
 /** Returns what is wrong if too few followers have acknowledged the zxid of a COMMIT. */
 function checkQuorum(
-  zxid: ZabZxid,
+  { type, zxid: hex = "0" }: MessageEvent,
   link: LearnerConnection,
   acks: NewestAcks,
-  followersMin: number,
+  voters: number,
 ): WrongMessage | undefined {
-  // A synchronization repeats old commits, whose ACKs need not be among those of this epoch.
-  const mayBeOfSync = !link.seen.upToDate || epochPart(zxid) !== link.epoch;
-  if (mayBeOfSync) return undefined;
+  const zxid = parseZxid(hex);
+  // A new leader commits the transactions of earlier epochs without an ACK for each.
+  if (type !== "COMMIT" || epochPart(zxid) !== link.epoch) return undefined;
+  // The leader's own ACK completes the quorum, but is not a message.
+  const followersMin = Math.floor(voters / 2);
   // A follower acknowledges in order, so its newest ACK covers all earlier transactions.
   const followers = [...acks.values()].filter((newestZxid) => !isLater(zxid, newestZxid)).length;
   return followers < followersMin ? { kind: "commit-without-quorum", details: { zxid } } : undefined;

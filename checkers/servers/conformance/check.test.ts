@@ -102,13 +102,15 @@ it("has nothing to report for a run whose servers sent nothing", () => {
   expect(checkConformance([], { voters: 3 })).toMatchObject({ verdict: "holds", vacuous: true });
 });
 
-it("checks up to the first message that was dropped on purpose", () => {
+it("follows the model up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
   const examined = protocolMessagesIn(recorded.filter(({ timeMs }) => timeMs < recorded[at]!.timeMs));
-  const passed = recorded.filter(({ action }) => action === "pass").length - 1;
-  expect(verdict.coverage).toEqual({ examined, skipped: passed - examined });
+  expect(verdict.counts?.["messages"]).toBe(examined);
+  const late = recorded.findLastIndex(({ type, link }) => type === "COMMIT" && link !== recorded[at]!.link);
+  const wrong = recorded.with(at, { ...recorded[at]!, action: "drop" }).toSpliced(late, 0, recorded[late]!);
+  expect(checkConformance(wrong, { voters: 3 }).findings?.[0]?.kind).toBe("commit-out-of-order");
 });
 
 it("cannot check what it cannot decode", () => {
@@ -514,7 +516,7 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
   };
   const verdictAfter = (what: string, timeMs: number): string => {
     const server = ack.from;
-    const { verdict, vacuous } = checkSyncedAcks(
+    const { verdict, vacuous, tolerated } = checkSyncedAcks(
       [ack],
       [
         { timeMs: 90, server, what: "logged log.1 100000002" },
@@ -522,10 +524,11 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
       ],
       0,
     );
+    if (tolerated !== undefined) return Object.keys(tolerated).join();
     return vacuous === true ? "vacuous" : verdict;
   };
   expect(verdictAfter("synced log.1", 99)).toBe("holds");
-  expect(verdictAfter("synced log.1", 102)).toBe("vacuous");
+  expect(verdictAfter("synced log.1", 102)).toBe("ACKs just before their sync");
   expect(verdictAfter("synced log.1", 103)).toBe("violated");
   expect(verdictAfter("unwatched", 500)).toBe("violated");
   // A server that never syncs, in a record that is still open.

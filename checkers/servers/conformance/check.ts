@@ -29,8 +29,6 @@ export interface RecordEnd {
   readonly timeMs: number;
   /** A clause: "the members of the ensemble changed". */
   readonly reason: string;
-  /** True if what follows should have been checked, and cannot be. */
-  readonly isUnreadable?: boolean;
 }
 
 /**
@@ -40,11 +38,13 @@ export interface RecordEnd {
  * mode of the synchronization. Votes, pings and the messages about sessions are not checked.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
-  const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
+  const { sorted, moved } = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
 
   const stages = checkInStages(sorted, options);
   const { end, byModel, byRules } = stages;
+  byModel.tolerated.add("late greetings", moved);
+  const tolerated = byModel.tolerated.field;
   const deviations = [byModel.deviation, ...(byRules?.deviations ?? [])].filter(
     (found) => found !== undefined,
   );
@@ -64,6 +64,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       meaning,
       findings,
       coverage,
+      ...tolerated,
       counts,
       messages: messagesAround(sorted, deviation, zeroMs),
     };
@@ -72,9 +73,9 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   // "90 steps of the model explain 40 messages between the servers. Not checked: 12 others, such as votes."
   const detail =
     `${formatCount(steps)} steps of the model explain ${formatCount(byModel.checked)} messages between the servers` +
-    `${describeEnd(end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
-  const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, counts };
-  if (end?.isUnreadable === true) return { ...verdict, verdict: "unknown" };
+    `${describeEnd(findEnd(sorted, "undecoded") ?? end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
+  const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, ...tolerated, counts };
+  if (sorted.some(({ action }) => action === "undecoded")) return { ...verdict, verdict: "unknown" };
   return steps === 0 ? { ...verdict, vacuous: true } : verdict;
 }
 
@@ -90,12 +91,12 @@ interface Stages {
  * Divides the messages between the two checks:
  *
  *     |---- the model ----|---- the rules of the broadcast ----|---- not checked ----|
- *                  first deviation,                      first dropped or
- *                  or `options.end`                      undecoded message
+ *            first deviation or dropped                  first undecoded
+ *            message, or `options.end`                   message
  */
 function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOptions): Stages {
-  const reliableEnd = findEndOfReliableRecord(sorted);
-  const [end] = [reliableEnd, options.end]
+  const reliableEnd = findEnd(sorted, "undecoded");
+  const [end] = [reliableEnd, findEnd(sorted, "drop"), options.end]
     .filter((candidate) => candidate !== undefined)
     .toSorted((a, b) => a.timeMs - b.timeMs);
   const forModel = eventsBefore(sorted, end);
@@ -104,7 +105,10 @@ function checkInStages(sorted: readonly MessageEvent[], options: ConformanceOpti
   // `forModel` and `reliable` are both prefixes of `sorted`, so a position means the same message in each.
   const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
   const reliable = eventsBefore(sorted, reliableEnd);
-  const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
+  const byRules =
+    restFrom < reliable.length
+      ? checkBroadcast(reliable, restFrom, options.voters, byModel.tolerated)
+      : undefined;
   return { end, byModel, byRules };
 }
 
@@ -175,16 +179,16 @@ function affectedZxids(event: MessageEvent, { details }: WrongMessage): Pick<Fin
 }
 
 /** The first event after which the record no longer shows what the servers received. */
-function findEndOfReliableRecord(events: readonly MessageEvent[]): RecordEnd | undefined {
-  const event = events.find(({ action }) => action === "undecoded" || action === "drop");
+function findEnd(events: readonly MessageEvent[], action: "undecoded" | "drop"): RecordEnd | undefined {
+  const event = events.find((each) => each.action === action);
   if (event === undefined) return undefined;
 
-  const { timeMs, action } = event;
+  const { timeMs } = event;
   const sender = serverName(event.from);
   const receiver = serverName(event.to);
   if (action === "drop")
     return { timeMs, reason: `a message from ${sender} to ${receiver} was dropped on purpose` };
-  return { timeMs, reason: `${sender} sent ${receiver} what cannot be decoded`, isUnreadable: true };
+  return { timeMs, reason: `${sender} sent ${receiver} what cannot be decoded` };
 }
 
 /**
@@ -197,9 +201,10 @@ function findEndOfReliableRecord(events: readonly MessageEvent[]): RecordEnd | u
  *
  * Here the connection to s3 has *overtaken* the late one to s2.
  */
-function withGreetingsInOrder(events: readonly MessageEvent[]): readonly MessageEvent[] {
+function withGreetingsInOrder(events: readonly MessageEvent[]): { sorted: MessageEvent[]; moved: number } {
   const links = [...collectLinks(events).values()];
   const ordered = [...events];
+  let moved = 0;
   for (const [index, link] of links.entries()) {
     if (!isAbandoned(link)) continue;
     const overtaking = firstOvertaking(link, links.slice(0, index));
@@ -207,8 +212,9 @@ function withGreetingsInOrder(events: readonly MessageEvent[]): readonly Message
     // The links are in the order of their greetings, so earlier moves have not shifted this greeting.
     const greeting = ordered.splice(link.begin, 1);
     ordered.splice(ordered.indexOf(events[overtaking.begin]!), 0, ...greeting);
+    moved++;
   }
-  return ordered;
+  return { sorted: ordered, moved };
 }
 
 /**

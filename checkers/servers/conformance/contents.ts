@@ -1,7 +1,11 @@
 import type { MessageEvent } from "../../../model/index.ts";
 import { getOrCreate } from "../../support/collections.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances.ts";
 import type { WrongMessage } from "./deviation.ts";
-import { parseZxid } from "./zxids.ts";
+import type { LearnerConnection } from "./links.ts";
+import { epochPart, parseZxid } from "./zxids.ts";
+
+const multiOp = "14";
 
 /**
  * In the model, a zxid names one transaction. This checks the same for the real contents, which the model
@@ -10,20 +14,31 @@ import { parseZxid } from "./zxids.ts";
 export class ProposalContents {
   /** By zxid: its first proposal of any kind. */
   readonly #firstProposals = new Map<string, MessageEvent>();
-  /** By zxid: its first proposal that was not part of a synchronization. */
-  readonly #firstBroadcasts = new Map<string, MessageEvent>();
+  /** By zxid: its first proposal that must have the original bytes. */
+  readonly #originals = new Map<string, MessageEvent>();
 
   /** Remembers the first PROPOSAL of each zxid. Returns what is wrong if a later one differs from it. */
-  track(proposal: MessageEvent, phase: "synchronization" | "broadcast"): WrongMessage | undefined {
-    const { zxid = "0" } = proposal;
+  track(
+    proposal: MessageEvent,
+    link: LearnerConnection,
+    tolerated: ToleranceTally,
+  ): WrongMessage | undefined {
+    const { zxid = "0", details } = proposal;
     const first = getOrCreate(this.#firstProposals, zxid, () => proposal);
     const headerConflict = findConflict(first, proposal, ["session", "cxid", "op"]);
     if (headerConflict !== undefined) return headerConflict;
 
-    // A synchronization can have other bytes: a server rewrites a failed multi when it applies it.
-    if (phase === "synchronization") return undefined;
-    const firstBroadcast = getOrCreate(this.#firstBroadcasts, zxid, () => proposal);
-    return findConflict(firstBroadcast, proposal, ["checksum"]);
+    // A server rewrites a failed multi when it applies it. A later leader serializes a transaction in its own
+    // way.
+    const mayBeRewritten = details?.["op"] === multiOp || epochPart(parseZxid(zxid)) !== link.epoch;
+    if (link.seen.newLeader || !mayBeRewritten)
+      return findConflict(
+        getOrCreate(this.#originals, zxid, () => proposal),
+        proposal,
+        ["checksum"],
+      );
+    if (findConflict(first, proposal, ["checksum"]) !== undefined) tolerated.add("rewritten proposals");
+    return undefined;
   }
 }
 

@@ -43,7 +43,7 @@ interface CheckProgress {
   requiredZxid: ZabZxid;
   /** From DIFF, TRUNC or SNAP on: the newest COMMIT that any leader had sent at that moment. */
   committedBeforeSync?: ZabZxid;
-  /** From NEWLEADER on: the newest transaction that the leader has sent. */
+  /** The newest transaction that the leader has sent. */
   lastProposal: ZabZxid;
   /** The last transaction that the learner has acknowledged so far. `finalAck` is where this will end. */
   lastAck: ZabZxid;
@@ -150,7 +150,6 @@ function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: Mes
     sync.zxid = zxid;
     sync.committedZxid = zxid;
   }
-  // A leader of release 3.4 sends the transaction that it is about to apply twice. The repetition is skipped.
   if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? zeroZxid)) sync.proposals.push(zxid);
   if (type === "COMMIT" && isLater(zxid, sync.committedZxid)) sync.committedZxid = zxid;
   if (type === "NEWLEADER") sync.isComplete = true;
@@ -188,6 +187,10 @@ class MessageOrder {
   readonly #uncommitted: ZabZxid[] = [];
   /** Proposed after the last one that it acknowledged; everything until its first acknowledgement. */
   readonly #unacknowledged: ZabZxid[] = [];
+  /**
+   * How many of those the next ACK may skip. Releases differ in which ones before UPTODATE they acknowledge.
+   */
+  #skippable = 0;
   #hasAcknowledged = false;
   #handshakeStepsSeen = 0;
 
@@ -204,7 +207,12 @@ class MessageOrder {
     return this.#uncommitted[0];
   }
 
-  trackProposal(zxid: ZabZxid): void {
+  get firstUnacknowledged(): ZabZxid | undefined {
+    return this.#unacknowledged[0];
+  }
+
+  trackProposal(zxid: ZabZxid, isUpToDate: boolean): void {
+    if (!isUpToDate && !this.#hasAcknowledged) this.#skippable++;
     this.#uncommitted.push(zxid);
     this.#unacknowledged.push(zxid);
   }
@@ -219,12 +227,11 @@ class MessageOrder {
   /** Marks the proposals up to this one as acknowledged. Returns what is wrong if it is not the next one. */
   trackAck(zxid: ZabZxid): WrongMessage | undefined {
     const index = this.#unacknowledged.findIndex((proposal) => isSameZxid(proposal, zxid));
-    // The release determines which transactions of its synchronization a learner acknowledges. So the first
-    // ACK may skip proposals.
-    const isNext = index === 0 || (index > 0 && !this.#hasAcknowledged);
-    if (!isNext) return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };
+    if (index < 0 || index > this.#skippable)
+      return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };
     this.#unacknowledged.splice(0, index + 1);
     this.#hasAcknowledged = true;
+    this.#skippable = 0;
     return undefined;
   }
 }

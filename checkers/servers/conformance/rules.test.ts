@@ -36,7 +36,7 @@ const rules: Record<Exclude<MessageFindingKind, "unsynced-ack" | "invariant-brok
   "conflicting-proposals": {
     after: [...waitsForSync, "2>3 2.2 DIFF 100000001"],
     breaks: ["2>3 2.2 PROPOSAL 100000002 cxid=7"],
-    passes: ["2>3 2.2 PROPOSAL 100000002 checksum=7"],
+    passes: ["2>3 2.2 PROPOSAL 100000002"],
     blame: leader,
   },
   "counted-ack-truncated": {

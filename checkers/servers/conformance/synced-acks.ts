@@ -5,6 +5,7 @@ import type { MessageEvent } from "../../../model/quorum/index.ts";
 import { formatCount } from "../../../model/plural.ts";
 import { appendTo, groupBy } from "../../support/collections.ts";
 import { describeFinding, type DetailsOf } from "../../verdicts/sentences/index.ts";
+import { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { messagesAround } from "./deviation.ts";
@@ -37,13 +38,16 @@ export function checkSyncedAcks(
   const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
   const acks = timeAcks(sorted, disks);
   const earlyAcks = acks.filter(({ timing }) => timing === "early");
-  const skipped = acks.filter(({ timing }) => timing === "unknown").length;
+  const skipped = acks.filter(({ timing }) => timing === "unknown" || timing === "just before").length;
+  const tolerated = new ToleranceTally();
+  tolerated.add("ACKs just before their sync", acks.filter(({ timing }) => timing === "just before").length);
   const examined = acks.length - skipped;
   const common = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
     findings: earlyAcks.map(({ event }) => asFinding(event, zeroMs)),
     coverage: { examined, skipped },
+    ...tolerated.field,
     counts: { checked: examined, violations: earlyAcks.length, "not checked": skipped },
   };
 
@@ -64,7 +68,7 @@ export function checkSyncedAcks(
 }
 
 /** When an ACK was sent, compared with the sync of its transaction. */
-type AckTiming = "early" | "after sync" | "unknown";
+type AckTiming = "early" | "just before" | "after sync" | "unknown";
 
 interface TimedAck {
   /** The position among the messages. */
@@ -122,8 +126,9 @@ function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): AckTim
   if (period === undefined) return "unknown";
   // The transaction was unsynced for the whole period, however that ended. So an ACK within it is too early.
   if (ack.timeMs + toleranceMs < period.untilMs) return "early";
+  if (ack.timeMs < period.untilMs) return "just before";
   // The sync may have come after the recording ended, and still before the ACK.
-  return period.endsWith === "sync" && period.untilMs <= ack.timeMs ? "after sync" : "unknown";
+  return period.endsWith === "sync" ? "after sync" : "unknown";
 }
 
 /**

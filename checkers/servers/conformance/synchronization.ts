@@ -1,6 +1,7 @@
 import { makeZxid, type Zxid } from "../../../model/index.ts";
 import { isLater, isSameZxid, lastZxid, type Log, type ZabZxid } from "../../../model/zab/index.ts";
 import { firstSyncPacket } from "../../../model/zookeeper/index.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
@@ -182,6 +183,7 @@ export function checkSyncMode(
   history: Log,
   epoch: number,
   { learner, sync }: LearnerConnection,
+  tolerated: ToleranceTally,
 ): WrongMessage | undefined {
   const { mode = "DIFF", zxid, peerLastZxid } = sync;
   // DIFF and SNAP name the leader's last applied zxid. TRUNC names where the learner's log must end, so the
@@ -196,7 +198,10 @@ export function checkSyncMode(
 
   // Only for TRUNC must the zxid agree, too.
   const choicesOfMode = choices.filter(({ type }) => type === mode);
-  if (choicesOfMode.some((choice) => mode !== "TRUNC" || choice.zxid === makeZxid(...zxid))) return undefined;
+  if (choicesOfMode.some((choice) => mode !== "TRUNC" || choice.zxid === makeZxid(...zxid))) {
+    if (mode === "SNAP" && choices[0]!.type !== mode) tolerated.add("SNAPs in place of a DIFF");
+    return undefined;
+  }
 
   return {
     kind: "wrong-sync-mode",

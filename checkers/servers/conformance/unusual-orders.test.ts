@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { checkConformance } from "./check.ts";
+import type { Tolerance } from "../../verdicts/tolerances.ts";
+import { type ConformanceOptions, checkConformance } from "./check.ts";
 import { recordOf } from "./testing/records.ts";
 
 /** Messages between a learner and the leader that `link` names, such as "PROPOSAL 1:1, ACK 1:1, close". */
@@ -105,4 +106,92 @@ test.each(Object.entries(right))("no false alarm if %s", (_, parts) => {
 
 test.each(Object.entries(wrong))("it is a violation if %s", (_, parts) => {
   expect(checkConformance(recordOf(parts.flat()), ensemble).verdict).toBe("violated");
+});
+
+const greets = "FOLLOWERINFO 0, LEADERINFO 1:0, ACKEPOCH 0 epoch=0";
+const returnsWith = (zxid: string): string => `FOLLOWERINFO 1:0, LEADERINFO 1:0, ACKEPOCH ${zxid} epoch=-1`;
+const catchesUp = `${greets}, DIFF 1:1, PROPOSAL 1:1, COMMIT 1:1`;
+
+/** s1 has 1:1, misses this many transactions, and gets a snapshot. */
+function snapAfter(missed: string): readonly (readonly string[])[] {
+  const zxids = Array.from({ length: Number(missed) }, (_, at) => (2 ** 32 + 2 + at).toString(16));
+  return [
+    bothFollow,
+    on(1, "2.2", "close"),
+    on(3, "2.3", zxids.map(writes).join(", ")),
+    on(1, "2.4", `${returnsWith("1:1")}, SNAP ${zxids.at(-1)}, NEWLEADER 1:0`),
+  ];
+}
+
+type Bound = readonly [
+  Tolerance,
+  inside: string,
+  outside: string,
+  record: (side: string) => readonly (readonly string[])[],
+  options?: ConformanceOptions,
+];
+
+test.for<Bound>([
+  ["SNAPs in place of a DIFF", "490", "489", snapAfter],
+  [
+    "late greetings",
+    "close",
+    "ACKEPOCH 0 epoch=0",
+    (next) => [
+      on(1, "3.1", joinsEmpty(1)),
+      on(1, "2.1", `FOLLOWERINFO 0, LEADERINFO 1:0, ${next}`),
+      on(1, "3.1", writes("1:1")),
+    ],
+  ],
+  [
+    "rewritten proposals",
+    "op=14",
+    "op=5",
+    (op) => [
+      oneFollows,
+      on(3, "2.3", `PROPOSAL 1:2 ${op} checksum=1`),
+      on(1, "2.4", `${catchesUp}, PROPOSAL 1:2 ${op} checksum=2`),
+    ],
+  ],
+  [
+    "repeated proposals",
+    "PROPOSAL 1:2",
+    "PROPOSAL 1:1",
+    (again) => [oneFollows, on(1, "2.4", `${catchesUp}, PROPOSAL 1:2, ${again}`)],
+  ],
+  [
+    "repeated proposals",
+    "PROPOSAL 1:1",
+    "PROPOSAL 1:2",
+    (again) => [oneFollows, on(1, "2.4", `${greets}, SNAP 1:1, ${serves(1)}, PROPOSAL 1:2, ${again}`)],
+  ],
+  [
+    "first ACKs that skip proposals",
+    "ACK 1:2",
+    "ACK 1:3",
+    (ack) => [oneFollows, on(1, "2.4", `${catchesUp}, ${serves(1)}, PROPOSAL 1:2, PROPOSAL 1:3, ${ack}`)],
+    { voters: 3 },
+  ],
+  [
+    "truncations within a term",
+    "1:2",
+    "1:1",
+    (kept) => [
+      oneFollows,
+      on(3, "2.3", `${writes("1:2")}, close`),
+      on(3, "2.4", `${returnsWith("1:2")}, TRUNC 1:1, close`),
+      on(3, "2.5", returnsWith(kept)),
+    ],
+  ],
+  [
+    "commits by a smaller quorum",
+    "op=16",
+    "op=5",
+    (op) => [on(3, "2.3", `${joinsEmpty(1)}, PROPOSAL 1:1 ${op}, ACK 1:1, COMMIT 1:1`)],
+    { voters: 4, end: { timeMs: 0, reason: "s4 left" } },
+  ],
+])("%s are tolerated with %s, but not with %s", ([name, inside, outside, record, options = ensemble]) => {
+  const verdictWith = (side: string) => checkConformance(recordOf(record(side).flat()), options);
+  expect(verdictWith(inside)).toMatchObject({ verdict: "holds", tolerated: { [name]: 1 } });
+  expect(verdictWith(outside).verdict).toBe("violated");
 });

@@ -23,7 +23,7 @@ import { isEpochStart, zeroZxid } from "./zxids.ts";
 const noPromise = -1;
 
 export function onFollowerInfo(walk: WalkState, link: LearnerConnection, accepted: number): void {
-  if (hasNoEffect(walk, link)) return;
+  if (hasNoEffect(walk, link)) return walk.tolerated.add("late greetings");
 
   // A server that greets a leader has given up its previous role, although no message says so.
   walk.leave(link.learner);

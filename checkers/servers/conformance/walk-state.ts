@@ -1,5 +1,6 @@
 import type { MessageEvent, Server } from "../../../model/index.ts";
 import { ZabExecution, type StepName, type ZabZxid } from "../../../model/zab/index.ts";
+import { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import { Hindsight } from "./hindsight.ts";
 import { collectLinks, type LearnerConnection } from "./links.ts";
@@ -22,6 +23,7 @@ export class WalkState {
   readonly observerLinks: ReadonlyMap<string, LearnerConnection>;
   /** What later messages reveal. */
   readonly hindsight: Hindsight;
+  readonly tolerated: ToleranceTally = new ToleranceTally();
 
   /** The position of the current event. */
   position = 0;

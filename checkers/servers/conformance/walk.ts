@@ -1,5 +1,6 @@
 import type { MessageEvent } from "../../../model/index.ts";
 import { type StepName, type ZabZxid, isLater, isSameZxid, lastZxid } from "../../../model/zab/index.ts";
+import type { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { ProposalContents } from "./contents.ts";
 import { type Deviation, DeviationError, quorumPort } from "./deviation.ts";
 import { Discoveries } from "./discoveries.ts";
@@ -32,6 +33,7 @@ export interface ConformanceWalk {
   /** The number of choices of DIFF, TRUNC or SNAP that were compared with the model of ZooKeeper. */
   readonly syncModes: number;
   readonly deviation: Deviation | undefined;
+  readonly tolerated: ToleranceTally;
 }
 
 /**
@@ -115,6 +117,7 @@ class Walker {
       checked: comparedMessages,
       syncModes: this.#comparedSyncModes,
       deviation,
+      tolerated: this.#state.tolerated,
     };
   }
 
@@ -162,16 +165,17 @@ class Walker {
     const state = this.#state;
     const { type } = event;
     trackLeaderMessage(type, link, zxid);
+    if (type === "PROPOSAL") rejectIfWrong(link.leader, this.#contents.track(event, link, state.tolerated));
 
     const leader = state.leaderOf(link);
-    // The model's leader has closed this link, so only the checks in `trackLeaderMessage` apply.
+    // The model's leader has closed this link, so only the checks above apply.
     if (leader === undefined) return "skipped";
 
     if (type === "LEADERINFO") onLeaderInfo(state, leader, link, epochPart(zxid));
     else if (type === "DIFF" || type === "TRUNC" || type === "SNAP") this.#onSyncStart(leader, link, zxid);
     else if (type === "NEWLEADER") this.#onNewLeader(leader, link, epochPart(zxid));
     else if (type === "UPTODATE") this.#onUpToDate(leader, link);
-    else if (type === "PROPOSAL") this.#onProposal(leader, link, event, zxid);
+    else if (type === "PROPOSAL") this.#onProposal(leader, link, zxid);
     else if (type === "COMMIT") onCommit(state, leader, link, zxid);
     else return "skipped";
 
@@ -199,6 +203,9 @@ class Walker {
     const { lastSyncByServer, hindsight, lastCommit } = this.#state;
     checkLeaderTruncation(lastSyncByServer.get(link.leader), leader.history, link, hindsight);
     rejectIfWrong(link.leader, checkSyncStart(leader.history, link));
+    // `checkTruncation` decides when the learner reports its log again.
+    if (link.sync.mode === "TRUNC" && epochPart(link.sync.peerLastZxid) === link.epoch)
+      this.#state.tolerated.add("truncations within a term");
 
     link.committedBeforeSync = lastCommit;
     lastSyncByServer.set(link.learner, link);
@@ -216,7 +223,7 @@ class Walker {
 
   #compareSyncMode({ history, epoch }: ModelLeader, link: LearnerConnection): Handling {
     if (this.#releases.length === 0 || history === undefined) return "skipped";
-    rejectIfWrong(link.leader, checkSyncMode(this.#releases, history, epoch, link));
+    rejectIfWrong(link.leader, checkSyncMode(this.#releases, history, epoch, link, this.#state.tolerated));
     this.#comparedSyncModes++;
     return "compared";
   }
@@ -255,12 +262,19 @@ class Walker {
     if (state.isFollowing(link)) logUpTo(state.model, state.followerOf(link), link.lastAck);
   }
 
-  #onProposal(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
+  #onProposal(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
     if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
-    const phase = link.seen.newLeader ? "broadcast" : "synchronization";
-    rejectIfWrong(link.leader, this.#contents.track(event, phase));
+    const { seen, sync, lastProposal } = link;
+    // After a snapshot, a leader repeats some proposals that it contains. In a synchronization, a leader of
+    // 3.4 sends the transaction that it is about to apply twice.
+    const isRepeated = seen.newLeader
+      ? sync.mode === "SNAP" && epochPart(zxid) === leader.epoch && !isLater(zxid, sync.zxid)
+      : isSameZxid(zxid, lastProposal);
+    if (isRepeated) return this.#state.tolerated.add("repeated proposals");
+    if (!isLater(zxid, lastProposal)) rejectStep("Propose", link.leader);
     // The proposals before NEWLEADER are checked with the whole synchronization.
-    if (phase === "broadcast") trackNextProposal(leader, link, zxid);
+    if (seen.newLeader) checkNextProposal(leader, link, zxid);
+    link.lastProposal = zxid;
   }
 }
 
@@ -280,7 +294,7 @@ function trackHandshake(
 
 /** Updates a link with a message of its leader, whether or not that leader has left meanwhile. */
 function trackLeaderMessage(type: MessageEvent["type"], link: LearnerConnection, zxid: ZabZxid): void {
-  if (type === "PROPOSAL") link.order.trackProposal(zxid);
+  if (type === "PROPOSAL") link.order.trackProposal(zxid, link.seen.upToDate);
   if (type === "UPTODATE") link.seen.upToDate = true;
   if (type !== "COMMIT") return;
 
@@ -291,14 +305,10 @@ function trackLeaderMessage(type: MessageEvent["type"], link: LearnerConnection,
   }
 }
 
-/** Advances `link.lastProposal`. After NEWLEADER, the proposals on a link must continue without a gap. */
-function trackNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+/** After NEWLEADER, the proposals on a link must continue without a gap. */
+function checkNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
   const { lastProposal, learner, sync } = link;
   if (epochPart(zxid) !== epoch) rejectStep("Propose", link.leader);
-
-  // After a snapshot, a leader repeats some proposals that the snapshot contains.
-  if (sync.mode === "SNAP" && !isLater(zxid, sync.zxid)) return;
-  if (!isLater(zxid, lastProposal)) rejectStep("Propose", link.leader);
 
   const [lastEpoch, lastCounter] = lastProposal;
   // The counter starts again in each epoch: a leader of epoch 3 sends 3:5 after 3:4, but 3:1 after 2:9.
@@ -307,13 +317,14 @@ function trackNextProposal({ epoch }: ModelLeader, link: LearnerConnection, zxid
     const details = { zxid: expectedZxid, learner, mode: sync.mode! };
     reject(link.leader, { kind: "sync-omits-transactions", details });
   }
-  link.lastProposal = zxid;
 }
 
 /** The model's follower must be able to log what the real one acknowledges. */
 function onProposalAck(walk: WalkState, link: LearnerConnection, zxid: ZabZxid): void {
   if (!link.seen.newLeaderAck) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
+  const next = link.order.firstUnacknowledged;
   rejectIfWrong(link.learner, link.order.trackAck(zxid));
+  if (!isSameZxid(zxid, next!)) walk.tolerated.add("first ACKs that skip proposals");
   link.lastAck = zxid;
 
   const follower = walk.followerOf(link);
