@@ -2,15 +2,12 @@ import type { Event } from "../../../model/index.ts";
 import { claimDraft, clientProcess, clientSessionDraft } from "../../../model/recipes/index.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { findOverlap } from "./overlaps.ts";
+import { type ImpliedTenure, findOverlap, impliedTenures } from "./tenures.ts";
 import { type ElectionOptions, type SeenCandidacy, traceOwnership } from "./ownership.ts";
-import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
 /*
  * Reports draw a lock or an election from the waits and claims of its clients. Captured traffic has no such
- * events, so this file derives them. A *candidacy* is one life of a session's znode in the election. A
- * *grant* is a response which tells the session that it is the owner, and a *tenure* is the time for which it
- * then acts as the owner.
+ * events, so this file derives them.
  */
 
 /**
@@ -32,7 +29,7 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
     const { number } = clients.get(tenure.session)!;
     added.push(eventAt(tenure.begin, claimDraft(number, { znode: tenure.znode })));
     const end = endOfClaim(tenure, tenures[index + 1], history, options);
-    if (end !== undefined) added.push(eventAt(end, claimDraft(number, noClaim)));
+    if (end !== undefined) added.push(eventAt(end, claimDraft(number, undefined)));
   }
   // The sort is stable, so the events with one index keep this order.
   return [...events, ...added].sort((a, b) => a.index - b.index);
@@ -73,13 +70,9 @@ function waitOf(
   return [begin, eventAt(grant.reply.read(), { ...wait, type: "ok" })];
 }
 
-/** An added event, with the index and time of a recorded one. */
 function eventAt({ index, time }: Event, draft: ReturnType<typeof claimDraft>): Event {
   return { ...draft, index, time };
 }
-
-/** A claim with this value ends the client's previous one. */
-const noClaim = undefined;
 
 /** The traffic may lack the end of a tenure. So the next one ends it, unless an overlap is proven. */
 function endOfClaim(

@@ -1,6 +1,6 @@
 import { nodeName, noOwner, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import { plural } from "../../../model/plural.ts";
-import { isSessionId } from "./known-sessions.ts";
+import { isSessionId } from "./ownership.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";

@@ -1,6 +1,6 @@
 import { childPath, noOwner, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { minBy } from "../../support/collections.ts";
+import { groupBy, minBy } from "../../support/collections.ts";
 import { EventReference } from "../../verdicts/recorded-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
@@ -35,7 +35,6 @@ export interface ElectionOptions {
 /** A response or notification that shows a znode, with the zxid at which it does. */
 type Sighting = Pick<Step, "zxid" | "reply">;
 
-/** One life of an ephemeral znode in an election. */
 export interface SeenCandidacy {
   readonly znode: string;
   /** Its place in the queue: its sequence number, or 0 if the election is a single znode. */
@@ -92,7 +91,6 @@ export interface Ownership {
  */
 const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
-/** Something that happened to the election at a zxid. */
 interface QueueEffect {
   readonly zxid: Zxid;
   readonly phase: keyof typeof phases;
@@ -209,7 +207,6 @@ class CandidateQueue implements Ownership {
     this.#liveCandidacies.delete(znode);
   }
 
-  /** A request has deleted a candidate. */
   onDeleteRequest(znode: string, step: Step): void {
     const number = queuePosition(znode, this.#election)!;
     const lowest = lowestOf(this.#liveCandidacies.values());
@@ -293,4 +290,45 @@ function markSeen(candidacy: SeenCandidacy, sighting: Sighting): void {
 
 function lowestOf(candidacies: Iterable<SeenCandidacy>): SeenCandidacy | undefined {
   return minBy(candidacies, ({ number }) => number);
+}
+
+/**
+ * False for the name of a connection whose handshake is not in the history. That could belong to any session.
+ */
+export function isSessionId(session: string): boolean {
+  return session.startsWith("0x");
+}
+
+/**
+ * Returns a test for whether the history shows every candidate that a session had created before one of its
+ * writes. If the test fails, a write that seems to come from a session without a candidate proves nothing.
+ */
+export function candidatesKnown(
+  { sessions, open }: ZookeeperHistory,
+  { election, hasAllRequests }: ElectionOptions,
+): (write: Step) => boolean {
+  const eventsBySession = groupBy(sessions, ({ event }) => event.session);
+  const unansweredCreates = open.filter((step) => mayCreateCandidate(step, election));
+  const unansweredBySession = groupBy(unansweredCreates, ({ session }) => session);
+
+  return ({ session, server, invokedAt }) => {
+    // The history must show the session from its beginning.
+    const [firstEvent, secondEvent] = eventsBySession.get(session) ?? [];
+    if (firstEvent?.event.f !== "connect" || firstEvent.event.resumed) return false;
+
+    // A create without a response may have succeeded.
+    const unanswered = unansweredBySession.get(session) ?? [];
+    if (unanswered.some((create) => create.invokedAt < invokedAt)) return false;
+
+    // After its first connection, a session may have used a server that nobody captured.
+    const isOnFirstConnection =
+      firstEvent.event.server === server && invokedAt < (secondEvent?.index ?? Infinity);
+    return hasAllRequests === true || isOnFirstConnection;
+  };
+}
+
+function mayCreateCandidate(step: Step, election: string): boolean {
+  return writesOf(step).some(
+    ({ op, path }) => op === "create" && (path === election || parentPath(path) === election),
+  );
 }

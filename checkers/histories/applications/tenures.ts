@@ -8,7 +8,11 @@ import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { initialZxid } from "../../support/zxids.ts";
-import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
+import type { ElectionOptions, SeenCandidacy } from "./ownership.ts";
+import { epochOf } from "../../../model/zxid.ts";
+import type { Overlap } from "../recipes/overlaps.ts";
+import { nsPerMs } from "../../support/time-units.ts";
+import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
 
 /*
  * Traffic does not say when an application believes that it owns a lock or leads. This file infers that from
@@ -21,9 +25,9 @@ import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
  *     getChildren: its znode is first     another grant: its belief is sure again
  *     delete of its znode                 the release: the tenure ends
  *
- * A *candidacy* is one life of the session's znode in the election. A *moment* is one thing that happens to a
- * session: a response (`answered`, or `other` for pings and for reads that are not a `Step`), a request that
- * never got one (`invoked`), a notification (`watch`), or a change of its connection (`sessionEvent`).
+ * A *moment* is one thing that happens to a session: a response (`answered`, or `other` for pings and for
+ * reads that are not a `Step`), a request that never got one (`invoked`), a notification (`watch`), or a
+ * change of its connection (`sessionEvent`).
  */
 
 /** A response to a session that had every reason to act as the owner when it asked. */
@@ -121,7 +125,6 @@ function* momentsFrom(moments: readonly HistoryMoment[], first: Event): Generato
   for (let position = start; position < moments.length; position++) yield moments[position]!;
 }
 
-/** What we know about a session's belief that it is the owner. */
 type OwnerBelief =
   /** This server gave the last grant, and nothing has raised a doubt since. */
   | { readonly kind: "granted"; readonly server: string }
@@ -209,4 +212,63 @@ function mayHaveFailedCheck({ operations, results }: Step): boolean {
     if (result.op === "error" && result.error !== "ok") return operations[index]?.op === "check";
   }
   return operations.some(({ op }) => op === "check");
+}
+
+/**
+ * Looks for proof that a session still acted as the owner of an election when the next one took over.
+ *
+ * A partial history may lack the end of a session. So a tenure without an end proves nothing, and two tenures
+ * overlap only if a response shows that the older one lived on. Three kinds of responses can show that.
+ */
+export function findOverlap(
+  older: ImpliedTenure,
+  newer: ImpliedTenure,
+  { events }: ZookeeperHistory,
+  { election, clockErrorMs }: ElectionOptions,
+): Overlap | undefined {
+  if (older.session === newer.session) return undefined;
+  const { ownerResponses, release } = older;
+  const takeover = newer.begin;
+  const shownBy = (index: number): Overlap => ({
+    older,
+    newer,
+    end: older.end,
+    evidence: { path: election, shownBy: events.at(index) },
+  });
+
+  // 1. The older session was still served after the takeover.
+  const signOfLife = findSignOfLife(older, takeover.zxid);
+  if (signOfLife !== undefined) return shownBy(signOfLife);
+
+  // 2. It asked to delete its znode only after the takeover, by the zxids and by the clocks.
+  const isReleasedLater = release?.hasOwnZxid === true && release.zxid > takeover.zxid;
+  if (isReleasedLater && clockErrorMs !== undefined) {
+    const latestTakeoverNs = takeover.time + nsPerMs * clockErrorMs;
+    if (events.timeAt(release.invokedAt) > latestTakeoverNs) return shownBy(release.completedAt);
+  }
+
+  // 3. A server of an older epoch kept serving it. Those zxids are all lower, so only clocks can show this.
+  const inOlderEpoch = ownerResponses.filter((reply) => epochOf(reply.zxid) < epochOf(takeover.zxid));
+  const servedTimes = inOlderEpoch.map(({ completedAt }) => events.timeAt(completedAt));
+  const isSplitBrain = outlastsFailover(servedTimes, takeover.time, clockErrorMs);
+  const beganAfterNewerEnded = newer.end !== undefined && older.begin.time > newer.end.time;
+  if (!isSplitBrain || beganAfterNewerEnded) return undefined;
+  return {
+    ...shownBy(inOlderEpoch.at(-1)!.completedAt),
+    doubt: clockErrorMs === undefined ? "unknown-clocks" : undefined,
+  };
+}
+
+/**
+ * The index of a response which proves that the tenure's session was alive after `zxid`. A later write proves
+ * that. A read may have been in flight when the session expired, so it counts only if it was sent after
+ * another response had reached `zxid`.
+ */
+function findSignOfLife({ ownerResponses }: ImpliedTenure, zxid: number): number | undefined {
+  const replies = ownerResponses.filter((reply) => reply.zxid >= zxid);
+  const proof = replies.find((reply) => {
+    const isLaterWrite = reply.isWrite && reply.zxid > zxid;
+    return isLaterWrite || reply.invokedAt > replies[0]!.completedAt;
+  });
+  return proof?.completedAt;
 }
