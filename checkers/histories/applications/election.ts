@@ -1,8 +1,7 @@
 import { type Guarantee, oneLeader } from "../../../model/recipes/index.ts";
 import { formatZxid } from "../../../model/zxid.ts";
 import { omitUndefined, withPrevious } from "../../support/collections.ts";
-import { checkOverlaps } from "../recipes/holders.ts";
-import type { Overlap } from "../recipes/overlaps.ts";
+import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";

@@ -10,7 +10,7 @@ import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts
 import { initialZxid } from "../../support/zxids.ts";
 import type { ElectionOptions, SeenCandidacy } from "./ownership.ts";
 import { epochOf } from "../../../model/zxid.ts";
-import type { Overlap } from "../recipes/overlaps.ts";
+import type { Overlap } from "../recipes/holders.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
 

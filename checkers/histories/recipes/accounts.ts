@@ -1,4 +1,4 @@
-import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../../model/index.ts";
+import { type Event, isFinalRead, fieldsOf, type Operation, pairOperations } from "../../../model/index.ts";
 import { getOrCreate } from "../../support/collections.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
@@ -7,7 +7,6 @@ import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
   readonly prefix: string;
-  /** The initial balance of each account. */
   readonly initial: number;
 }
 
@@ -57,12 +56,12 @@ function checkFinalBalances(
   );
   const balancesByState = new Map<string, Map<string, number>>();
   for (const { f, invocation, completion } of operations) {
-    const path = String(field(invocation, "path"));
+    const path = String(fieldsOf(invocation.value)["path"]);
     if (f !== "sync+getData" || completion?.type !== "ok" || !isFinalRead(invocation)) continue;
     if (!path.startsWith(prefix)) continue;
     final.checked();
     const { least = initial, most = initial, acknowledged = initial } = bounds.get(path) ?? {};
-    const balance = Number(field(completion, "data"));
+    const balance = Number(fieldsOf(completion.value)["data"]);
     if (balance >= least && balance <= most) {
       if (balance !== acknowledged) final.tolerate("balances with unanswered transfers");
       if (completion.zxid === undefined || !bounds.has(path)) continue;
@@ -108,7 +107,7 @@ function checkSum(
 
 function checkAudit(completion: Event, invocation: Event, initial: number, audits: GuaranteeCheck): void {
   audits.checked();
-  const balances = field(completion, "balances") as readonly number[];
+  const balances = fieldsOf(completion.value)["balances"] as readonly number[];
   checkSum(balances, completion, invocation, initial, audits);
   if (balances.some((balance) => balance < 0))
     audits.broken({
@@ -139,9 +138,9 @@ function checkForgery({ invocation, completion }: Operation, failedMultis: Guara
  * moves only one: after an unanswered transfer of 10 from an account with 100, that has 90 to 100.
  */
 function applyTransfer({ invocation, completion }: Operation, boundsFor: (path: string) => Bounds): void {
-  const amount = Number(field(invocation, "amount"));
-  const from = boundsFor(String(field(invocation, "from")));
-  const to = boundsFor(String(field(invocation, "to")));
+  const amount = Number(fieldsOf(invocation.value)["amount"]);
+  const from = boundsFor(String(fieldsOf(invocation.value)["from"]));
+  const to = boundsFor(String(fieldsOf(invocation.value)["to"]));
   from.least -= amount;
   to.most += amount;
   if (completion?.type !== "ok") return;
@@ -149,10 +148,4 @@ function applyTransfer({ invocation, completion }: Operation, boundsFor: (path: 
   to.least += amount;
   from.acknowledged -= amount;
   to.acknowledged += amount;
-}
-
-function field({ value }: Event, name: string): Json | undefined {
-  return typeof value === "object" && value !== null
-    ? (value as { readonly [n: string]: Json })[name]
-    : undefined;
 }

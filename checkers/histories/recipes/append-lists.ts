@@ -1,10 +1,16 @@
-import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../../model/index.ts";
+import {
+  type Event,
+  fieldsOf,
+  isFinalRead,
+  type Json,
+  type Operation,
+  pairOperations,
+} from "../../../model/index.ts";
 import { blameOneOf, unknownBlame } from "../../verdicts/blame.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
 
-/** A list as a client saw it. */
 interface ListRead {
   readonly list: string;
   readonly elements: readonly string[];
@@ -202,8 +208,7 @@ function parseListRead(operation: Operation, lists: ReadonlySet<string>): readon
 }
 
 function field({ invocation: { value } }: Operation, name: "list" | "element"): string {
-  const fields = typeof value === "object" && value !== null ? (value as { readonly [n: string]: Json }) : {};
-  return String(fields[name] ?? "");
+  return String(fieldsOf(value)[name] ?? "");
 }
 
 function keyOf(list: string, element: string): string {

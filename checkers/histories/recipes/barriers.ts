@@ -5,12 +5,9 @@ import type { Doubt } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { groupBy } from "../../support/collections.ts";
-import { lossAfter, lossesOf } from "./losses.ts";
-import { SessionEnds } from "./session-ends.ts";
-import { signsOfLife } from "./signs-of-life.ts";
+import { SessionEnds, lossAfter, lossesOf, signsOfLife } from "./session-ends.ts";
 import { placeOfEvent } from "../../verdicts/event-names.ts";
 
-/** The number of late participants' events that a violation shows. */
 const lateShown = 20;
 
 /**

@@ -198,7 +198,6 @@ const setCalls: { readonly [f: string]: string } = { create: "add", delete: "rem
 
 interface DerivedCall {
   readonly call: Event;
-  /** The original event. */
   readonly origin: Event;
 }
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Event, HistoryBuilder, pairOperations } from "../../../model/index.ts";
-import { checkCurrentMembers } from "./current-members.ts";
+import { checkCurrentMembers } from "./current-reads.ts";
 
 function listedAfterThreeSeconds(list: readonly string[]): readonly Event[] {
   return new HistoryBuilder().invoke("a", "join", "m").ok("a").at(3e9).invoke("b", "members").ok("b", list)

@@ -22,8 +22,6 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     "final-members",
     "The final member lists contain exactly the live members.",
   );
-  // *Settling* is the last phase of a run, in which the clients finish what they began. Only the lists from
-  // that phase are final. If the servers were hindered in it, every finding is in doubt.
   const settling = events.find((event) => isSettling(event, "settling"));
   const doubt = doubtFromHindrance(hindranceOf(events));
   const { catchUps, invocations, completions } = classifyEvents(events);

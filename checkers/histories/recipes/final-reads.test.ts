@@ -3,9 +3,8 @@ import { expect, test } from "vitest";
 import { appendList, type Event, HistoryBuilder } from "../../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
 import { checkAppendLists } from "./append-lists.ts";
-import { checkQueue } from "./collections.ts";
-import { checkQueueRemains } from "./queue-remains.ts";
-import { resolvedQueue } from "./queue-of-znodes.ts";
+import { checkQueue } from "./queue.ts";
+import { checkQueueRemains, resolvedQueue } from "./queue-of-znodes.ts";
 import { finalList } from "./testing/data-rules.ts";
 import { type RecipeScript, call, ending, numbered } from "./testing/rows.ts";
 

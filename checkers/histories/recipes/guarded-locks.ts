@@ -6,9 +6,8 @@ import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { referTo } from "../zookeeper/history/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
-import { certainPart, collectHolds, lockOperations } from "./lock-holds.ts";
-import { SessionEnds } from "./session-ends.ts";
-import { signsOfLife } from "./signs-of-life.ts";
+import { certainPart, collectHolds, lockOperations } from "./locks.ts";
+import { SessionEnds, signsOfLife } from "./session-ends.ts";
 
 /*
  * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they

@@ -1,9 +1,19 @@
-import type { Event } from "../../../model/index.ts";
-import { type Guarantee, oneLeader, type Tenure, tenuresIn } from "../../../model/recipes/index.ts";
-import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
+import { type Event, parentPath, sessionsProcess } from "../../../model/index.ts";
+import {
+  type Guarantee,
+  type Tenure,
+  oneLeader,
+  programOf,
+  tenuresIn,
+} from "../../../model/recipes/index.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import { nsPerMs } from "../../support/time-units.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { endIndex, type Overlap, type OverlapRules, overlapRulesFor } from "./overlaps.ts";
+import { unknownBlame } from "../../verdicts/blame.ts";
+import type { NamedOverlap, RuleReport } from "../../verdicts/sentences/index.ts";
+import { minBy } from "../../support/collections.ts";
+import { ProgramTimeline } from "./program-timeline.ts";
+import { SessionEnds } from "./session-ends.ts";
 
 /**
  * Checks that one client at a time leads, or holds a lock: in a model, a run or a program
@@ -56,7 +66,7 @@ function durationMsOf({ newer, end }: Overlap, events: readonly Event[]): number
   return (last.time - newer.begin.time) / nsPerMs;
 }
 
-/** A *tenure* is the time in which a client claims its role. They come in the order of their beginnings. */
+/** The tenures come in the order of their beginnings. */
 function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
   let openTenures: Tenure[] = [];
   for (const newer of tenures) {
@@ -73,4 +83,231 @@ function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
 function excludeEachOther(one: Tenure, other: Tenure): boolean {
   const areBothReaders = one.shared === true && other.shared === true;
   return one.key === other.key && !areBothReaders;
+}
+
+/*
+ * Decides whether an overlap of two leaders, or of two holders of a lock, is tolerated. A client cannot know
+ * at once that its session has expired. So it may be a *zombie* for a while, and keep its role without a
+ * session. A *program* is somebody else's client, which runs as its own process and needs time to react.
+ *
+ *     violation                                        kind             own       programs: sessions
+ *                                                                       clients   with   without
+ *     live sessions: neither session had ended         two-holders      x         x
+ *     ignored expiry: a zombie was told, and went on   unaware-holder   x
+ *     late step-down: a program outlasted its timeout  unaware-holder             x      x
+ *     early takeover: the lease was still valid        two-holders                       x
+ *
+ * A program that relies on fencing may step down late. Its token must then be lower than its successor's.
+ */
+
+/**
+ * How long a program may be awake and keep its role after its last contact with a server, in session
+ * timeouts. The servers may end its session after one. The rest is a margin for its timers and its report.
+ */
+export const stepDownTimeoutsMax = 1.25;
+
+/**
+ * How long a lease surely lasts after its tenure began, in timeouts. Clients abandon a silent connection
+ * after two thirds, so the grant was at most that old when it arrived. A quarter stays safely below the rest.
+ */
+const certainLease = 0.25;
+
+/**
+ * A *tenure* is the time in which a client claims to lead or to hold a lock. These two should exclude each
+ * other:
+ *
+ *     older   |--------------|
+ *     newer            |-----------|
+ *     overlap          |-----|
+ */
+export interface Overlap {
+  readonly older: Tenure;
+  readonly newer: Tenure;
+  /** Undefined if both last until the end of the history. */
+  readonly end: Event | undefined;
+  /**
+   * For tenures that traffic implies: their election, and the response which shows that the older session
+   * lived on.
+   */
+  readonly evidence?: { readonly path: string; readonly shownBy: Event };
+  readonly doubt?: BrokenGuarantee["doubt"];
+}
+
+export function endIndex({ end }: { readonly end?: Event | undefined }): number {
+  return end?.index ?? Infinity;
+}
+
+interface RoleOverlap extends Overlap {
+  readonly role: NamedOverlap["role"];
+}
+
+/** A column of the table at the top. Returns undefined if the overlap is tolerated. */
+type OverlapRules = (overlap: RoleOverlap) => BrokenGuarantee | undefined;
+
+function overlapRulesFor(events: readonly Event[]): OverlapRules {
+  const program = programOf(events);
+  if (program === undefined) return rulesForOwnClients(events, new SessionEnds(events));
+
+  const timeline = new ProgramTimeline(events, program.sessionMs);
+  const hasSessions = events.some(({ process }) => process === sessionsProcess);
+  return hasSessions
+    ? rulesForProgramsWithSessions(timeline, new SessionEnds(events))
+    : rulesForProgramsWithoutSessions(timeline);
+}
+
+/** A model's client, or one of ours, needs no time to react. It must step down before anybody acts again. */
+function rulesForOwnClients(events: readonly Event[], sessionEnds: SessionEnds): OverlapRules {
+  const checkZombie = (overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined => {
+    const notice = sessionEnds.noticeOf(zombie.session);
+    if (notice === undefined || notice.index > endIndex(overlap)) return undefined;
+    if (endsBeforeNextAction(zombie, notice, events)) return undefined;
+    const details = { case: "ignored-expiry", overlap: nameClients(overlap, zombie) } as const;
+    return withEvidence(overlap, { kind: "unaware-holder", details }, notice);
+  };
+  return (overlap) => {
+    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    if (zombies.length > 0) return zombies.flatMap((zombie) => checkZombie(overlap, zombie) ?? [])[0];
+
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+    return reportLiveSessions(overlap, { isInDoubt: mayHaveEnded });
+  };
+}
+
+/** A program gets time to react. The history may lack the traffic of its session, and so miss the end. */
+function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: SessionEnds): OverlapRules {
+  return (overlap) => {
+    const zombies = tenuresWithSession("ended", overlap, sessionEnds);
+    if (zombies.length > 0 && isFenced(overlap, timeline))
+      return checkFence(
+        overlap,
+        minBy(zombies, ({ token }) => token!)!,
+      );
+    if (zombies.length > 0)
+      return zombies.flatMap((zombie) => checkLateStepDown(overlap, zombie, timeline) ?? [])[0];
+
+    const tenures = [overlap.older, overlap.newer];
+    const mayHaveEnded = tenuresWithSession("perhaps ended", overlap, sessionEnds).length > 0;
+    const hasTraffic = tenures.every(({ session }) => sessionEnds.isRecorded(session));
+    if (mayHaveEnded || !hasTraffic) return reportLiveSessions(overlap, { isInDoubt: true });
+
+    const renewed = tenures.find((tenure) => timeline.hasEmptyNewSession(tenure));
+    if (renewed !== undefined) return reportTwoHolders("new-session", overlap, renewed);
+    const isLeaving = timeline.wasAskedToLeave(overlap.older, overlap.newer.begin);
+    return reportTwoHolders(isLeaving ? "leaving-leader" : "live-sessions", overlap, overlap.older);
+  };
+}
+
+/** A system without sessions shows no expiry, so only durations can decide. */
+function rulesForProgramsWithoutSessions(timeline: ProgramTimeline): OverlapRules {
+  return (overlap) =>
+    checkEarlyTakeover(overlap, timeline) ??
+    (isFenced(overlap, timeline) ? undefined : checkLateStepDown(overlap, overlap.older, timeline));
+}
+
+/**
+ * The tenures whose session was in this state when the overlap began. The newer tenure can be a zombie, too:
+ * its session may have ended before its client made the claim.
+ */
+function tenuresWithSession(
+  state: "ended" | "perhaps ended",
+  { older, newer }: Overlap,
+  sessionEnds: SessionEnds,
+): readonly Tenure[] {
+  return [older, newer].filter(({ session }) => sessionEnds.stateAt(session, newer.begin) === state);
+}
+
+function isFenced({ older, newer }: Overlap, { reliesOnFencing }: ProgramTimeline): boolean {
+  return reliesOnFencing && older.token !== undefined && newer.token !== undefined;
+}
+
+function endsBeforeNextAction(zombie: Tenure, notice: Event, events: readonly Event[]): boolean {
+  if (zombie.end === undefined) return false;
+  const isAction = ({ type, f }: Event): boolean => type === "invoke" || f === "believes";
+  const nextAction = events.find((event) => event.index > notice.index && isAction(event));
+  return nextAction === undefined || zombie.end.index < nextAction.index;
+}
+
+/** A resource that has seen the other client's token must be able to refuse the zombie's. */
+function checkFence(overlap: RoleOverlap, zombie: Tenure): BrokenGuarantee | undefined {
+  const { process, token = 0 } = zombie === overlap.older ? overlap.newer : overlap.older;
+  const earlier = zombie.token ?? 0;
+  if (token > earlier) return undefined;
+  const details = { case: "falling-fence", process, token, other: zombie.process, earlier } as const;
+  return withEvidence(overlap, { kind: "falling-token", details });
+}
+
+/** The program keeps its claim when it can no longer know that its session lives. */
+function checkLateStepDown(
+  overlap: RoleOverlap,
+  zombie: Tenure,
+  timeline: ProgramTimeline,
+): BrokenGuarantee | undefined {
+  const { sessionMs } = timeline;
+  // Without its traffic, we know only that its last contact came before the other claim.
+  const contact = timeline.lastContact(zombie.session, endIndex(overlap)) ?? overlap.newer.begin;
+  const awakeMs = timeline.awakeMs(zombie.process, contact, overlap.end);
+  if (awakeMs <= stepDownTimeoutsMax * sessionMs) return undefined;
+
+  const isEndless = overlap.end === undefined;
+  const details = { overlap: nameClients(overlap, zombie), awakeMs, sessionMs, isEndless };
+  return withEvidence(overlap, { kind: "unaware-holder", details });
+}
+
+/** The newer tenure begins so soon after the older one that the older lease cannot have expired. */
+function checkEarlyTakeover(overlap: RoleOverlap, timeline: ProgramTimeline): BrokenGuarantee | undefined {
+  const { older, newer } = overlap;
+  const { sessionMs } = timeline;
+  const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
+  if (afterMs >= certainLease * sessionMs) return undefined;
+
+  // A holder that was frozen or cut off may have received its grant late, when little of the lease was left.
+  const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
+  if (timeline.wasFrozenOrCutOff(older.process, earliestGrantNs, newer.begin.time)) return undefined;
+
+  const details = {
+    case: "role-within-session",
+    overlap: nameClients(overlap, older),
+    afterMs,
+    sessionMs,
+  } as const;
+  return withEvidence(overlap, { kind: "two-holders", details });
+}
+
+function reportLiveSessions(overlap: RoleOverlap, { isInDoubt }: { isInDoubt: boolean }): BrokenGuarantee {
+  const finding = reportTwoHolders("live-sessions", overlap, overlap.older);
+  return isInDoubt ? { ...finding, doubt: "session-unseen" } : finding;
+}
+
+function reportTwoHolders(
+  reason: "live-sessions" | "new-session" | "leaving-leader",
+  overlap: RoleOverlap,
+  culprit: Tenure,
+): BrokenGuarantee {
+  const details = { case: reason, overlap: nameClients(overlap, culprit) };
+  return withEvidence(overlap, { kind: "two-holders", details });
+}
+
+/**
+ * The two clients as a stored finding has them. Its keys are a part of the stable JSON, where `older` means
+ * the client that should have stepped down, and `newer` means the other one.
+ */
+function nameClients({ older, newer, role }: RoleOverlap, shouldStepDown: Tenure): NamedOverlap {
+  const other = shouldStepDown === older ? newer : older;
+  return { older: shouldStepDown.process, newer: other.process, role };
+}
+
+function withEvidence(
+  { older, newer, evidence, doubt }: Overlap,
+  report: RuleReport,
+  notice?: Event,
+): BrokenGuarantee {
+  const path = evidence?.path ?? (newer.znode && parentPath(newer.znode));
+  return {
+    ...report,
+    at: newer.begin,
+    with: [older.begin, older.end, notice, evidence?.shownBy],
+    path,
+    doubt,
+    blame: unknownBlame,
+  };
 }

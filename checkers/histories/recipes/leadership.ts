@@ -23,7 +23,6 @@ import { buildTimeline, effectsOf } from "../zookeeper/walk/timeline.ts";
 export interface LeadershipOptions {
   /** The parent of the candidates; by default that of the workload leader-election. */
   readonly candidates?: string;
-  /** The guarded znode. */
   readonly guard?: string;
 }
 
@@ -72,10 +71,6 @@ function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistor
   return lowest.verdict("at each zxid one candidate is the lowest", "candidates");
 }
 
-function hasSucceededWithZxid({ outcome, zxid }: Step): boolean {
-  return outcome === "ok" && zxid > 0;
-}
-
 /** The events that show a greater zxid than all earlier events. */
 function eventsWithNewZxid(events: readonly Event[]): Event[] {
   const selected: Event[] = [];
@@ -96,7 +91,7 @@ function eventsWithNewZxid(events: readonly Event[]): Event[] {
  */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
   const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
-  const steps = history.steps.filter((step) => step.path === guard && hasSucceededWithZxid(step));
+  const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
   steps.sort((a, b) => a.zxid - b.zxid);
 
   let newest: { readonly token: Zxid; readonly step: Step } | undefined;
@@ -186,17 +181,18 @@ interface SequenceDecrease {
 }
 
 /**
- * Finds the decreases. The numbers start again when the parent is created again, so only the candidates of
- * one life of the parent are compared. `parentCreatedAt` is ascending.
+ * The numbers start again when the parent is created again, so only the candidates of one life of the parent
+ * are compared. `parentCreatedAt` is ascending.
  */
 function findDecreasingNumbers(
   candidacies: readonly Candidacy[],
   parentCreatedAt: readonly Zxid[],
 ): SequenceDecrease[] {
-  // The number of its creations identifies a life of the parent.
-  const lives = groupBy(sortByCreation(candidacies), ({ createdAt }) =>
-    firstAtLeast(parentCreatedAt, createdAt + 1),
+  const byCreation = candidacies.toSorted(
+    (a, b) => a.createdAt - b.createdAt || countFrom(b.sequence, a.sequence),
   );
+  // The number of its creations identifies a life of the parent.
+  const lives = groupBy(byCreation, ({ createdAt }) => firstAtLeast(parentCreatedAt, createdAt + 1));
   return [...lives.values()].flatMap(findDecreasesInOneLife);
 }
 
@@ -209,8 +205,4 @@ function findDecreasesInOneLife(candidacies: readonly Candidacy[]): SequenceDecr
     else decreases.push({ later: candidacy, earlier: greatest });
   }
   return decreases;
-}
-
-function sortByCreation(candidacies: readonly Candidacy[]): Candidacy[] {
-  return candidacies.toSorted((a, b) => a.createdAt - b.createdAt || countFrom(b.sequence, a.sequence));
 }

@@ -2,7 +2,7 @@ import { type Event, EventError, bystanders, lockFunction, lockFunctions } from 
 import { type Verdict, byWeight, combinedFindings, withDetail } from "../../verdicts/verdict.ts";
 import { checkZookeeper, checksRequest } from "../zookeeper/index.ts";
 import { checkBarriers } from "./barriers.ts";
-import { checkQueue } from "./collections.ts";
+import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 import { checkLeadership } from "./leadership.ts";
 import { checkLocks, type LockCheckOptions } from "./locks.ts";

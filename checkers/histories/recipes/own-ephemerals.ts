@@ -99,7 +99,6 @@ function findSurvivors(
   });
 }
 
-/** Empty for an operation without a path. */
 function pathOf(invocation: Event): string {
   return String(fieldsOf(invocation.value)["path"] ?? "");
 }

@@ -51,8 +51,7 @@ const nobodyWaits = "once all faults are undone, nobody waits forever";
  */
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
-  // A tenure is the span in which one client is the leader or holds the lock. Its key says which election or
-  // lock that is. A tenure without a key counts for every key.
+  // A tenure without a key counts for every key.
   const isHeld = (wanted: Event["value"], index: number): boolean =>
     tenures.some(
       ({ key, begin, end }) =>
@@ -148,17 +147,13 @@ function operationsOfClients(
       continue;
     }
 
-    // The merged operation begins with the first of these attempts, and has no completion.
     endlessWaits.push({ ...failures[0]!, completion: undefined });
     for (const failure of failures) mergedAttempts.add(failure);
   }
   return [...endlessWaits, ...operations.filter((operation) => !mergedAttempts.has(operation))];
 }
 
-/**
- * The response that a *program* (somebody else's client, which runs as its own process) still owes to the
- * run. Undefined for our own clients.
- */
+/** The response that a program still owes to the run. Undefined for our own clients. */
 function pendingProgramRequest(
   events: readonly Event[],
   client: string,

@@ -4,7 +4,7 @@ import { candidatesPath, guardPath } from "../../../model/recipes/index.ts";
 import { type Event, HistoryBuilder, type Json } from "../../../model/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { checkBarriers } from "./barriers.ts";
-import { checkQueue } from "./collections.ts";
+import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 import { election, type ElectionRecorder, outcome } from "./testing/histories.ts";
 import { checkLeadership } from "./leadership.ts";

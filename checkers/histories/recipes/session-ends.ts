@@ -1,6 +1,7 @@
 import {
   type Event,
   childPath,
+  fieldsOf,
   noOwner,
   nodeName,
   parentPath,
@@ -10,11 +11,11 @@ import {
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
+import { searchFirst } from "../../support/ascending.ts";
 
 /** A position in the history. This file uses it as its measure of time. */
 type EventIndex = number;
 
-/** What is known about one session. */
 interface SessionEvidence {
   hasConnected: boolean;
   isEndedByFault: boolean;
@@ -133,7 +134,6 @@ function provesLife({ outcome, hasOwnZxid, op }: Step): boolean {
   return outcome === "ok" && hasOwnZxid && op !== "closeSession";
 }
 
-/** An ephemeral znode, and the first operation that shows it. */
 interface Ephemeral {
   readonly path: string;
   readonly session: string;
@@ -160,8 +160,6 @@ interface Disappearance {
  *     nobody tried to delete it                 A has ended
  *     another session's delete is unanswered    A has perhaps ended
  *     A's own delete is unanswered              nothing follows
- *
- * A `Step` is a request with its response.
  */
 class VanishedZnodes {
   readonly disappearances: Disappearance[] = [];
@@ -270,4 +268,55 @@ class VanishedZnodes {
       provesSessionEnd: possibleCauses.length === 0,
     });
   }
+}
+
+/**
+ * The last time at which each session was certainly alive: the index of the invocation of its last write that
+ * got a zxid of its own. Reads prove nothing, because a server that is cut off answers them for sessions that
+ * have expired elsewhere.
+ */
+export function signsOfLife(events: readonly Event[]): ReadonlyMap<string, number> {
+  const alive = new Map<string, number>();
+  for (const { session, hasOwnZxid, invokedAt } of readEvents(events).steps)
+    if (hasOwnZxid) alive.set(session, Math.max(invokedAt, alive.get(session) ?? -1));
+  return alive;
+}
+
+/** By process and by session: the events at which it lost everything that it held, in history order. */
+export type Losses = ReadonlyMap<number | string, readonly Event[]>;
+
+/** A process that reports the losses of others. */
+const lossesProcess = "losses";
+
+/**
+ * A loss is an `info` event with f `lost`, which says that a session has expired. It can name the loser in
+ * three ways:
+ *
+ *     {process: "client-1"}                      a named process reports its own loss
+ *     {process: "losses", value: {process: 3}}   the loss of another process
+ *     {session: "0x1f"}                          in addition to either: the loss of a session
+ */
+export function lossesOf(events: readonly Event[]): Losses {
+  const losses = new Map<number | string, Event[]>();
+  for (const event of events) {
+    if (event.f !== "lost") continue;
+    for (const loser of [losingProcess(event), event.session]) {
+      if (loser === undefined) continue;
+      const ownLosses = losses.get(loser) ?? [];
+      ownLosses.push(event);
+      losses.set(loser, ownLosses);
+    }
+  }
+  return losses;
+}
+
+/** The first loss of a process or a session after an event, in O(log n). */
+export function lossAfter(losses: Losses, loser: number | string, after: Event): Event | undefined {
+  return searchFirst(losses.get(loser) ?? [], ({ index }) => index > after.index);
+}
+
+function losingProcess(loss: Event): number | string | undefined {
+  if (loss.process !== lossesProcess) return loss.process;
+  const { process } = fieldsOf(loss.value);
+  return typeof process === "number" || typeof process === "string" ? process : undefined;
 }

@@ -12,7 +12,7 @@ import {
 import { operationsOf } from "../linearizability/operations.ts";
 import { isLinearizableSlowly } from "../linearizability/testing/slow-twin.ts";
 import { checkBarriers } from "./barriers.ts";
-import { checkQueue } from "./collections.ts";
+import { checkQueue } from "./queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 import { endings, histories, type ScriptedCall, outcome } from "./testing/histories.ts";
 import { checkLocks } from "./locks.ts";
