@@ -104,7 +104,6 @@ function checkQuorum(
   return followers < followersMin ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
 }
 
-/** True for the three messages of the broadcast, which name a transaction. */
 export function isBroadcast({ type }: MessageEvent): boolean {
   return type === "PROPOSAL" || type === "ACK" || type === "COMMIT";
 }

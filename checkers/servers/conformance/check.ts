@@ -70,7 +70,6 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     };
   }
 
-  // "90 steps of the model explain 40 messages between the servers. Not checked: 12 others, such as votes."
   const detail =
     `${formatCount(steps)} steps of the model explain ${formatCount(byModel.checked)} messages between the servers` +
     `${describeEnd(findEnd(sorted, "undecoded") ?? end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
@@ -192,9 +191,8 @@ function findEnd(events: readonly MessageEvent[], action: "undecoded" | "drop"):
 }
 
 /**
- * The record shows a message when it arrives. After a partition, a FOLLOWERINFO (the *greeting*) can arrive
- * although its sender has long joined somebody else. This moves such a message back to where it can have been
- * sent. For example:
+ * The record shows a message when it arrives. After a partition, a greeting can arrive although its sender
+ * has long joined somebody else. This moves such a message back to where it can have been sent. For example:
  *
  *     recorded   s1 greets s3, s1 follows s3, [s1 greets s2], s1 acknowledges to s3
  *     result     [s1 greets s2], s1 greets s3, s1 follows s3, s1 acknowledges to s3

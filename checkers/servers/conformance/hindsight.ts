@@ -44,8 +44,6 @@ type TermsByKey = ReadonlyMap<string, RecordedTerm>;
  *
  * For example, a follower receives the proposals 1:4 and 1:5, and dies without an ACK. It may have logged
  * none, one or both. If it later votes for itself with 1:4, the model must log exactly the first.
- *
- * A *moment* (`position`, `begin`) is a position among the events.
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];

@@ -67,7 +67,6 @@ export function checkSyncedAcks(
   return examined === 0 ? { ...verdict, vacuous: true } : verdict;
 }
 
-/** When an ACK was sent, compared with the sync of its transaction. */
 type AckTiming = "early" | "just before" | "after sync" | "unknown";
 
 interface TimedAck {

@@ -4,8 +4,7 @@ import { ToleranceTally } from "../../verdicts/tolerances.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import { Hindsight } from "./hindsight.ts";
 import { collectLinks, type LearnerConnection } from "./links.ts";
-import { leaveLeader, serverAt } from "./model-follower.ts";
-import type { ModelLeader } from "./model-leader.ts";
+import { type ModelLeader, leaveLeader, serverAt } from "./model-steps.ts";
 import { zeroZxid } from "./zxids.ts";
 
 /**
@@ -21,11 +20,9 @@ export class WalkState {
   /** All links of the record, by name. */
   readonly followerLinks: ReadonlyMap<string, LearnerConnection>;
   readonly observerLinks: ReadonlyMap<string, LearnerConnection>;
-  /** What later messages reveal. */
   readonly hindsight: Hindsight;
   readonly tolerated: ToleranceTally = new ToleranceTally();
 
-  /** The position of the current event. */
   position = 0;
   /** The newest COMMIT of any leader. */
   lastCommit: ZabZxid = zeroZxid;

@@ -1,12 +1,10 @@
 import type { MessageEvent } from "../../../model/index.ts";
 import { type StepName, type ZabZxid, isLater, isSameZxid, lastZxid } from "../../../model/zab/index.ts";
 import type { ToleranceTally } from "../../verdicts/tolerances.ts";
-import { ProposalContents } from "./contents.ts";
-import { type Deviation, DeviationError, quorumPort } from "./deviation.ts";
-import { Discoveries } from "./discoveries.ts";
+import { type Deviation, DeviationError, type WrongMessage, quorumPort } from "./deviation.ts";
+import { Discoveries, onAckEpoch, onFollowerInfo, onLeaderInfo } from "./walk-discovery.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
-import { checkInvariants, logUpTo, serverAt } from "./model-follower.ts";
-import type { ModelLeader } from "./model-leader.ts";
+import { type ModelLeader, checkInvariants, logUpTo, serverAt } from "./model-steps.ts";
 import {
   checkLeaderTruncation,
   checkSyncCommits,
@@ -14,9 +12,9 @@ import {
   checkSyncMode,
   checkSyncStart,
 } from "./synchronization.ts";
-import { onAckEpoch, onFollowerInfo, onLeaderInfo } from "./walk-discovery.ts";
 import { WalkState, reject, rejectIfWrong, rejectStep, rejectWithoutQuorum } from "./walk-state.ts";
 import { epochPart, isEpochStart, parseZxid } from "./zxids.ts";
+import { getOrCreate } from "../../support/collections.ts";
 
 export interface WalkOptions {
   /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
@@ -54,27 +52,24 @@ export function walk(
 /** Messages whose zxid is an epoch alone. */
 const epochMessages: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
 
-/** Whether a message was compared with the model. */
 type Handling = "compared" | "skipped";
 
 /**
- * Handles one message after the other. Each `on` function takes the model's steps that lead to its message,
- * and throws DeviationError if the model cannot send it. A *link* is one connection from a follower to a
- * leader. It carries these messages (the paper's names, which the model uses, are in parentheses):
+ * Each `on` function takes the model's steps that lead to its message, and throws DeviationError if the model
+ * cannot send it. A link carries these messages (the paper's names, which the model uses, are in
+ * parentheses):
  *
  *                       follower                       leader
  *     discovery         FOLLOWERINFO (CEPOCH)   -->
  *                                               <--    LEADERINFO, with the new epoch
  *                       ACKEPOCH (ACK-E)        -->
  *     synchronization                           <--    DIFF, TRUNC or SNAP; transactions; NEWLEADER
- *                       ACK                     -->
+ *                       ACK (ACK-LD)            -->
  *                                               <--    UPTODATE
  *                       ACK                     -->
  *     broadcast                                 <--    PROPOSAL
  *                       ACK                     -->
  *                                               <--    COMMIT
- *
- * The two ends of a link close separately, so a message can arrive after its sender or its receiver has left.
  */
 class Walker {
   readonly #events: readonly MessageEvent[];
@@ -353,4 +348,55 @@ function onCommit(walk: WalkState, leader: ModelLeader, link: LearnerConnection,
   if (isLater(zxid, announced)) rejectStep("Deliver", link.learner);
   // The follower handles its waiting messages, but logs no more than the real one has acknowledged.
   logUpTo(walk.model, follower, link.lastAck);
+}
+
+const multiOp = "14";
+
+/**
+ * In the model, a zxid names one transaction. This checks the same for the real contents, which the model
+ * does not have.
+ */
+class ProposalContents {
+  /** By zxid: its first proposal of any kind. */
+  readonly #firstProposals = new Map<string, MessageEvent>();
+  /** By zxid: its first proposal that must have the original bytes. */
+  readonly #originals = new Map<string, MessageEvent>();
+
+  /** Remembers the first PROPOSAL of each zxid. Returns what is wrong if a later one differs from it. */
+  track(
+    proposal: MessageEvent,
+    link: LearnerConnection,
+    tolerated: ToleranceTally,
+  ): WrongMessage | undefined {
+    const { zxid = "0", details } = proposal;
+    const first = getOrCreate(this.#firstProposals, zxid, () => proposal);
+    const headerConflict = findConflict(first, proposal, ["session", "cxid", "op"]);
+    if (headerConflict !== undefined) return headerConflict;
+
+    // A server rewrites a failed multi when it applies it. A later leader serializes a transaction in its own
+    // way.
+    const mayBeRewritten = details?.["op"] === multiOp || epochPart(parseZxid(zxid)) !== link.epoch;
+    if (link.seen.newLeader || !mayBeRewritten)
+      return findConflict(
+        getOrCreate(this.#originals, zxid, () => proposal),
+        proposal,
+        ["checksum"],
+      );
+    if (findConflict(first, proposal, ["checksum"]) !== undefined) tolerated.add("rewritten proposals");
+    return undefined;
+  }
+}
+
+/** Reports the first of these fields in which two proposals of one zxid differ. */
+function findConflict(
+  first: MessageEvent,
+  { zxid = "0", to, details }: MessageEvent,
+  fields: readonly string[],
+): WrongMessage | undefined {
+  const field = fields.find((field) => details?.[field] !== first.details?.[field]);
+  if (field === undefined) return undefined;
+  return {
+    kind: "conflicting-proposals",
+    details: { zxid: parseZxid(zxid), learner: to, other: first.to, field },
+  };
 }

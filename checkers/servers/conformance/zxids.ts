@@ -9,7 +9,6 @@ export function parseZxid(hex: string): ZabZxid {
 /** It comes before every transaction. */
 export const zeroZxid: ZabZxid = [0, 0];
 
-/** The epoch of a zxid of the model, which is a pair. */
 export function epochPart([epoch]: ZabZxid): number {
   return epoch;
 }

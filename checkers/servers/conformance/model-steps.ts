@@ -1,18 +1,105 @@
 import type { Server } from "../../../model/index.ts";
 import {
-  candidateOf,
-  isLater,
-  isMoreRecent,
-  lastZxid,
   type Log,
   type ToLeader,
   type ZabExecution,
   type ZabZxid,
+  candidateOf,
+  isLater,
+  isMoreRecent,
+  isSameZxid,
+  lastZxid,
+  offeredLog,
 } from "../../../model/zab/index.ts";
-import type { DiskReport, RecordedTerm } from "./hindsight.ts";
+import type { DiskReport, Hindsight, RecordedTerm } from "./hindsight.ts";
 import type { LearnerConnection } from "./links.ts";
-import { checkInvariants, logUpTo, serverAt } from "./model-follower.ts";
-import { zeroZxid } from "./zxids.ts";
+import { lengthUpTo, zeroZxid } from "./zxids.ts";
+import { DeviationError } from "./deviation.ts";
+
+/*
+ * The steps of followers and leaders in the model of ZAB. `model.take` takes a step if it is enabled, and
+ * returns whether it was. So a call whose result is ignored means "take this step if it is still due".
+ */
+
+/** The model's name for a server of the record, where they count from 1. */
+export function serverAt(model: ZabExecution, number: number): Server {
+  return model.servers[number - 1]!;
+}
+
+/**
+ * The server logs the proposals up to this zxid, and delivers what it can. It may be a leader, which follows
+ * itself.
+ */
+export function logUpTo(model: ZabExecution, server: Server, zxid: ZabZxid): void {
+  // The loop reads the queue as it was at the start. Each step consumes one message, so `message` is always
+  // the one that the server handles next.
+  for (const message of model.state.toFollower[server]) {
+    if (message.type === "PROPOSE" && !isLater(message.transaction.zxid, zxid)) {
+      model.take("AcceptProposal", server);
+    } else if (model.take("StartServing", server)) {
+      checkInvariants(model, server);
+    } else if (!model.take("Deliver", server)) {
+      // The message is a later proposal or a part of the handshake. It holds up the rest of the queue.
+      return;
+    }
+  }
+}
+
+/**
+ * Throws DeviationError if an invariant is false for this server. While a server serves, what it has
+ * delivered only grows. So it is enough to check it when it begins to serve and when it stops.
+ */
+export function checkInvariants(model: ZabExecution, server: Server): void {
+  const invariant = model.brokenInvariant(server);
+  if (invariant === undefined) return;
+  throw new DeviationError(model.servers.indexOf(server) + 1, {
+    kind: "invariant-broken",
+    details: { invariant },
+  });
+}
+
+/**
+ * The follower takes the steps that it had no time to report, and leaves its leader. `at` is the position
+ * of the current event.
+ */
+export function leaveLeader(
+  model: ZabExecution,
+  hindsight: Hindsight,
+  link: LearnerConnection,
+  at: number,
+): void {
+  const follower = serverAt(model, link.learner);
+  const hasAcceptedEpoch = link.epoch !== undefined && hindsight.acceptedMax(link.learner, at) >= link.epoch;
+  if (hasAcceptedEpoch) model.take("AcceptEpoch", follower);
+  // Its last acknowledgements may still be under way.
+  if (link.sync.isAcknowledged) model.take("AcceptHistory", follower);
+  logUpTo(model, follower, link.finalAck);
+
+  // Its next vote or ACKEPOCH may show that it wrote more than it acknowledged.
+  const disk = link.sync.begin === undefined ? undefined : hindsight.diskAfter(link.learner, link.sync.begin);
+  if (disk !== undefined) catchUpWithDisk(model, link, disk);
+
+  link.loggedAtEnd = lastZxid(model.state.log[follower]);
+  checkInvariants(model, follower);
+  // `LoseLeader` needs a leader that has closed its end. Otherwise the follower leaves by a crash.
+  if (!model.take("LoseLeader", follower)) model.take("Crash", follower);
+}
+
+/** The model's follower writes what the real one had on its disk after it left this link. */
+function catchUpWithDisk(model: ZabExecution, link: LearnerConnection, disk: DiskReport): void {
+  const follower = serverAt(model, link.learner);
+  const hasNewEpoch = disk.currentEpoch === link.epoch && model.state.currentEpoch[follower] !== link.epoch;
+  const hasChangedLog = !isSameZxid(disk.zxid, link.sync.peerLastZxid);
+  if (hasNewEpoch) {
+    // The real follower has completed the synchronization, although the record has no ACK of NEWLEADER.
+    model.take("AcceptHistory", follower);
+  } else if (hasChangedLog) {
+    // It has written a part of its leader's history. The step is enabled only while NEWLEADER is waiting.
+    const writtenLength = lengthUpTo(offeredLog(model.state, follower), disk.zxid);
+    model.take("CrashInSync", follower, writtenLength);
+  }
+  logUpTo(model, follower, disk.zxid);
+}
 
 /**
  * The most proposals that are inferred at once. ZooKeeper accepts 1,000 open requests by default. Without a
@@ -24,17 +111,14 @@ const unseenProposalsMax = 20_000;
  * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its
  * methods take the steps that are possible; the caller compares the result with the record.
  *
- * The *record* has the messages between the real servers. It does not show what a leader does internally, so
- * this class infers those steps when a message needs them. A term goes through these phases:
+ * The record does not show what a leader does internally, so this class infers those steps when a message
+ * needs them. A term goes through these phases:
  *
  *     awaits    methods                  result
  *     CEPOCH    accept, countEpochs      the leader has chosen its epoch
  *     ACK-E     countPromises            it has its initial history
  *     ACK-LD    serve                    it may propose
  *     ACK       propose, commit          transactions are committed, until `endTerm` ends the term
- *
- * The model uses the message names of the Zab paper: CEPOCH is FOLLOWERINFO, ACK-E is ACKEPOCH, and ACK-LD is
- * the ACK of NEWLEADER. `model.take` does nothing, and returns false, if a step is not enabled.
  */
 export class ModelLeader {
   /** What the whole record says about this term. Set when a follower connects that the leader will answer. */
