@@ -5,8 +5,7 @@ import { FiniteSet, isCollection, ModelError, type Value } from "../../../../mod
  * The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and
  * layouts.
  *
- * An *identity* is the name of a server or client in a model, a string such as `<s1>`. A *table* is a record
- * whose keys are all identities, such as `{ "<s1>": 0, "<s2>": 1 }`. Actions assign to its entries.
+ * Actions assign to its entries.
  */
 
 export type Fields = Record<string, Value>;

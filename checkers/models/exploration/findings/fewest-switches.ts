@@ -3,7 +3,7 @@ import { actorOf } from "./counterexample.ts";
 import type { Path } from "../search/paths.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { Stepper, type ViolatedProperty } from "./stepper.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 
 /** A path to a state, and how often the actor changes on it. `actor` is who took the last step. */
 interface PartialPath {

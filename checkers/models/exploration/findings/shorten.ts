@@ -3,7 +3,7 @@ import { deadlockName } from "../input/check-model.ts";
 import { makeYielder } from "../search/yielding.ts";
 import type { Path } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 import { Stepper, type ViolatedProperty } from "./stepper.ts";
 
 /** A search near the path visits at most this many states. */

@@ -2,7 +2,7 @@ import type { Model, Random } from "../../../../model/index.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
 import { Program } from "../search/program.ts";
 import { drawStep } from "../search/swarm.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 import { makeValueLog } from "../states/value-log.ts";
 import { oneRow, StepFinder } from "../steps/step-finder.ts";
 
@@ -19,8 +19,7 @@ export interface EnabledStep {
 
 /**
  * Takes single steps, without symmetry or a view, for searches that improve a counterexample. It audits
- * nothing, because the counterexample is replayed in the end. A *row* is a packed state, and a *move* is a
- * step that is enabled in a row.
+ * nothing, because the counterexample is replayed in the end. A *move* is a step that is enabled in a row.
  */
 export class Stepper {
   readonly program: Program;

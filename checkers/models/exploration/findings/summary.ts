@@ -32,9 +32,8 @@ import { verdictsOf } from "./verdicts.ts";
 
 /*
  * The last stage of an exploration. The workers leave counters in shared memory, and a link from each state
- * to its parent. These links give a `Path`: an initial state and a list of *instances*, which are actions
- * with their parameters. A path has no other states, so the counterexample is made by replaying it with the
- * model's own functions.
+ * to its parent. These links give a `Path`: an initial state and a list of instances. A path has no other
+ * states, so the counterexample is made by replaying it with the model's own functions.
  */
 
 /** Builds the result of an exploration from what it left in memory. */
@@ -180,10 +179,7 @@ function safetyCounterexample({
   return buildCounterexample(layout, violation.property, violation.kind, initial, steps);
 }
 
-/**
- * A *trap* is a state from which the goal of a `recoverable` property cannot be reached. `length` counts the
- * states up to the trap. The steps after it only show how the model continues there.
- */
+/** `length` counts the states up to the trap. The steps after it only show how the model continues there. */
 function trapCounterexample({
   program: { layout, model },
   recoveries,

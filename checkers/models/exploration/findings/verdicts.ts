@@ -15,8 +15,7 @@ import { describeBounds, type Ending, type ExplorationResult } from "./result.ts
  * complete search that explored something, and a property that has read no ghost hidden by a view. Everything
  * else is `unknown`, with the reason and the option that would help.
  *
- * A *ghost* is a variable that only properties read. A *view* (--view) merges the states that differ only in
- * ghosts. A property is *exercised* if its premise was true at least once; otherwise it holds vacuously.
+ * A property is *exercised* if its premise was true at least once; otherwise it holds vacuously.
  */
 
 /** The result of an exploration, before its properties are checked. */

@@ -13,7 +13,7 @@ export interface FairnessCondition {
 /** The fairness conditions of a model. */
 export interface Conditions {
   readonly all: readonly FairnessCondition[];
-  /** For each *instance*, an action with its parameters: the conditions that its steps belong to. */
+  /** For each instance: the conditions that its steps belong to. */
   readonly ofInstance: readonly (readonly FairnessCondition[])[];
 }
 

@@ -2,7 +2,7 @@ import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { BitSet } from "../states/bit-set.ts";
-import { PackingOutgrown, type Ids, type Packing, type Row } from "../states/packing.ts";
+import { PackingOutgrown, type Ids, type Packing, type Row } from "../states/layout.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import { linkInts, ParentLinks } from "../storage/parent-links.ts";
 import type { VisitedSet } from "../storage/visited.ts";
@@ -24,9 +24,6 @@ const notNumbered = -1;
  *
  * The exploration has kept only fingerprints. So this pass expands all states again, and recognises each by
  * the slot of its fingerprint in the table of visited states.
- *
- * An *instance* is an action with its parameters. A *row* holds a state: the id of each component's value,
- * in bit fields whose widths the *packing* gives.
  */
 export class StateGraph {
   readonly program: Program;

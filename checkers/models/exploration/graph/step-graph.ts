@@ -8,8 +8,8 @@ export const outside = -1;
 const firstStepCapacity = 2 ** 15;
 
 /**
- * A directed graph whose states and steps are numbered from 0. Each step is labelled with an *instance*: the
- * number of an action with its parameters.
+ * A directed graph whose states and steps are numbered from 0. Each step is labelled with the number of an
+ * instance.
  *
  * The steps lie in flat arrays, sorted by their source (compressed sparse rows). The graph 0 → 1, 0 → 2,
  * 2 → 0 has the targets [1, 2, 0] and the first steps [0, 2, 2, 3]. To build it, take the states in order,

@@ -18,7 +18,7 @@ import { outside } from "./step-graph.ts";
  * `<>[]P` is pending everywhere, and is broken by a fair loop with at least one state in which P is false.
  *
  * The notation is that of TLA+: `<>` is "eventually", `[]` "always", and `~>` "leads to". States and steps
- * are numbers in the graph. An *instance* is an action with its parameters.
+ * are numbers in the graph.
  */
 
 /** The result for one temporal property. */

@@ -1,4 +1,4 @@
-import type { Packing } from "../states/packing.ts";
+import type { Packing } from "../states/layout.ts";
 import type { NewStates } from "../steps/step-loops.ts";
 import type { EffectLists } from "./effect-lists.ts";
 import { HashCache } from "./hash-cache.ts";

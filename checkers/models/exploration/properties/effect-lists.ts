@@ -4,9 +4,9 @@ import { cachedList, type EffectRecords } from "../steps/effect-record.ts";
 const emptyIndex = 0;
 
 /**
- * Caches a list for each *effect* (what a step writes), such as the predicates that it affects. An effect is
- * given as `record`, its position in `EffectRecords`. One field there holds the number of its list:
- * `#firstNumber` plus the list's index in `#lists`.
+ * Caches a list for each effect, such as the predicates that it affects. An effect is given as `record`, its
+ * position in `EffectRecords`. One field there holds the number of its list: `#firstNumber` plus the list's
+ * index in `#lists`.
  *
  * The lists are outdated when something new is learnt about properties. `forget` then raises `#firstNumber`
  * above all numbers so far, so it need not visit any record:

@@ -4,15 +4,14 @@ import {
   type PropertyResult,
   type Now,
 } from "../../../../model/specification/index.ts";
-import type { Ids } from "../states/packing.ts";
+import type { Ids } from "../states/layout.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { missing, type Trie } from "../steps/trie.ts";
 
 /*
- * A *condition* is a function of the model that tests a state or a step, such as an invariant. Its results
- * are cached in a trie. Each node asks for the *id* (the number of the value) of something that the condition
- * has read, and each *leaf* is a result. For `now.x > 0 && now.y > 0`:
+ * Its results are cached in a trie. Each node asks for the id of something that the condition has read, and
+ * each leaf is a result. For `now.x > 0 && now.y > 0`:
  *
  *     x? --0--> false
  *        --1--> y? --0--> false
@@ -36,8 +35,8 @@ const onlyOwner = 1;
 
 /**
  * The results of one condition, remembered for the values that it read. A type invariant reads the whole
- * state, so its results would fill the memory and never be used. Such a condition is *direct*: it is
- * evaluated each time.
+ * state, so its results would fill the memory and never be used. Such a condition is direct: it is evaluated
+ * each time.
  */
 export class Outcomes {
   /** The condition's root in the trie. */

@@ -7,7 +7,7 @@ import {
   type Now,
 } from "../../../../model/specification/index.ts";
 import type { Condition } from "../audit/questions.ts";
-import type { Ids, Packing } from "../states/packing.ts";
+import type { Ids, Packing } from "../states/layout.ts";
 import { attempt } from "../steps/attempt.ts";
 import type { Effects, WriteSet } from "../steps/effects.ts";
 import { Firsts, type Urgency } from "../steps/firsts.ts";
@@ -258,7 +258,7 @@ export class Predicates {
   #evaluate(predicate: CachedPredicate, ids: Ids): number {
     const { name, kind, evaluate, author, condition, index, outcomes } = predicate;
     const { recorder, knowledge, audit } = this.#context;
-    // A *ghost* variable must not influence which states are reached, so the constraint may not read one.
+    // A ghost variable must not influence which states are reached, so the constraint may not read one.
     const seesGhosts = kind !== "constraint";
     const result = attempt(name, author, () => outcomes.learn(recorder, ids, seesGhosts, evaluate));
     for (const component of recorder.reads) knowledge.noteRead(index, component);

@@ -1,5 +1,5 @@
 import type { Taken } from "../../../../model/specification/index.ts";
-import type { Packing, Row } from "../states/packing.ts";
+import type { Packing, Row } from "../states/layout.ts";
 import { attempt } from "../steps/attempt.ts";
 import type { Effects, WriteSet } from "../steps/effects.ts";
 import { Firsts } from "../steps/firsts.ts";
@@ -228,7 +228,7 @@ export class StepProperties {
       const id = this.#effectIds[this.#trie.component(reference)]!;
       if (id === unknownId) break;
 
-      // A *direct* predicate has stopped remembering results, so its child would stay missing.
+      // A direct predicate has stopped remembering results, so its child would stay missing.
       const lacksChild = this.#trie.child(reference, id) === missing;
       if (lacksChild && !outcomes.isDirect) this.#evaluateAndRemember(predicate, record, rows, rowStart);
       reference = this.#trie.child(reference, id);

@@ -21,8 +21,7 @@ import type { Knowledge } from "../properties/property-knowledge.ts";
 import type { StepProperties } from "../properties/step-properties.ts";
 import { pairsOf, type FieldPair } from "../states/field-orders.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
-import { tableDepthsOf, type Layout } from "../states/layout.ts";
-import type { Ids, Packing } from "../states/packing.ts";
+import { type Ids, type Layout, type Packing, tableDepthsOf } from "../states/layout.ts";
 import { changesInPlace, dependsOnMore, failureOf } from "../steps/attempt.ts";
 import type { Urgency } from "../steps/firsts.ts";
 import { placeOfError, placeOfFunction } from "../steps/source-place.ts";
@@ -34,7 +33,7 @@ import { Revisits } from "./revisits.ts";
 /*
  * The engine runs a function of the model once, and reuses the result wherever the same values are read. That
  * is wrong if the function depends on anything else, such as a clock or the identity of an object. An *audit*
- * runs it as plain JavaScript and compares the results. A *condition* is a predicate, such as an invariant.
+ * runs it as plain JavaScript and compares the results.
  */
 
 /**

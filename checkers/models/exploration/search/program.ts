@@ -12,18 +12,21 @@ import type { FieldPair } from "../states/field-orders.ts";
 import { Fingerprints, type Permutation } from "../states/fingerprints.ts";
 import { propertyFlagCount } from "../properties/property-flags.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
-import { layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
-import { componentsMax } from "../steps/effect-record.ts";
-import type { Rows } from "../steps/step-finder.ts";
 import {
+  type Ids,
+  type Layout,
+  Packing,
+  type Row,
   fieldBitsMax,
   firstPacking,
-  Packing,
+  layoutOf,
+  stateOf,
+  swappedEntries,
   widenFields,
   widestPacking,
-  type Ids,
-  type Row,
-} from "../states/packing.ts";
+} from "../states/layout.ts";
+import { componentsMax } from "../steps/effect-record.ts";
+import type { Rows } from "../steps/step-finder.ts";
 import { observerPredicate, Predicates, statePredicates } from "../properties/predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";

@@ -1,5 +1,4 @@
-import type { Layout } from "../states/layout.ts";
-import type { Ids, Packing } from "../states/packing.ts";
+import type { Ids, Layout, Packing } from "../states/layout.ts";
 import type { Rows } from "../steps/step-finder.ts";
 
 /** A call is revisited in at most this many states. */

@@ -11,7 +11,7 @@ import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { VisitedSet } from "../storage/visited.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 
 export interface SequentialOptions {
   readonly deadlock: boolean;
@@ -43,8 +43,7 @@ export interface PathNode {
  * properties: the first violation is stored in `finding`, and stops the search. `markVisited` and `countStep`
  * keep the statistics, and `audit` compares the engine's steps with a plain execution of the model.
  *
- * An *instance* is an action with its parameters. Its *effect* is what it writes in a certain state, and
- * `record` is the position of that effect in `transitions.effects`. A *row* is a packed state.
+ * `record` is the position of an instance's effect in `transitions.effects`.
  */
 export abstract class Sequential {
   readonly control: ControlBlock;

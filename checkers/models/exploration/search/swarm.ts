@@ -1,6 +1,6 @@
 import type { Random } from "../../../../model/random.ts";
 import type { Action } from "../../../../model/specification/index.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 import type { Transitions } from "../steps/transitions.ts";
 
 /** A walk gives each action one of these weights. They are powers of two, so sums of them are exact. */
@@ -34,7 +34,7 @@ export function drawStep(
   weights: readonly number[],
   random: Random,
 ): number | undefined {
-  // Each action has a list of *instances*, one for each of its parameter lists. Its share of the draw is its
+  // Each action has a list of instances, one for each of its parameter lists. Its share of the draw is its
   // weight times the number of its untried instances.
   const instancesByAction = transitions.candidatesIn(row);
   const shares = weights.map((weight, action) => weight * instancesByAction[action]!.length);

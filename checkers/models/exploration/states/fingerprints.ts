@@ -11,9 +11,8 @@ import {
   hashPlace,
   permute,
 } from "../../../../model/specification/index.ts";
-import { componentName, type Component, type Layout } from "./layout.ts";
+import { type Component, type Ids, type Layout, type Row, componentName } from "./layout.ts";
 import { int32Max } from "./growable-memory.ts";
-import type { Ids, Row } from "./packing.ts";
 
 /** The initial room for ids. It is small, so that even the small models of tests outgrow it. */
 const firstCapacity = 2;
@@ -23,9 +22,8 @@ const hashInts = 2;
 const identityPermutation: Permutation = new Map();
 
 /**
- * Computes fingerprints of states. A state consists of *components*, such as `role[s1]`, whose values have
- * small numbers, their *ids*. Each value is hashed together with its component's name, and a fingerprint is
- * the XOR of these hashes (Zobrist 1970). So a step changes it only by what the step writes.
+ * Computes fingerprints of states. Each value is hashed together with its component's name, and a fingerprint
+ * is the XOR of these hashes (Zobrist 1970). So a step changes it only by what the step writes.
  *
  * With symmetry, a state has one fingerprint for each permutation of the identities: that of the permuted
  * state. Symmetric states thus have the same set of fingerprints, and the smallest one stands for them all.

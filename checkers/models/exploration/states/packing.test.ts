@@ -1,8 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { servers, table, type Model } from "../../../../model/index.ts";
-import { layoutOf } from "./layout.ts";
-import { firstPacking, Packing, widenFields, widestPacking } from "./packing.ts";
+import { Packing, firstPacking, layoutOf, widenFields, widestPacking } from "./layout.ts";
 
 const set = servers(3, { symmetric: true });
 const layout = layoutOf({

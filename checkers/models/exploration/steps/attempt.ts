@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { InputError, OperationError } from "../../../../model/errors.ts";
 import { ModelError, type Value } from "../../../../model/specification/index.ts";
-import { PackingOutgrown } from "../states/packing.ts";
+import { PackingOutgrown } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { enterCall, leaveCall } from "../../running-calls.ts";

@@ -24,7 +24,7 @@ const auditedInstances = 256;
  * - Which actions should be *direct*, and run in every state, because their reads rarely repeat?
  * - Which calls deserve an audit, because they do something for the first time? Those become *suspects*.
  *
- * An *instance* is an action with its parameters. A *source* is a function that computes parameter lists.
+ * A *source* is a function that computes parameter lists.
  */
 export class CallStatistics {
   // Each of these two has one entry for each action.

@@ -1,4 +1,4 @@
-import type { Ids, Packing, Row } from "../states/packing.ts";
+import type { Ids, Packing, Row } from "../states/layout.ts";
 import { missing, type Trie } from "./trie.ts";
 
 /** V8 folds a module's own constants into the code, but loads imported ones at each use. */

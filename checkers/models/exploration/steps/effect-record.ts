@@ -1,6 +1,6 @@
 import { assert } from "../../../../model/errors.ts";
 import { int32Max, withRoom } from "../states/growable-memory.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 
 // The ints of a header. These are separate, private constants, because V8 folds only those into the code.
 const instanceField = 0;
@@ -26,9 +26,8 @@ const patchInts = 3;
 const allBits = ~0;
 
 /**
- * Stores what actions write, in a form that is quick to apply to a *row*: a state whose components are packed
- * into words, followed by its fingerprints. A *record* is known by its position in `ints`, and has four
- * parts:
+ * Stores what actions write, in a form that is quick to apply to a row. A *record* is known by its position
+ * in `ints`, and has four parts:
  *
  *     header
  *     fingerprint change   `width` ints, to be XORed into the row's fingerprints

@@ -1,7 +1,7 @@
 import type { Fingerprints } from "../states/fingerprints.ts";
 import { AccessLists } from "./access-lists.ts";
 import { EffectRecords } from "./effect-record.ts";
-import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
+import { PackingOutgrown, type Packing, type Row } from "../states/layout.ts";
 
 /** What one evaluation of an action read and wrote, as components and ids. */
 export interface EffectAccesses {
@@ -27,12 +27,10 @@ const bytesPerEffect = 20;
 /**
  * All effects that were evaluated. An effect is what an action writes after it has read certain values.
  *
- * A *component* is a variable or an entry of a table, and an *id* is the number of its value. An *instance*
- * is an action with its parameters. A *row* is a state: its ids, packed into 32-bit words, and then its
- * fingerprints. These XOR one hash for each component, so a write flips the old hash out and the new one in.
+ * These XOR one hash for each component, so a write flips the old hash out and the new one in.
  *
- * Each effect is stored twice. Its reads and writes never change. Its *record* replays it on rows, and is
- * rewritten when the *packing*, the layout of rows, changes. Effects and records are both given as numbers.
+ * Each effect is stored twice. Its reads and writes never change. Its record replays it on rows, and is
+ * rewritten when the packing changes. Effects and records are both given as numbers.
  */
 export class Effects {
   readonly records: EffectRecords;

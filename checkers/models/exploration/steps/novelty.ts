@@ -42,8 +42,8 @@ const directShare = 0.8;
 const callsPerStep = 20;
 
 /**
- * Decides whether remembering its results pays for one action. If it does not, the action is *direct*: it
- * runs in every state.
+ * Decides whether remembering its results pays for one action. If it does not, the action is direct: it runs
+ * in every state.
  */
 export class ActionNovelty {
   readonly #fixed: number;

@@ -5,8 +5,7 @@ import {
   type Now,
   type Value,
 } from "../../../../model/specification/index.ts";
-import { entriesOf, forEachTable, type Layout } from "../states/layout.ts";
-import type { Ids } from "../states/packing.ts";
+import { type Ids, type Layout, entriesOf, forEachTable } from "../states/layout.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { TrackedObject, type Tracker } from "./tracked-state.ts";
 
@@ -20,7 +19,7 @@ import { TrackedObject, type Tracker } from "./tracked-state.ts";
  *
  * The recorder also *refuses* two things, with a ModelError:
  *
- * - An action reads a *ghost*, a variable that only properties may read.
+ * - An action reads a ghost.
  * - A model uses `structuredClone`, and a state has one object in two places (see `#checkSharing`).
  */
 export class Recorder implements Tracker {

@@ -1,5 +1,5 @@
 import { withRoom } from "../states/growable-memory.ts";
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 import type { Transitions } from "./transitions.ts";
 
 /** Rows that are expanded together. */

@@ -1,5 +1,5 @@
 import type { Fingerprints } from "../states/fingerprints.ts";
-import type { Packing, Row } from "../states/packing.ts";
+import type { Packing, Row } from "../states/layout.ts";
 import type { EffectRecords } from "./effect-record.ts";
 import type { Effects } from "./effects.ts";
 import type { Rows, Steps } from "./step-finder.ts";
@@ -17,9 +17,9 @@ export interface NewStates {
  * Computes the successors of many steps. Most of them are known states, so it first computes only their
  * fingerprints, and later the rows of those that have proved new.
  *
- * A *row* is a state: some words with the packed ids of its components' values, and then `width` ints of
- * fingerprints. There is one fingerprint, a pair [lo, hi], for each permutation of the symmetry. It is the
- * XOR of one hash for each component. The *record* of a step's effect says how the step changes both parts.
+ * A row ends with `width` ints of fingerprints. There is one fingerprint, a pair [lo, hi], for each
+ * permutation of the symmetry. It is the XOR of one hash for each component. The record of a step's effect
+ * says how the step changes both parts.
  *
  * An exploration spends much of its time in these loops. So they allocate nothing, and load their arrays into
  * local constants first.

@@ -27,10 +27,6 @@ import {
  *     now.epoch[s2]         calls `Tracker.read`
  *     next.epoch[s1] = ...  keeps the value; `reportWrites` later calls `Tracker.write`
  *
- * An *identity* names a server or a client, and a *table* is a record with identities as keys. A *component*
- * is the number of an entry that is stored as one value. A *ghost* is a variable that exists for the
- * properties, so an action must not depend on it.
- *
  * A missed read would make the search unsound. None can be missed, because these objects do not have the
  * stored state: `Tracker.read` is their only way to a value of it.
  */

@@ -9,8 +9,7 @@ import {
   type Value,
 } from "../../../../model/specification/index.ts";
 import { enterCall, leaveCall } from "../../running-calls.ts";
-import type { Layout } from "../states/layout.ts";
-import type { Ids, Packing, Row } from "../states/packing.ts";
+import type { Ids, Layout, Packing, Row } from "../states/layout.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { attempt, failureOf } from "./attempt.ts";
 import { CallStatistics } from "./call-statistics.ts";
@@ -24,16 +23,15 @@ import { missing, Trie } from "./trie.ts";
 /*
  * How the engine avoids running a model's actions again and again.
  *
- * A state is a row of *components*, such as `role[s1]`, each with the *id* of its value. An *instance* is an
- * action with its parameters, and its *effect* is the ids that it writes. Actions are pure, so equal reads
- * give equal effects. Each instance therefore has a trie that *remembers* its runs by what they have read:
+ * Actions are pure, so equal reads give equal effects. Each instance therefore has a trie that *remembers*
+ * its runs by what they have read:
  *
  *     Vote(s1):  role[s1] ─ "leader"  → disabled
  *                         └ "looking" → epoch[s1] ─ 1 → effect 7
  *                                                 └ 2 → missing: run the function, and add the leaf
  *
- * If the values rarely repeat, the trie only costs time and memory. Such an action is made *direct*: it runs
- * in every state.
+ * If the values rarely repeat, the trie only costs time and memory. Such an action is made direct: it runs in
+ * every state.
  *
  * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
  * the state, and its results are remembered in the same way. Each run of a function also informs

@@ -1,5 +1,5 @@
 import { withRoom } from "../states/growable-memory.ts";
-import type { Ids } from "../states/packing.ts";
+import type { Ids } from "../states/layout.ts";
 import { ChildTables } from "./child-tables.ts";
 
 /**

@@ -28,7 +28,7 @@ const pauseFactor = 10;
 interface CheckpointOptions {
   readonly directory: string;
   readonly identity: ExplorationIdentity;
-  /** The folder of the *runs*, the files of visited states that did not fit into memory; or null. */
+  /** The folder of the runs; or null. */
   readonly spill: string | null;
   /** The time that the search had taken before it was resumed. */
   readonly secondsBefore: number;

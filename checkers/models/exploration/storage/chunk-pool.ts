@@ -1,7 +1,7 @@
 import { ControlBlock, type SharedInt } from "./control.ts";
 import { GrowingInts, type SharedMemory } from "./shared-memory.ts";
 
-/** Describes the contents of a *chunk*: a block of packed states, called *rows*. */
+/** The contents of a chunk. */
 export interface ChunkHeader {
   readonly rowCount: number;
   /** The number of the state in the first row. The others follow consecutively. */

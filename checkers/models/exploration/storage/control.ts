@@ -64,12 +64,12 @@ export class ControlBlock {
   /** Workers reserve numbers for states a chunk at a time, so some numbers stay unused. */
   readonly reservedStateNumbers: SharedInt;
 
-  // The table of visited states. When it is spilled, it becomes a *run*, a sorted file, and starts empty.
+  // The table of visited states. When it is spilled, it becomes a run, and starts empty.
   readonly tableCapacity: SharedInt;
   readonly statesInTable: SharedInt;
   readonly runsOnDisk: SharedInt;
 
-  // The frontier. It keeps states in blocks called *chunks*, and has a list of chunks for each of two levels.
+  // The frontier. It has a list of chunks for each of two levels.
   readonly currentLevelStates: SharedInt;
   readonly nextLevelStates: SharedInt;
   /** Which list, 0 or 1, is that of the current level. */

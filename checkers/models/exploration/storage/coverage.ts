@@ -13,7 +13,7 @@ interface StepCounts {
 /** The counts of an instance are two doubles: `generated`, then `distinct`. */
 const countsPerInstance = 2;
 
-/** Counts the steps of each *instance*, an action with its parameters, in memory that the workers share. */
+/** Counts the steps of each instance, in memory that the workers share. */
 export class Coverage {
   readonly #buffer: SharedArrayBuffer;
   #counts: Float64Array = new Float64Array(0);

@@ -1,4 +1,4 @@
-import type { Row } from "../states/packing.ts";
+import type { Row } from "../states/layout.ts";
 import { type ChunkHeader, ChunkList, type ChunkLocation, ChunkPool } from "./chunk-pool.ts";
 import { ControlBlock } from "./control.ts";
 import type { SharedMemory } from "./shared-memory.ts";
@@ -7,9 +7,8 @@ import { ChunkFile, chunkFile } from "./spill.ts";
 /*
  * The *frontier* of a breadth-first search has the states that still have to be expanded.
  *
- * A state is a *row* of ints. Its format is a *packing*, and its length a *stride*. A *chunk* is a block of
- * rows with one packing. A worker calls `allocate`, fills the chunk, and calls `publish`. In the next level,
- * some worker calls `takeChunk`, expands the chunk, and releases it to the `pool`.
+ * A worker calls `allocate`, fills the chunk, and calls `publish`. In the next level, some worker calls
+ * `takeChunk`, expands the chunk, and releases it to the `pool`.
  */
 
 /**

@@ -5,8 +5,8 @@ export const linkBytes: number = linkInts * Int32Array.BYTES_PER_ELEMENT;
 const noParent = -1;
 
 /**
- * Says for each state how the search first reached it: from which state, its *parent*, and by which
- * *instance*, an action with its parameters. States and instances are given by their numbers.
+ * Says for each state how the search first reached it: from which state, its *parent*, and by which instance.
+ * States and instances are given by their numbers.
  */
 export class ParentLinks {
   readonly #ints: Int32Array;

@@ -14,7 +14,7 @@ import { chunkFile, runFile } from "./spill.ts";
 const pageBytes = 2 ** 16;
 
 interface ResumeOptions {
-  /** The number of ints in a *chunk*, a block of the frontier's states. */
+  /** The number of ints in a chunk. */
   readonly chunkInts: number;
   /** Where to put what does not fit into memory; null if everything must fit. */
   readonly spillFolder: string | null;
@@ -63,7 +63,6 @@ export class CheckpointReader {
     this.#restoreFrontier(memory, control, options);
   }
 
-  /** A *run* is a file of visited states that did not fit into memory. */
   #restoreRuns(runCount: number, { spillFolder }: ResumeOptions): void {
     if (runCount === 0) return;
     if (spillFolder === null) {

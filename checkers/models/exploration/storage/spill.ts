@@ -5,7 +5,7 @@ import { readFully, writeFully } from "./files.ts";
 
 /*
  * The files of a search that does not fit into memory. A *run* has the sorted fingerprints of visited states,
- * each as two Int32s, `lo` and `hi`. A *chunk* is a block of states that wait to be expanded.
+ * each as two Int32s, `lo` and `hi`.
  */
 
 const intBytes = Int32Array.BYTES_PER_ELEMENT;
