@@ -6,6 +6,8 @@ import { failpointFamily } from "./families/failpoints.ts";
 import { targetedFamilies } from "./families/targeted.ts";
 import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";
+import fc, { type Arbitrary } from "fast-check";
+import { type Schedule, type TimedFault, targetedFamily, faultsMax } from "./schedule.ts";
 
 /** The meaning of a list in the form of `--faults`. */
 export interface ChosenFaults {
@@ -91,4 +93,160 @@ export async function tryFamilies(
       return { family, support: { supported: false, reason } };
     }),
   );
+}
+
+export interface ScheduleBounds {
+  readonly durationMs: number;
+  /** The number of voters. */
+  readonly servers: number;
+  /** 0 by default. */
+  readonly observers?: number;
+  /** The duration of a fault. */
+  readonly holdMs: readonly [min: number, max: number];
+  /**
+   * The time between the end of a fault and the start of the next, in which the ensemble can recover. One
+   * fault in six overlaps with the next instead.
+   */
+  readonly gapMs: readonly [min: number, max: number];
+  /** Give every family a turn. If time is short, the faults and gaps of the first round are shortened. */
+  readonly wholeRound?: boolean;
+}
+
+/**
+ * Generates schedules within bounds, for fast-check. The families take turns: each comes once in every round,
+ * in random order. A family that may come only once is in the first round. A schedule begins with a quiet
+ * time, and the last fault ends before the duration does.
+ */
+export function schedules(
+  chosenFamilies: readonly Family[],
+  bounds: ScheduleBounds,
+): Arbitrary<readonly TimedFault[]> {
+  const plans = chosenFamilies.flatMap((family) => {
+    const arbitrary = family.plans(bounds.servers, bounds.observers ?? 0);
+    return arbitrary === undefined ? [] : [arbitrary.map((plan) => ({ family: family.name, plan }))];
+  });
+  if (plans.length === 0) return fc.constant([]);
+  const onceOnly = new Set(chosenFamilies.filter(({ once }) => once === true).map(({ name }) => name));
+
+  const faultCount = countFaultsToDraw(bounds, plans.length);
+  const timings = exactly(faultCount, arbitraryTiming(bounds));
+  const rounds = exactly(Math.ceil(faultCount / plans.length), arbitraryRound(plans));
+  return fc.tuple(timings, rounds).map(([timing, [firstRound = [], ...laterRounds]]) => {
+    const laterFaults = laterRounds.flat().filter(({ family }) => !onceOnly.has(family));
+    const fittedTiming = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
+    return placeInTime([...firstRound, ...laterFaults], fittedTiming, bounds.durationMs);
+  });
+}
+
+type UntimedFault = Pick<TimedFault, "family" | "plan">;
+
+/** Twice as many faults as fit on average, so that short ones still fill the run. */
+function countFaultsToDraw(bounds: ScheduleBounds, familyCount: number): number {
+  const [holdMin, holdMax] = bounds.holdMs;
+  const [gapMin, gapMax] = bounds.gapMs;
+  const averagePeriodMs = Math.max(1, (holdMin + holdMax + gapMin + gapMax) / 2);
+  const count = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / averagePeriodMs) + 1);
+  return bounds.wholeRound === true ? Math.max(count, familyCount) : count;
+}
+
+function arbitraryTiming({
+  holdMs: [holdMin, holdMax],
+  gapMs: [gapMin, gapMax],
+}: ScheduleBounds): Arbitrary<Timing> {
+  const pause = fc.integer({ min: gapMin, max: gapMax });
+  const overlap = fc.integer({ min: -holdMin, max: 0 });
+  return fc.record({
+    gapMs: fc.oneof({ arbitrary: pause, weight: 5 }, { arbitrary: overlap, weight: 1 }),
+    holdMs: fc.integer({ min: holdMin, max: holdMax }),
+  });
+}
+
+/** One fault of each family, in random order. */
+function arbitraryRound(plans: readonly Arbitrary<UntimedFault>[]): Arbitrary<readonly UntimedFault[]> {
+  const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
+  return fc
+    .tuple(order, fc.tuple(...plans))
+    .map(([indexes, faults]) => indexes.map((index) => faults[index]!));
+}
+
+/** Gives the faults their times, in order, until the run is full. A negative gap makes two faults overlap. */
+function placeInTime(
+  faults: readonly UntimedFault[],
+  timing: readonly Timing[],
+  durationMs: number,
+): readonly TimedFault[] {
+  const schedule: TimedFault[] = [];
+  let endMs = 0;
+  for (const [i, { gapMs, holdMs: drawnMs }] of timing.entries()) {
+    const startMs = startAfter(endMs, gapMs, i);
+    const fault = faults[i];
+    if (fault === undefined || startMs + drawnMs > durationMs) break;
+
+    // A targeted fault also needs the time that its steps take.
+    const holdMs = drawnMs + (targetedFamily(fault.family)?.lastsMs ?? 0);
+    // A later, shorter fault may still fit.
+    if (startMs + holdMs > durationMs) continue;
+    schedule.push({ startMs, holdMs, ...fault });
+    endMs = startMs + holdMs;
+  }
+  return schedule;
+}
+
+/** The first fault has nothing to overlap with, so its gap counts as positive. */
+function startAfter(previousEndMs: number, gapMs: number, index: number): number {
+  return Math.max(0, previousEndMs + (index === 0 ? Math.abs(gapMs) : gapMs));
+}
+
+interface Timing {
+  readonly gapMs: number;
+  readonly holdMs: number;
+}
+
+/** Shortens the gaps and faults of the first `count` towards their minima until they fit. */
+function fitFirstRound(
+  timing: readonly Timing[],
+  count: number,
+  { durationMs, holdMs: [holdMin], gapMs: [gapMin] }: ScheduleBounds,
+): readonly Timing[] {
+  const interpolate = (least: number, drawn: number, share: number): number =>
+    Math.floor(least + (drawn - least) * share);
+  // A share of 0 gives the minima, and a share of 1 what was drawn.
+  const tightened = (share: number): readonly Timing[] =>
+    timing.slice(0, count).map(({ gapMs, holdMs }) => ({
+      // A gap below the minimum is an overlap. Moving it towards the minimum would make the round longer.
+      gapMs: gapMs < gapMin ? gapMs : interpolate(gapMin, gapMs, share),
+      holdMs: interpolate(holdMin, holdMs, share),
+    }));
+  const longest = endOf(tightened(1));
+  const shortest = endOf(tightened(0));
+  // Nothing changes if the round fits already, or if it does not even fit at its shortest.
+  if (longest <= durationMs || shortest > durationMs) return timing;
+  // The round's length grows linearly with the share, so this share makes it end with the run.
+  const first = tightened((durationMs - shortest) / (longest - shortest));
+  return [...first, ...timing.slice(count)];
+}
+
+function endOf(timing: readonly Timing[]): number {
+  let end = 0;
+  for (const [i, { gapMs, holdMs }] of timing.entries()) end = startAfter(end, gapMs, i) + holdMs;
+  return end;
+}
+
+function exactly<T>(length: number, arbitrary: Arbitrary<T>): Arbitrary<T[]> {
+  return fc.array(arbitrary, { minLength: length, maxLength: length });
+}
+
+/** The schedule of a seed. It is the same for the same families, bounds and version of fast-check. */
+export function drawSchedule(
+  seed: number,
+  chosenFamilies: readonly Family[],
+  bounds: ScheduleBounds,
+): Schedule {
+  // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all
+  // faults short.
+  const [faults = []] = fc.sample(fc.noBias(schedules(chosenFamilies, bounds)), {
+    seed: seed | 0,
+    numRuns: 1,
+  });
+  return { faults, steps: [] };
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InputError, serversOf } from "../../model/index.ts";
-import { drawSchedule, schedules } from "./draw-schedule.ts";
+import { drawSchedule, schedules } from "./choose-faults.ts";
 import { majorityOf, type EnsembleView, type FaultFamily, type FaultPlan } from "./families/fault-family.ts";
 import { families } from "./families/index.ts";
 import { kill } from "./families/kill.ts";

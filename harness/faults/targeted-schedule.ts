@@ -1,5 +1,5 @@
 import { Random } from "../../model/random.ts";
-import { drawSchedule, type ScheduleBounds } from "./draw-schedule.ts";
+import { drawSchedule, type ScheduleBounds } from "./choose-faults.ts";
 import type { Family } from "./families/fault-family.ts";
 import { kill } from "./families/kill.ts";
 import { reset } from "./families/reset.ts";

@@ -2,8 +2,7 @@
 import type { Cluster, Support } from "../../clusters/cluster.ts";
 import { ServedCluster } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
-import { drawSchedule } from "../faults/draw-schedule.ts";
+import { chooseFaults, drawSchedule, tryFamilies } from "../faults/choose-faults.ts";
 import { type StrikeAction, parseStrike } from "../faults/failpoints/strike.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";

@@ -1,6 +1,6 @@
 /*
  * Puts a counterexample of the ZAB model into words: each step (`describeStep`), and what is wrong at the end
- * (`describeHarm`). A transaction is shown as epoch:counter. To *deliver* it is to let clients see it.
+ * (`describeHarm`). A transaction is shown as epoch:counter.
  *
  * The sentences come from the difference between the states before and after a step. So they stay true for a
  * *variant*, which is ZAB with a deliberate change, even if its step does something else than its name says.

@@ -21,7 +21,7 @@ import type { Storyboard } from "./storyboard.ts";
  * leaves, c3 receives NodeDeleted and leads, too. The omitted events still update the znodes in each frame.
  *
  * A *scene* tracks the znodes and clients while events are played on it. An event is *narrated* if
- * sentences.ts has words for it. A *lane* is the column of one client, or of the service.
+ * sentences.ts has words for it.
  */
 
 /** The kinds of findings whose `path` is the znode of the election. */

@@ -8,8 +8,7 @@ import {
   Random,
 } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
-import { tryFamilies } from "../../faults/choose-faults.ts";
-import { drawSchedule } from "../../faults/draw-schedule.ts";
+import { drawSchedule, tryFamilies } from "../../faults/choose-faults.ts";
 import { families } from "../../faults/families/index.ts";
 import { FaultRunner } from "../../faults/fault-runner.ts";
 import { lookUpByName } from "../../terminal/named.ts";

@@ -2,8 +2,7 @@ import type { FailpointKind, FailpointSite, ServerRole } from "../../../clusters
 import type { StrikeAction } from "./strike.ts";
 
 /*
- * Weights for the random choice of *strikes*. A strike applies an action, such as a kill, while a thread is
- * stopped at a *site* in the server's code. 1 is the normal weight, and a higher one is chosen more often.
+ * Weights for the random choice of *strikes*. 1 is the normal weight, and a higher one is chosen more often.
  */
 
 /**

@@ -10,10 +10,7 @@ import type { FaultContext } from "../../clients/run-context.ts";
 import { faultOfStep } from "../step.ts";
 import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, isApplicable } from "./strike.ts";
 
-/*
- * A *failpoint* is a call in the server's code at which a thread stops and waits for us. A *point* is a
- * failpoint with a call stack and the server's role. A *strike* applies a fault while a thread waits there.
- */
+/* A *failpoint* is a call in the server's code at which a thread stops and waits for us. */
 
 /** A thread that waits at a point. */
 export type Arrival = FailpointHit & { readonly point: StrikePoint };

@@ -13,10 +13,7 @@ import { pairsOf } from "../plan/pairwise.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 
-/**
- * What one nightly run has exercised. A *cell* counts one family of faults on one workload. *Figures* count
- * events, such as elections, for one workload on one kind of server (`where`).
- */
+/** What one nightly run has exercised. */
 type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
 
 interface PlannedCoverage {
