@@ -4,8 +4,6 @@ import { FiniteSet, isCollection, ModelError, type Value } from "../../../../mod
 /*
  * The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and
  * layouts.
- *
- * Actions assign to its entries.
  */
 
 export type Fields = Record<string, Value>;

@@ -10,8 +10,8 @@ import type { Recorder } from "../steps/read-recorder.ts";
 import { missing, type Trie } from "../steps/trie.ts";
 
 /*
- * Its results are cached in a trie. Each node asks for the id of something that the condition has read, and
- * each leaf is a result. For `now.x > 0 && now.y > 0`:
+ * The results of a condition, such as an invariant, are cached in a trie. Each node asks for the id of
+ * something that the condition has read, and each leaf is a result. For `now.x > 0 && now.y > 0`:
  *
  *     x? --0--> false
  *        --1--> y? --0--> false

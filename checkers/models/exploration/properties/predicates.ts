@@ -20,14 +20,8 @@ import { invariantFlag, witnessFlag } from "./property-flags.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 
 /*
- * Checks a model's invariants and other *predicates*, which are conditions on one state, during a search.
- *
- * - A *component* is a variable, or an entry of a table. A state is given as `ids`: the number of each
- *   component's value.
- * - An *effect* is what a step writes. It is given as `record`, its position in `Effects.records`.
- * - `Knowledge` is shared by all workers. It has the components that each predicate has read, and the
- *   *flags*, which say that a property had a certain result in some state.
- * - An *audit* runs the model's function without shortcuts, and compares the results.
+ * Checks a model's invariants, and its other predicates on one state, during a search. A state is given as
+ * `ids`, and an effect as `record`, its position in `Effects.records`.
  */
 
 /** A condition on a state: a property with one of its parameter lists. */

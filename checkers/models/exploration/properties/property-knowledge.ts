@@ -13,7 +13,8 @@ const headerBytes = 8;
 
 /**
  * What all workers have found out about a model's properties: which components each predicate has read, and
- * flags, such as which properties were exercised (see property-flags.ts). Both are given by number.
+ * flags, such as which properties were exercised (see property-flags.ts). Components and predicates are given
+ * by number.
  *
  * Workers must share what properties read, because a state that one worker has checked can be expanded by
  * another. A worker that takes a chunk sees everything that was learnt before the chunk was handed over.

@@ -11,14 +11,6 @@ import { outcome, Outcomes, resultNumber } from "./outcomes.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 import { trackedTaken, type StepPredicate } from "./step-predicates.ts";
 
-/*
- * The engine's terms in this file:
- * - A *component* is a variable or an entry of a table, such as `epoch[s1]`. An *id* stands for its value.
- * - A *record* is the offset of an effect's data in `Effects.records`.
- * - `Knowledge` is what the workers share: flags, and the components that each property has ever read.
- * - A step *exercises* a property if the result is not `vacuous`.
- */
-
 /** Stands for an id that differs between the steps of one effect. */
 const unknownId = -1;
 

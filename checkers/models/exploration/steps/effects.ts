@@ -27,7 +27,8 @@ const bytesPerEffect = 20;
 /**
  * All effects that were evaluated. An effect is what an action writes after it has read certain values.
  *
- * These XOR one hash for each component, so a write flips the old hash out and the new one in.
+ * A fingerprint is the XOR of one hash for each component, so a write flips the old hash out and the new one
+ * in.
  *
  * Each effect is stored twice. Its reads and writes never change. Its record replays it on rows, and is
  * rewritten when the packing changes. Effects and records are both given as numbers.

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-const repository = join(import.meta.dirname, "..");
+const repository = join(import.meta.dirname, "../..");
 const columnsMax = 110;
 const commentLine = /^\s*(?:\/\/|\/\*|\* )/;
 const unbreakable = /lint-disable|@ts-|https:/;

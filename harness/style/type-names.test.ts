@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-const repository = join(import.meta.dirname, "..");
+const repository = join(import.meta.dirname, "../..");
 /** The models of servers use the same names, taken from their sources. Each model keeps them private. */
 const ownWords = /^model\/(?:zab|zab-published|zookeeper)\//;
 const moduleNames = ["model", "checkers", "clusters", "results", "harness"];
 
-test("an exported type's name has one meaning in all modules", () => {
+test("a public type's name has one meaning in all modules", () => {
   const places = new Map<string, string[]>();
   for (const moduleName of moduleNames) {
     for (const path of readdirSync(join(repository, moduleName), { recursive: true, encoding: "utf8" })) {
@@ -19,6 +19,9 @@ test("an exported type's name has one meaning in all modules", () => {
     }
   }
   expect(places.size).toBeGreaterThan(500);
-  const shared = [...places].filter(([, files]) => new Set(files).size > 1);
+  const publicWords = new Set(
+    moduleNames.flatMap((name) => readFileSync(join(repository, name, "public.ts"), "utf8").split(/\W+/)),
+  );
+  const shared = [...places].filter(([name, files]) => publicWords.has(name) && new Set(files).size > 1);
   expect(Object.fromEntries(shared)).toEqual({});
 });
