@@ -7,7 +7,30 @@ import { formatCount } from "../../model/plural.ts";
 export type Tolerance = HistoryTolerance | RecipeTolerance | ServerTolerance | RunTolerance;
 
 /** Of ZooKeeper's guarantees. */
-export type HistoryTolerance = never;
+export type HistoryTolerance =
+  | "long waits for a write"
+  | "outages during faults"
+  | "expiries near faults"
+  | "expiries of active sessions"
+  | "expiries after a close"
+  | "slightly early expiries"
+  | "expiries after half a timeout"
+  | "late closes and refusals"
+  | "stale reads"
+  | "stale syncs of leaders"
+  | "stale syncs of deposed leaders"
+  | "final counts of children"
+  | "errors of sessions and settings"
+  | "writes of ended sessions"
+  | "changes by other clients"
+  | "deletions of unused containers"
+  | "writes within the clocks' error"
+  | "overlaps of epochs"
+  | "names repeated within an epoch"
+  | "events under way"
+  | "events of older watches"
+  | "events of unseen setWatches"
+  | "events of unanswered requests";
 
 /** Of recipes and applications. */
 export type RecipeTolerance = never;

@@ -43,6 +43,8 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
 
 /** What a busy machine may add to an election. */
 const busyMachineMs = 10_000;
+/** After a fault, a server gets as long as at the end of a run. */
+const restartMs = 60_000;
 
 /** Every check of a run besides its workload's own, with the evidence that it needs. */
 const table: readonly Row[] = [
@@ -54,7 +56,13 @@ const table: readonly Row[] = [
   row("session-passwords", ["requests"], checkSessionPasswords),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["steadyWrites"], (events, { steadyWrites: { voters, electionMs, untilNs } }) =>
-    checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),
+    checkAvailability(events, {
+      voters,
+      electionMs,
+      boundMs: electionMs + busyMachineMs,
+      restartMs,
+      untilNs,
+    }),
   ),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
   row("restores", ["disks", "restores"], (_, { disks, restores }) =>

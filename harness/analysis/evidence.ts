@@ -191,11 +191,15 @@ function readCrashStates(path: string): AvailableEvidence["crashStates"] {
   return parsed.success ? parsed.data : new Missing(`${runFiles.crashStates}: ${firstIssue(parsed.error)}`);
 }
 
+/** How long a server on a busy machine may take to apply what it has received. */
+const catchUpMs = 30_000;
+
 /** What a run knows about servers that it has started itself. */
 function serversOf({ cluster, build }: RunManifest, disks: ComparedDisks | undefined): ZookeeperOptions {
   const log = commonLogOf(disks);
   return {
     isInWireOrder: true,
+    timelinessMs: timingOf(build?.settings ?? {}).electionMs + catchUpMs,
     traits: ensembleTraits(cluster.version, build),
     log: log && { ...log, isFinal: true, hasRequestOrder: true },
   };

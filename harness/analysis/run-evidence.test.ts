@@ -71,7 +71,15 @@ async function evidenceOf(
   return runEvidence({
     events,
     schedule: { faults, steps: [] },
-    verdicts: [{ name: "staleness", verdict: "holds", detail: "", counts: { reads: 9, stale: 4 } }],
+    verdicts: [
+      {
+        name: "staleness",
+        verdict: "holds",
+        detail: "",
+        counts: { reads: 9 },
+        tolerated: { "stale reads": 4 },
+      },
+    ],
     logs: await readServerLogs({ events, kind: "embedded", folder: logs, zeroMs }),
     zeroMs,
     stoppedNs: events.at(-1)?.time ?? 0,

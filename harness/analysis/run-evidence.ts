@@ -36,7 +36,7 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
     ...countSessions(events),
     unanswered: events.filter(isUnanswered).length,
     ...omitUndefined({ longestOutage: outage }),
-    staleReads: countOf(verdicts, "staleness", "stale"),
+    staleReads: countStaleReads(verdicts),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
     ...omitUndefined({ milestones: milestonesIn(logs), failpoints }),
     faults: faultEvidence(events, schedule, onHistoryClock(serverEvents, input)),
@@ -105,4 +105,10 @@ function countSessions(
 /** A checker's count; null if the checker was not used or had no cases. */
 function countOf(verdicts: readonly Verdict[], name: string, figure: string): number | null {
   return verdicts.find((verdict) => verdict.name === name)?.counts?.[figure] ?? null;
+}
+
+function countStaleReads(verdicts: readonly Verdict[]): number | null {
+  const staleness = verdicts.find(({ name, vacuous }) => name === "staleness" && vacuous !== true);
+  if (staleness === undefined) return null;
+  return (staleness.tolerated?.["stale reads"] ?? 0) + (staleness.findings?.length ?? 0);
 }

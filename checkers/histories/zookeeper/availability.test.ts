@@ -3,6 +3,7 @@ import { faultEventDraft, HistoryBuilder } from "../../../model/index.ts";
 import { checkAvailability } from "./availability.ts";
 
 const voters = ["s1", "s2", "s3"];
+const options = { voters, electionMs: 5000, boundMs: 15_000, restartMs: 60_000, untilNs: 30e9 };
 
 /** While these servers are paused, s1 answers writes at these seconds. The run ends at 30 s. */
 function verdictOn(paused: readonly string[], seconds: readonly number[]): string {
@@ -15,7 +16,7 @@ function verdictOn(paused: readonly string[], seconds: readonly number[]): strin
     history.add({ process: 0, type: "ok", f: "setData", value: {}, server: "s1" });
   }
   history.at(31e9).add({ process: "run", type: "info", f: "settling", value: null });
-  const { verdict, vacuous } = checkAvailability(history.events, { voters, boundMs: 15_000, untilNs: 30e9 });
+  const { verdict, vacuous } = checkAvailability(history.events, options);
   return vacuous === true ? "vacuous" : verdict;
 }
 
@@ -40,7 +41,5 @@ test("a fault that was skipped is no excuse", () => {
       .at(second * 1e9)
       .invoke(0, "setData")
       .ok(0, null, { server: "s1" });
-  expect(
-    checkAvailability(history.events, { voters, boundMs: 15_000, untilNs: 30e9 }).findings,
-  ).toMatchObject([{ kind: "unavailable" }]);
+  expect(checkAvailability(history.events, options).findings).toMatchObject([{ kind: "unavailable" }]);
 });

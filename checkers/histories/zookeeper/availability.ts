@@ -8,21 +8,23 @@ import { nsPerMs } from "../../support/time-units.ts";
 
 export interface AvailabilityOptions {
   readonly voters: readonly ServerName[];
+  /** A longer wait is suspicious. */
+  readonly electionMs: number;
   /** The longest time for which a server may leave all writes unanswered. */
   readonly boundMs: number;
+  /** What a server gets besides for its first response after a change of the faults. */
+  readonly restartMs: number;
   /** The end of the workload, in ns of the history's time. */
   readonly untilNs: number;
 }
 
 /**
  * Checks that a server without a fault keeps answering writes while a majority has no fault. The history must
- * have steady writes through every server. After each change of the faults, the time counts from the server's
- * first response, because a restart can take any time on a busy machine; `recovery` checks that. O(n +
- * faults²).
+ * have steady writes through every server. O(n + faults²).
  */
 export function checkAvailability(
   events: readonly Event[],
-  { voters, boundMs, untilNs }: AvailabilityOptions,
+  { voters, electionMs, boundMs, restartMs, untilNs }: AvailabilityOptions,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
     "availability",
@@ -30,25 +32,31 @@ export function checkAvailability(
   );
   /** By the fault's id: the servers that it affects. */
   const activeFaults = new Map<number, readonly ServerName[]>();
-  /** A server's *wait* lasts from its last response to the next one, or to the next change of the faults. */
-  const lastResponses = new Map<ServerName, Event>();
-  const checkWait = (server: ServerName, now: Event): void => {
-    const last = lastResponses.get(server);
-    if (last === undefined || !mustAnswer(server, voters, [...activeFaults.values()].flat())) return;
-    guarantee.checked();
+  /** For each server that has answered: its last response, or the last change of the faults since. */
+  const waitsSince = new Map<ServerName, Event>();
+  const endWait = (server: ServerName, now: Event): void => {
+    const last = waitsSince.get(server);
+    waitsSince.set(server, now);
+    if (last === undefined) return;
     const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / nsPerMs);
-    if (waitedMs > boundMs)
+    if (!mustAnswer(server, voters, [...activeFaults.values()].flat())) {
+      if (waitedMs > electionMs) guarantee.tolerate("outages during faults");
+      return;
+    }
+    guarantee.checked();
+    const allowedMs = last.f === "setData" ? boundMs : boundMs + restartMs;
+    if (waitedMs > allowedMs)
       guarantee.broken({
         kind: "unavailable",
-        details: { server, waitedMs, boundMs },
+        details: { server, waitedMs, boundMs: allowedMs },
         at: now,
         with: [last],
         blame: unknownBlame,
       });
+    else if (waitedMs > electionMs) guarantee.tolerate("long waits for a write");
   };
   const endAllWaits = (now: Event): void => {
-    for (const server of lastResponses.keys()) checkWait(server, now);
-    lastResponses.clear();
+    for (const server of waitsSince.keys()) endWait(server, now);
   };
 
   for (const event of events) {
@@ -63,10 +71,7 @@ export function checkAvailability(
       endAllWaits(event);
       if (change.fault !== undefined) activeFaults.set(change.id, serversOf(change.fault));
       if (change.action === "undone" || change.action === "skipped") activeFaults.delete(change.id);
-    } else if (type === "ok" && f === "setData" && server !== undefined) {
-      checkWait(server, event);
-      lastResponses.set(server, event);
-    }
+    } else if (type === "ok" && f === "setData" && server !== undefined) endWait(server, event);
   }
   return guarantee.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
 }

@@ -35,6 +35,10 @@ export interface ZookeeperOptions {
    * reported.
    */
   readonly staleMsMax?: number;
+  /**
+   * No read may be staler than this, in ms, unless the history has a fault in that time. No bound by default.
+   */
+  readonly timelinessMs?: number;
   /** How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. */
   readonly expirySlackMs?: number;
   /** Present if the history may lack writes, as a packet capture does. */
@@ -142,7 +146,7 @@ function checkOrder(
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options),
+    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options.expirySlackMs),
   ];
 }
 

@@ -36,13 +36,13 @@ function verdictOn(change: Partial<typeof usual>): string {
   if (faultMs >= 0) {
     history.add(
       faultEventDraft({
-        family: "pause",
+        family: "clock",
         id: 0,
         action: "apply",
-        fault: { kind: "pause", servers: ["s1"] },
+        fault: { kind: "clock", servers: ["s1"], offsetMs: 60_000 },
       }),
     );
-    at(faultMs).add(faultEventDraft({ family: "pause", id: 0, action: "undone" }));
+    at(faultMs).add(faultEventDraft({ family: "clock", id: 0, action: "undone" }));
   }
   const steps: [number, () => unknown][] = [
     [firstMs, () => history.invoke(0, "exists", {}).ok(0, {}, own)],

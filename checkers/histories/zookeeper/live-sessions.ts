@@ -1,6 +1,5 @@
 import {
   epochOf,
-  faultEvents,
   isResponse,
   pairOperations,
   parseSessionEvent,
@@ -12,6 +11,8 @@ import { unknownBlame } from "../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { nsPerMs } from "../../support/time-units.ts";
+import { Closes } from "./history/closes.ts";
+import { FaultPeriods } from "./history/fault-periods.ts";
 
 const writes: ReadonlySet<string> = new Set(["create", "setData", "delete", "multi"]);
 
@@ -43,24 +44,30 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     (operation): operation is AnsweredOperation =>
       operation.completion !== undefined && isResponse(operation.completion),
   );
-  const faults = faultPeriods(events);
+  const faults = new FaultPeriods(events);
+  const closes = closesIn(events);
   for (const { event, session, timeoutNs } of expiriesIn(events)) {
     // Condition 4. The first response is at most one timeout before the expiry, and the timeout before that
     // response must be free of faults, too. That makes two timeouts.
-    const isNearFault = faults.some(
-      ({ beginNs, endNs }) => beginNs <= event.time && endNs >= event.time - 2 * timeoutNs,
-    );
-    if (isNearFault) continue;
-
-    guarantee.checked();
+    const isNearFault = faults.overlap(event.time - 2 * timeoutNs, event.time);
+    if (!isNearFault) guarantee.checked();
     // Condition 1: only the operations that began within one timeout before the expiry count.
     const from = searchIndex(
       answeredOperations,
       ({ invocation }) => invocation.time > event.time - timeoutNs,
     );
     const to = searchIndex(answeredOperations, ({ invocation }) => invocation.index >= event.index);
-    const proof = findProofOfActivity(session, answeredOperations.slice(from, to), timeoutNs);
-    if (proof === undefined) continue;
+    const recent = answeredOperations.slice(from, to);
+    if (!recent.some(({ completion }) => completion.session === session)) continue;
+    const proof = findProofOfActivity(session, recent, timeoutNs);
+    if (isNearFault || proof === undefined) {
+      guarantee.tolerate(isNearFault ? "expiries near faults" : "expiries of active sessions");
+      continue;
+    }
+    if (closes.explain(session, event.time)) {
+      guarantee.tolerate("expiries after a close");
+      continue;
+    }
     const { invocation, completion } = proof.first;
     guarantee.broken({
       kind: "live-session-expired",
@@ -84,12 +91,8 @@ interface Expiry {
   readonly timeoutNs: number;
 }
 
-/** The expiries of sessions whose timeout is known, and that nobody can have closed. */
+/** The expiries of sessions whose timeout is known. */
 function* expiriesIn(events: readonly Event[]): Generator<Expiry> {
-  const { closedSessions, isUnnamedClosed } = findClosedSessions(events);
-  // If the history does not say which session was closed, it can have been any.
-  if (isUnnamedClosed) return;
-
   const timeouts = new Map<string, number>();
   for (const event of events) {
     const sessionEvent = parseSessionEvent(event);
@@ -99,24 +102,21 @@ function* expiriesIn(events: readonly Event[]): Generator<Expiry> {
     const timeoutNs = timeouts.get(session);
     // A repeated report of the same expiry is skipped.
     timeouts.delete(session);
-    if (timeoutNs !== undefined && !closedSessions.has(session)) yield { event, session, timeoutNs };
+    if (timeoutNs !== undefined) yield { event, session, timeoutNs };
   }
 }
 
 /** The sessions that a client or a fault has closed. */
-function findClosedSessions(events: readonly Event[]): {
-  readonly closedSessions: ReadonlySet<string>;
-  readonly isUnnamedClosed: boolean;
-} {
-  const closedSessions = new Set<string>();
-  let isUnnamedClosed = false;
-  for (const { f, type, session, value } of events) {
-    if (f === "session-ended" && typeof value === "string") closedSessions.add(value);
-    if (f !== "closeSession" || type === "invoke") continue;
-    if (session === undefined) isUnnamedClosed = true;
-    else closedSessions.add(session);
+function closesIn(events: readonly Event[]): Closes {
+  const closes = new Closes();
+  const sentNs = new Map<Event["process"], number>();
+  for (const { f, type, process, session, value, time } of events) {
+    if (f === "session-ended" && typeof value === "string") closes.add(value, time);
+    if (f !== "closeSession") continue;
+    if (type === "invoke") sentNs.set(process, time);
+    else if (type !== "fail") closes.add(session, sentNs.get(process) ?? time);
   }
-  return { closedSessions, isUnnamedClosed };
+  return closes;
 }
 
 /** The operations that meet the conditions 1, 2 and 3 of `checkLiveSessions`. */
@@ -133,9 +133,8 @@ function findProofOfActivity(
   timeoutNs: number,
 ): ProofOfActivity | undefined {
   const ofSession = recentOperations.filter(({ completion }) => completion.session === session);
-  const first = ofSession[0];
-  const last = ofSession.at(-1);
-  if (first === undefined || last === undefined) return undefined;
+  const first = ofSession[0]!;
+  const last = ofSession.at(-1)!;
 
   const { server, zxid, time } = first.completion;
   if (server === undefined || zxid === undefined) return undefined;
@@ -154,18 +153,4 @@ function findProofOfActivity(
   // Condition 3.
   const write = committedWrites.find(({ completion }) => completion.index < last.invocation.index);
   return write === undefined ? undefined : { first, write, last };
-}
-
-/**
- * When each fault was active, in ns. A clock fault never ends, because its effect may outlast its undo.
- */
-function faultPeriods(events: readonly Event[]): readonly { beginNs: number; endNs: number }[] {
-  const all = faultEvents(events);
-  return all.flatMap(({ id, fault, time }) => {
-    if (fault === undefined) return [];
-    const end = fault.kind.startsWith("clock")
-      ? undefined
-      : all.find((event) => event.id === id && ["undone", "skipped"].includes(event.action));
-    return [{ beginNs: time, endNs: end?.time ?? Infinity }];
-  });
 }

@@ -52,7 +52,7 @@ export type Divergence =
   | { lacks: readonly string[]; besides: readonly string[] }
   | { data: Pair<string | null> }
   | { lacksStat: true }
-  | { stats: readonly { field: string; values: Pair<number> }[] };
+  | { stats: readonly { field: string; values: Pair<number | string> }[] };
 
 type ContradictionDetails = {
   operation: OperationReference;
@@ -107,7 +107,7 @@ export const readSentences: Sentences<ReadDetails> = {
     `${nameOf(read)} misses ${nameOf(missed)}, acknowledged ${ageMs.toFixed(1)} ms before it began; ` +
     `the bound is ${boundMs} ms`,
   "stale-sync-in-epoch": ({ read, missed, otherServer }) =>
-    `${nameOf(read)} on ${read.server} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}; ` +
+    `${nameOf(read)} on ${read.server || "an unknown server"} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}; ` +
     (otherServer === undefined
       ? "it has missed that write for longer than a leader can"
       : `so does a read on ${otherServer}, and only one of them can lead`),

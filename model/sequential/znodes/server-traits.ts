@@ -12,7 +12,17 @@ export interface ServerTraits {
   /** A session is known only to its server until it creates an ephemeral znode. */
   readonly localSessions: boolean;
   readonly quotas: "ignored" | "counted" | "enforced";
+  /** The errors that need a setting which the server lacks. */
+  readonly disabledErrors: readonly string[];
 }
+
+/** A server answers with these errors only if its configuration names such a setting. */
+const settingByError: Readonly<Record<string, RegExp>> = {
+  EphemeralOnLocalSession: /localSessionsEnabled/,
+  NotReadOnly: /readonlymode/,
+  SessionClosedRequireSaslAuth: /sessionRequireClientSASLAuth|enforce\.auth/,
+  ThrottledOp: /throttled_?op/i,
+};
 
 /** The settings of zoo.cfg, and the options of the JVM. */
 export interface ServerConfiguration {
@@ -40,6 +50,9 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
     checksAcls: setting("skipACL") !== "yes",
     localSessions: features.extendedOperations && setting("localSessionsEnabled") === "true",
     quotas: isQuotaEnforced ? "enforced" : "counted",
+    disabledErrors: Object.keys(settingByError).filter(
+      (error) => !settingByError[error]!.test(JSON.stringify(configuration)),
+    ),
   };
 }
 
@@ -51,6 +64,7 @@ function embeddedTraits(features: ServerFeatures, hasTtls: boolean): ServerTrait
     checksAcls: true,
     localSessions: false,
     quotas: "ignored",
+    disabledErrors: Object.keys(settingByError),
   };
 }
 

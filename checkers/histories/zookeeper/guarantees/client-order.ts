@@ -31,17 +31,18 @@ export function checkClientOrder(
   for (const { step, zxid, logged } of [...timeline.commits, ...nameless].sort((a, b) => a.zxid - b.zxid)) {
     if (logged?.body.type === "closeSession") ended.add(logged.header.session);
     if (step === undefined) continue;
-    // A late write may be refused, and a late close may succeed.
-    if (step.zxid !== zxid && (step.op === "closeSession" || (logged && refusalIn(logged.body)))) continue;
-    if (step.outcome === "rejected" && !step.hasOwnZxid) continue;
     const { session } = step;
     const after = newest.get(session);
-    if (after !== undefined) guarantee.checked();
-    if (
-      after === undefined ||
-      after.invokedAt < step.invokedAt ||
-      (!hasOneClock && after.server !== step.server)
-    ) {
+    const isInOrder = after === undefined || after.invokedAt < step.invokedAt;
+    if (step.zxid !== zxid && (step.op === "closeSession" || (logged && refusalIn(logged.body)))) {
+      if (!isInOrder) guarantee.tolerate("late closes and refusals");
+      continue;
+    }
+    if (step.outcome === "rejected" && !step.hasOwnZxid) continue;
+    const hasTwoClocks = !hasOneClock && after !== undefined && after.server !== step.server;
+    if (hasTwoClocks) guarantee.count("without a common clock");
+    else if (after !== undefined) guarantee.checked();
+    if (isInOrder || hasTwoClocks) {
       newest.set(session, step);
       continue;
     }

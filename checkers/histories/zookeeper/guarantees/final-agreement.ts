@@ -1,6 +1,6 @@
 import type { Stat } from "../../../../model/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { getOrCreate } from "../../../support/collections.ts";
+import { getOrCreate, sumBy } from "../../../support/collections.ts";
 import type { Divergence } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
@@ -10,21 +10,26 @@ import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 
 /**
  * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of
- * all servers must have the same response. Does not use zxids.
+ * all servers must have the same response. Needs no zxids.
  */
 export function checkFinalReads(history: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "final-agreement",
     "After all faults and writes have ended, all servers return the same data.",
   );
-  for (const readByServer of groupFinalReads(history.steps)) {
+  const groups = [...groupFinalReads(history.steps)];
+  for (const readByServer of groups) {
     // Equality is transitive, so it is enough to compare each server with the first.
     const [first, ...otherSteps] = readByServer.values();
     if (first === undefined) continue;
     for (const other of otherSteps) {
       guarantee.checked();
       const difference = compareReads(first, other);
-      if (difference === undefined) continue;
+      if (difference === undefined) {
+        if (statDifference(first.stat, other.stat, childFields) !== undefined)
+          guarantee.tolerate("final counts of children");
+        continue;
+      }
       guarantee.broken({
         kind: "replicas-diverge",
         details: { first: referTo(first), second: referTo(other), difference },
@@ -35,6 +40,15 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
       });
     }
   }
+  const asked = new Set(
+    history.steps
+      .filter(({ isFinal, isWrite }) => isFinal && !isWrite)
+      .map(({ op, path, server }) => `${op} ${path} ${server}`),
+  );
+  const leftOut = asked.size - sumBy(groups, ({ size }) => size);
+  // Without any pair, the verdict is vacuous.
+  if (groups.some(({ size }) => size > 1))
+    guarantee.notChecked("they lack a response or a server, or a write followed them", leftOut);
   return guarantee.verdict("all servers return the same data at the end", "pairs of final reads");
 }
 
@@ -54,11 +68,18 @@ function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, S
   return byRequest.values();
 }
 
-/**
- * The fields of a Stat that have to agree. The counts of children are left out, because sessions may still
- * end.
- */
-const comparedStatFields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
+const ownFields = [
+  "czxid",
+  "mzxid",
+  "version",
+  "aversion",
+  "ctime",
+  "mtime",
+  "dataLength",
+  "ephemeralOwner",
+] as const;
+/** A session that ends between two reads changes these. */
+const childFields = ["cversion", "numChildren", "pzxid"] as const;
 
 /** How the second response differs from the first; undefined if they agree. */
 function compareReads(first: Step, other: Step): Divergence | undefined {
@@ -71,7 +92,8 @@ function compareReads(first: Step, other: Step): Divergence | undefined {
   const firstData = first.dataRead ?? null;
   const otherData = other.dataRead ?? null;
   if (firstData !== otherData) return { data: [firstData, otherData] };
-  return statDifference(first.stat, other.stat);
+  const isSameState = first.zxid > 0 && first.zxid === other.zxid;
+  return statDifference(first.stat, other.stat, isSameState ? [...ownFields, ...childFields] : ownFields);
 }
 
 function listDifference(first: readonly string[], other: readonly string[]): Divergence | undefined {
@@ -82,9 +104,13 @@ function listDifference(first: readonly string[], other: readonly string[]): Div
   return lacks.length + besides.length === 0 ? undefined : { lacks, besides };
 }
 
-function statDifference(first: Stat | undefined, other: Stat | undefined): Divergence | undefined {
+function statDifference(
+  first: Stat | undefined,
+  other: Stat | undefined,
+  fields: readonly (keyof Stat)[],
+): Divergence | undefined {
   if (first === undefined || other === undefined) return first === other ? undefined : { lacksStat: true };
-  const differing = comparedStatFields.filter((field) => first[field] !== other[field]);
+  const differing = fields.filter((field) => first[field] !== other[field]);
   if (differing.length === 0) return undefined;
   return { stats: differing.map((field) => ({ field, values: [first[field], other[field]] })) };
 }

@@ -3,15 +3,18 @@ import {
   countMax,
   isSequential,
   parentPath,
+  requestedNames,
   sequenceNumber,
 } from "../../../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../../../verdicts/blame.ts";
-import { getOrCreate } from "../../../support/collections.ts";
+import { firstAtLeast } from "../../../support/ascending.ts";
+import { appendTo, getOrCreate } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { writesOf } from "../history/written.ts";
 import { referTo } from "../history/describe.ts";
 
 /** A sequential node with its number. */
@@ -32,10 +35,8 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     "Each sequential znode gets a greater number than its siblings before it.",
   );
   const byParent = new Map<string, NumberedZnode[]>();
+  let lives: ZnodeLives | undefined;
   for (const { step, requested, path } of sequentialCreates(history.steps)) {
-    const parent = parentPath(path);
-    // A parent that was deleted and created again starts from 0 again.
-    if (history.deletedPaths.has(parent)) continue;
     guarantee.checked();
     const number = sequenceNumber(path, requested);
     if (number === undefined) {
@@ -49,7 +50,13 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
       });
       continue;
     }
-    getOrCreate(byParent, parent, () => []).push({ step, path, number });
+    // A parent that is created again counts from 0.
+    const parent = parentPath(path);
+    const life = history.deletablePaths.has(parent)
+      ? (lives ??= new ZnodeLives(history.steps)).during(step, parent)
+      : 0;
+    if (life === undefined) guarantee.count("in part");
+    else appendTo(byParent, `${life} ${parent}`, { step, path, number });
   }
 
   for (const siblings of byParent.values()) {
@@ -58,6 +65,34 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     checkGrowingInTime(siblings, guarantee);
   }
   return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
+}
+
+/** Tells apart the znodes that have had one path, without zxids. */
+class ZnodeLives {
+  readonly #creates = new Map<string, Step[]>();
+  /** By path: the indexes at which its creates began and ended, both ascending. */
+  readonly #bounds = new Map<string, { readonly begins: number[]; readonly ends: number[] }>();
+
+  constructor(steps: readonly Step[]) {
+    for (const step of steps.filter(({ outcome }) => outcome === "ok" || outcome === "unknown"))
+      for (const { op, path } of writesOf(step)) if (op === "create") appendTo(this.#creates, path, step);
+  }
+
+  /** How often the path was created before the step; undefined if a create overlaps the step. */
+  during({ invokedAt, completedAt }: Step, path: string): number | undefined {
+    const { begins, ends } = getOrCreate(this.#bounds, path, () => {
+      const creates = [path, ...requestedNames(path)].flatMap((name) => this.#creates.get(name) ?? []);
+      return {
+        begins: creates.map((step) => step.invokedAt).sort((a, b) => a - b),
+        ends: creates
+          .filter((step) => step.isAnswered)
+          .map((step) => step.completedAt)
+          .sort((a, b) => a - b),
+      };
+    });
+    const ended = firstAtLeast(ends, invokedAt);
+    return ended === firstAtLeast(begins, completedAt) ? ended : undefined;
+  }
 }
 
 /** A successful create of /q/n- has `requested` that path, and has got a `path` such as /q/n-0000000007. */

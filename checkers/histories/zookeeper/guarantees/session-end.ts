@@ -1,7 +1,9 @@
 import { blameFor, unknownBlame } from "../../../verdicts/blame.ts";
+import { appendTo } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
+import { Closes, expirySlackMsDefault } from "../history/closes.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { referTo } from "../history/describe.ts";
@@ -15,16 +17,6 @@ export interface Expiry {
   /** The index of the reply or event that showed it. */
   readonly seenAt: number;
 }
-
-export interface ExpiryOptions {
-  /**
-   * How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. The server starts
-   * to count when it hears from the client, the history when the client noted that it was connected.
-   */
-  readonly expirySlackMs?: number;
-}
-
-const expirySlackMsDefault = 1000;
 
 /**
  * The end of sessions: no operation succeeds after its session was closed or reported as expired, and no
@@ -44,54 +36,28 @@ export class SessionEndCheck {
   );
   /** By session: the index of the event that reported its end. */
   readonly #endedAt = new Map<string, number>();
-  /** When a client first tried to close each session, with or without success, in ns. */
-  readonly #askedToCloseNs = new Map<string, number>();
+  readonly #closes: Closes;
   /** The sessions whose client was told that they had expired. */
   readonly #expiredSessions = new Set<string>();
   /** By session: the connections that opened it, without those that resumed it. */
   readonly #openings = new Map<string, Opening[]>();
   readonly #events: RecordedEvents;
-  /** When a client first closed an unknown session. It may have been any of them. */
-  #unknownClosingNs = Infinity;
 
-  constructor({ sessions, closings, events }: Pick<ZookeeperHistory, "sessions" | "closings" | "events">) {
-    this.#events = events;
-    this.#addSessionEvents(sessions);
-    this.#addClosings(closings);
-  }
-
-  #addSessionEvents(sessions: ZookeeperHistory["sessions"]): void {
-    for (const { index, event } of sessions) {
+  constructor(history: ZookeeperHistory) {
+    this.#events = history.events;
+    this.#closes = Closes.of(history);
+    for (const { index, event } of history.sessions) {
       const { f, session } = event;
-      if (f === "connect") {
-        if (event.resumed) continue;
-        const knownOpenings = this.#openings.get(session);
-        const opening = { index, timeoutMs: event.timeoutMs };
-        if (knownOpenings === undefined) this.#openings.set(session, [opening]);
-        else knownOpenings.push(opening);
-      } else if (f === "session-expired" && !this.#endedAt.has(session)) {
+      if (f === "connect" && !event.resumed)
+        appendTo(this.#openings, session, { index, timeoutMs: event.timeoutMs });
+      if (f === "session-expired" && !this.#endedAt.has(session)) {
         this.#endedAt.set(session, index);
         this.#expiredSessions.add(session);
       }
     }
-  }
-
-  #addClosings(closings: ZookeeperHistory["closings"]): void {
-    for (const step of closings) {
-      const askedNs = this.#events.timeAt(step.invokedAt);
-      if (isUnknownSession(step.session)) {
-        this.#unknownClosingNs = Math.min(this.#unknownClosingNs, askedNs);
-        continue;
-      }
-      this.#askedToCloseNs.set(
-        step.session,
-        Math.min(this.#askedToCloseNs.get(step.session) ?? Infinity, askedNs),
-      );
-      if (step.outcome !== "ok") continue;
-      // The session may have been reported as expired before. Its first end counts.
-      const earlierEnd = this.#endedAt.get(step.session) ?? Infinity;
-      this.#endedAt.set(step.session, Math.min(earlierEnd, step.completedAt));
-    }
+    for (const { session, outcome, completedAt } of history.closings)
+      if (outcome === "ok" && !isUnknownSession(session))
+        this.#endedAt.set(session, Math.min(this.#endedAt.get(session) ?? Infinity, completedAt));
   }
 
   /** Receives all steps. */
@@ -114,27 +80,28 @@ export class SessionEndCheck {
    * Checks that no session expired too early, and returns the verdict. It checks the sessions that were
    * reported as expired, and the `expiries` that the walk found.
    */
-  finish(expiries: readonly Expiry[] = [], options: ExpiryOptions = {}): Verdict {
+  finish(expiries: readonly Expiry[] = [], slackMs: number = expirySlackMsDefault): Verdict {
     this.guarantee.checked(this.#endedAt.size + expiries.length);
-    const slackNs = (options.expirySlackMs ?? expirySlackMsDefault) * nsPerMs;
-    for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
-    for (const [session, index] of this.#endedAt) {
-      if (this.#expiredSessions.has(session)) this.#checkExpiry(session, index, slackNs);
-    }
+    const reported = [...this.#expiredSessions].map((session) => ({
+      session,
+      seenAt: this.#endedAt.get(session)!,
+    }));
+    for (const expiry of [...expiries, ...reported].sort((a, b) => a.seenAt - b.seenAt))
+      this.#checkExpiry(expiry, slackMs);
     return this.guarantee.verdict("no operation succeeds after the end of its session", "ended sessions");
   }
 
-  #checkExpiry(session: string, seenAt: number, slackNs: number): void {
-    // A client may close its session at any time, and that looks like an expiry to others. A later close
-    // explains nothing.
-    const closedNs = Math.min(this.#askedToCloseNs.get(session) ?? Infinity, this.#unknownClosingNs);
-    if (closedNs <= this.#events.timeAt(seenAt) + slackNs) return;
+  #checkExpiry({ session, seenAt }: Expiry, slackMs: number): void {
     const opening = this.#openings.get(session)?.findLast(({ index }) => index < seenAt);
-    if (opening === undefined) return;
+    if (opening === undefined) return this.guarantee.count("in part");
     // The session ended at or before `seenAt`. Seeing that late only makes its life seem longer, so it cannot
     // cause a false finding.
     const lifetimeNs = this.#events.timeAt(seenAt) - this.#events.timeAt(opening.index);
-    if (lifetimeNs + slackNs >= opening.timeoutMs * nsPerMs) return;
+    const earlyMs = opening.timeoutMs - lifetimeNs / nsPerMs;
+    if (earlyMs <= 0) return;
+    if (earlyMs <= slackMs) return this.guarantee.tolerate("slightly early expiries");
+    if (this.#closes.explain(session, this.#events.timeAt(seenAt), slackMs))
+      return this.guarantee.tolerate("expiries after a close");
     this.guarantee.broken({
       kind: "early-expiry",
       details: { session, timeoutMs: opening.timeoutMs, afterMs: lifetimeNs / nsPerMs },

@@ -65,7 +65,7 @@ function goesBack(earlierStep: Step, laterStep: Step): boolean {
 }
 
 /**
- * Like `SessionOrderCheck`, without zxids. On a znode that nobody deletes, the versions that a session sees
+ * Like `SessionOrderCheck`, without the zxids of replies. The versions of a znode that a session sees
  * never decrease. After its own setData, they are at least the version that it made.
  */
 export class VersionOrderCheck {
@@ -84,14 +84,14 @@ export class VersionOrderCheck {
   /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
     const { stat, session, path } = step;
-    if (stat === undefined || isUnknownSession(session)) return;
-    // A znode that is created again starts at version 0, so a lower version would prove nothing there.
-    if (step.op === "create" || this.#deletablePaths.has(path)) return;
+    if (stat === undefined || isUnknownSession(session) || step.op === "create") return;
 
     let seen = this.#newest.get(session);
     if (seen === undefined) this.#newest.set(session, (seen = new Map()));
     const last = seen.get(path);
-    if (last !== undefined) {
+    // A znode that is created again starts at version 0.
+    const hasSameCzxid = stat.czxid > 0 && stat.czxid === last?.stat?.czxid;
+    if (last !== undefined && (hasSameCzxid || !this.#deletablePaths.has(path))) {
       this.guarantee.checked();
       const version = last.stat?.version ?? 0;
       // Versions wrap around at 32 bits, so `<` would not do.

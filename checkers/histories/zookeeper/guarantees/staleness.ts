@@ -1,17 +1,16 @@
 import { plural } from "../../../../model/plural.ts";
 import { firstThat } from "../../../support/ascending.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
-import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
-import type { NewestReplies } from "../history/newest-replies.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { referTo } from "../history/describe.ts";
 
-export interface StalenessOptions {
-  /** The staleness in ms above which a read is a violation. By default, staleness is only reported. */
+/** See `ZookeeperOptions`. */
+interface StalenessBounds {
   readonly staleMsMax?: number;
+  readonly timelinessMs?: number;
 }
 
 const percentiles = [50, 90, 99, 99.9, 100] as const;
@@ -21,59 +20,59 @@ const percentiles = [50, 90, 99, 99.9, 100] as const;
  * time from the first acknowledgement of a write above z to the beginning of the read; 0 if there is none.
  */
 export class StalenessCheck {
-  readonly #newestReplies: NewestReplies;
-  readonly #events: RecordedEvents;
+  readonly #history: ZookeeperHistory;
   readonly #agesMs: number[] = [];
-  readonly #boundMs: number;
+  readonly #bounds: StalenessBounds;
   readonly #guarantee = new GuaranteeCheck(
     "staleness",
     "A plain read may be stale, but not by more than the given bound.",
   );
 
-  constructor(
-    { newestReplies, events }: Pick<ZookeeperHistory, "newestReplies" | "events">,
-    { staleMsMax = Infinity }: StalenessOptions = {},
-  ) {
-    this.#boundMs = staleMsMax;
-    this.#newestReplies = newestReplies;
-    this.#events = events;
+  constructor(history: ZookeeperHistory, bounds: StalenessBounds) {
+    this.#history = history;
+    this.#bounds = bounds;
   }
 
-  /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
-    const isPlainRead = step.readsTree && step.syncedSince === undefined;
-    if (!isPlainRead || step.outcome !== "ok" || step.zxid <= 0) return;
-    const missedStep = this.#newestReplies.writes.firstAbove(step.zxid);
-    const isStale = missedStep !== undefined && missedStep.completedAt < step.invokedAt;
-    const ageMs = isStale ? this.#nsBetween(missedStep.completedAt, step.invokedAt) / nsPerMs : 0;
-    this.#agesMs.push(ageMs);
-    this.#guarantee.checked();
-    if (isStale && ageMs > this.#boundMs)
+    if (!step.readsTree || step.outcome !== "ok" || step.zxid <= 0) return;
+    const { newestReplies, events, faults } = this.#history;
+    const missed = newestReplies.writes.firstAbove(step.zxid);
+    const isStale = missed !== undefined && missed.completedAt < step.invokedAt;
+    const ageMs = isStale ? (events.timeAt(step.invokedAt) - events.timeAt(missed.completedAt)) / nsPerMs : 0;
+    const isPlain = step.syncedSince === undefined;
+    if (isPlain) {
+      this.#agesMs.push(ageMs);
+      this.#guarantee.checked();
+    }
+    if (!isStale) return;
+
+    const { staleMsMax = Infinity, timelinessMs = Infinity } = this.#bounds;
+    const sentNs = events.timeAt(step.invokedAt);
+    const isUntimely = ageMs > timelinessMs && !faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs);
+    if (isUntimely || (isPlain && ageMs > staleMsMax))
       this.#guarantee.broken({
         kind: "stale-read",
-        details: { read: referTo(step), missed: referTo(missedStep), ageMs, boundMs: this.#boundMs },
+        details: {
+          read: referTo(step),
+          missed: referTo(missed),
+          ageMs,
+          boundMs: isUntimely ? timelinessMs : staleMsMax,
+        },
         at: step.reply,
-        with: [missedStep.reply, step.invocation],
+        with: [missed.reply, step.invocation],
       });
+    else if (isPlain && ageMs > 0) this.#guarantee.tolerate("stale reads");
   };
 
-  #nsBetween(from: number, to: number): number {
-    return this.#events.timeAt(to) - this.#events.timeAt(from);
-  }
-
-  /**
-   * "violated" if a read is older than the bound, and otherwise "holds"; without a plain read, it is vacuous.
-   * The guarantee supplies that outcome and the findings. The sentence and the counts are about the ages:
-   * "12.5 % of 80 plain reads are stale, at most by 3.2 ms".
-   */
   verdict(): Verdict {
     const verdict = this.#guarantee.verdict("plain reads are recent", "reads");
     const reads = this.#agesMs.length;
-    if (reads === 0) return withDetail(verdict, "no plain read was answered");
+    if (reads === 0)
+      return verdict.vacuous === true ? withDetail(verdict, "no plain read was answered") : verdict;
 
     const sortedMs = Float64Array.from(this.#agesMs).sort();
     const stale = reads - firstThat(reads, (rank) => sortedMs[rank]! > 0);
-    const counts: { [name: string]: number } = { reads, stale };
+    const counts: { [name: string]: number } = { reads };
     for (const percent of percentiles) counts[`p${percent} ms`] = percentile(sortedMs, percent);
 
     const share = ((100 * stale) / reads).toFixed(1);

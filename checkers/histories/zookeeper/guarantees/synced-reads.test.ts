@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { checkZookeeper } from "../check.ts";
+import { ScriptedHistory } from "../testing/scripts/scripted-history.ts";
 import { client, SmallHistory, statAt } from "../testing/small-history.ts";
 
 const nextEpoch = 2 ** 32 + 1;
@@ -47,4 +48,31 @@ test("without a deposed leader,  only the leader itself is excused", () => {
   });
   expect(staleOn(["s2"], 2)).toMatchObject({ findings: [] });
   expect(staleOn(["s2", "s3"], 2)).toMatchObject({ verdict: "violated" });
+});
+
+function verdictsOn(script: string): Record<string, Verdict> {
+  const verdicts = checkZookeeper(new ScriptedHistory(script.split("; ")).events, { timelinessMs: 100 });
+  return Object.fromEntries(verdicts.map((verdict) => [verdict.name, verdict]));
+}
+
+test.each([
+  [98, "holds"],
+  [99, "violated"],
+])("a deposed leader answers syncs only for a while: %i ms", (ms, verdict) => {
+  expect(
+    verdictsOn(`c1 create /a; elect; c1 create /b; wait ${ms}; c2 sync+exists /a -> at=1`),
+  ).toMatchObject({
+    "synced-reads": { tolerated: { "stale syncs of deposed leaders": 1 } },
+    staleness: { verdict },
+  });
+});
+
+test.each([
+  [2, "holds"],
+  [1, "violated"],
+])("a later epoch does not excuse followers that miss a write of their own: at %i", (at, verdict) => {
+  const read = `sync+exists /a -> at=${at}`;
+  expect(verdictsOn(`c1 create /a; c1 create /b; elect; c1 create /c; c2 ${read}; c3 ${read}`)).toMatchObject(
+    { "synced-reads": { verdict } },
+  );
 });

@@ -17,7 +17,7 @@ import { referTo } from "../history/describe.ts";
  * that misses one is *stale*. There are three cases:
  *
  * - The write is of a later epoch. Sync does not ask a quorum, so a deposed leader and its followers may miss
- *   it. That is a warning.
+ *   it. That is a warning, and `staleness` bounds its age.
  * - The write is of the same epoch, and the leader answered. It may do so before it has applied what it has
  *   told its followers to commit. That is legal, but not for longer than it may lead without a quorum.
  * - The write is of the same epoch, and a follower answered. That is a violation.
@@ -39,10 +39,16 @@ export function checkSyncedReads({
   guarantee.checked(checkedSteps.length);
   const stale = findStaleReads(checkedSteps, newestReplies);
 
+  // A read that misses a later epoch may also miss a write of its own.
+  const inEpoch = stale
+    .map((read) =>
+      missesLaterEpoch(read) ? { ...read, missed: newestReplies.writes.firstAbove(read.step.zxid)! } : read,
+    )
+    .filter((read) => !missesLaterEpoch(read));
   // A read whose server is unknown cannot help to show that two different servers were stale.
-  const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== unknownServer);
-  for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
-    checkEpoch(staleReads, guarantee);
+  const groups = groupBy(inEpoch, ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`);
+  for (const staleReads of groups.values()) checkEpoch(staleReads, guarantee);
+  guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
 
   // The guarantee knows only the violations. The warnings and the legal stale reads are added here.
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
@@ -56,7 +62,7 @@ export function checkSyncedReads({
   };
 }
 
-/** A read, and the newest write that was acknowledged before its sync began. */
+/** A read, and a write that it misses, although that was acknowledged before its sync began. */
 interface StaleRead {
   readonly step: Step;
   readonly missed: Step;
@@ -100,7 +106,10 @@ function checkLeaderLag(stale: readonly StaleRead[], guarantee: GuaranteeCheck):
   const series = groupBy(stale, (read) => (missed = read.step.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
     const times = reads.map(({ step }) => step.invocation.read().time).sort((a, b) => a - b);
-    if (!outlastsFailover(times, write.reply.read().time)) continue;
+    if (!outlastsFailover(times, write.reply.read().time)) {
+      guarantee.tolerate("stale syncs of leaders", reads.length);
+      continue;
+    }
     const { step } = reads.at(-1)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",

@@ -36,11 +36,16 @@ export class TreeGuarantees {
     "The operations of a multi take effect together or not at all.",
   );
   readonly #ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
+  /** The sessions that have expired at an unknown zxid. Their znodes may have outlived them. */
+  readonly #undatedEnds = new Set<string>();
 
   verdicts(
     history: ZookeeperHistory,
     walk: Walk,
   ): Record<"writes" | "reads" | "multi" | "ephemerals", Verdict> {
+    for (const { event } of history.sessions)
+      if (event.f === "session-expired" && !walk.tree.endedSessions.has(event.session))
+        this.#undatedEnds.add(event.session);
     history.answered.forEach((step) => this.#visit(step, history));
     for (const step of walk.timeline.uncommitted) {
       const details = { answered: referTo(step) };
@@ -82,9 +87,9 @@ export class TreeGuarantees {
     if (!hasZxid(step)) return;
     if (step.op === "multi" && step.hasOwnZxid) this.#multi.checked();
     if (step.outcome !== "ok" || (step.op !== "multi" && !step.createsEphemeral)) return;
-    this.#ephemerals.checked(
-      step.parts.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
-    );
+    const created = step.parts.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral"));
+    this.#ephemerals.checked(created.length);
+    if (this.#undatedEnds.has(step.session)) this.#ephemerals.count("in part", created.length);
   }
 
   #report(history: ZookeeperHistory, { contradictions, timeline, options }: Walk): void {
@@ -135,7 +140,8 @@ function countedVerdict(
   what: string,
   unit: string,
 ): Verdict {
-  const { full, part, none } = counts;
+  const { full, part, none, excused } = counts;
+  guarantee.tolerate("errors of sessions and settings", excused);
   guarantee.checked(full + part);
   guarantee.count("in full", full);
   guarantee.count("in part", part);

@@ -3,6 +3,7 @@ import {
   type EventHead,
   HistoryRules,
   type Event,
+  faultsProcess,
   isResponse,
 } from "../../../../model/history/index.ts";
 import {
@@ -18,6 +19,7 @@ import {
 import { initialZxid } from "../../../support/zxids.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
+import { FaultPeriods } from "./fault-periods.ts";
 import { SeenPaths } from "./seen-paths.ts";
 import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
 import { Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
@@ -25,8 +27,8 @@ import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./
 import { SortedCursor } from "../../../support/collections.ts";
 
 /**
- * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations and
- * events, such as faults. Throws InputError if the history or a value does not have that form.
+ * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations.
+ * Throws InputError if the history or a value does not have that form.
  */
 export function readEvents(events: readonly Event[]): ZookeeperHistory {
   const reader = new StepReader(new ListedEvents(events));
@@ -46,6 +48,7 @@ export class StepReader {
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
   readonly #attempts: SessionStep[] = [];
+  readonly #faultEvents: Event[] = [];
   /** The operations that do not become steps: how often each name occurs. */
   readonly #otherOperationCounts = new Map<string, number>();
   /** Responses to reads whose results are not checked, but which show a zxid. */
@@ -91,9 +94,10 @@ export class StepReader {
       this.#globalSessions.add(step.stat.ephemeralOwner);
   }
 
-  /** Keeps watch events, changes of connections, and the zxids of reads that do not become steps. */
+  /** Keeps faults, watch events, changes of connections, and the zxids of reads that do not become steps. */
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
+    if (event.process === faultsProcess) this.#faultEvents.push(event);
     const watch = parseWatchEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
 
@@ -128,6 +132,7 @@ export class StepReader {
       steps,
       watches: this.#watches,
       sessions,
+      faults: new FaultPeriods(this.#faultEvents),
       attempts: this.#attempts,
       otherOperationCounts: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,
@@ -163,15 +168,16 @@ export class StepReader {
 
 /** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
 function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
-  // An addAuth cannot be matched with the requests of an unknown session.
-  if (steps.some((step) => isUnknownSession(step.session))) {
-    for (const step of steps) step.mayHaveMoreIdentities = true;
-    return;
-  }
-
+  // An addAuth without a session may have been that of any.
+  const unnamedAt =
+    steps.find(({ op, session }) => op === "addAuth" && isUnknownSession(session))?.invokedAt ?? Infinity;
   const logins = new Map<string, Login>();
   const sessionEvents = new SortedCursor(sessions, ({ index }) => index);
   for (const step of steps) {
+    if (isUnknownSession(step.session)) {
+      step.mayHaveMoreIdentities = true;
+      continue;
+    }
     while (sessionEvents.nextKey <= step.invokedAt) {
       const { event, index } = sessionEvents.take();
       const before = logins.get(event.session);
@@ -187,7 +193,7 @@ function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep
       logins.set(step.session, login);
     }
     step.identities = login.identities;
-    step.mayHaveMoreIdentities = login.isOpen;
+    step.mayHaveMoreIdentities = login.isOpen || step.completedAt > unnamedAt;
     login.sent.push(step);
     if (step.op === "addAuth") addAuth(login, step);
   }

@@ -43,7 +43,7 @@ function told(step: Step): unknown {
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
-  const { steps, watches, sessions, floor, lastAlive, deletedPaths, deletablePaths } = history;
+  const { steps, watches, sessions, floor, lastAlive, deletablePaths, deletablePaths } = history;
   const { completed, answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
   const lists = [
     completed,

@@ -1,4 +1,3 @@
-import { type SubRequest } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { NewestReplies } from "./newest-replies.ts";
 import { isUnknownSession, type Step } from "./steps.ts";
@@ -31,8 +30,6 @@ interface InvocationLists {
   readonly watching: readonly Step[];
   /** Reads that follow a sync on their session. */
   readonly syncedReads: readonly Step[];
-  /** Paths that a client tried to delete. */
-  readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
   readonly deletablePaths: ReadonlySet<string>;
 }
@@ -97,7 +94,6 @@ function emptyLists() {
     closings: [] as Step[],
     watching: [] as Step[],
     syncedReads: [] as Step[],
-    deletedPaths: new Set<string>(),
     deletablePaths: new Set<string>(),
   };
 }
@@ -110,28 +106,11 @@ function addInvoked(lists: GrowingLists, step: Step): void {
   if (step.setsWatches || op === "removeWatches" || op === "checkWatches") lists.watching.push(step);
   if (step.syncedSince !== undefined) lists.syncedReads.push(step);
 
-  if (op === "create") addCreate(lists, step);
-  else if (op === "delete") addDeletion(lists, step.path);
-  else if (op === "multi") addMulti(lists, step.operations);
-  else if (op === "closeSession") lists.closings.push(step);
-}
-
-function addCreate(lists: GrowingLists, step: Step): void {
-  lists.creates.push(step);
+  if (op === "create") lists.creates.push(step);
+  if (op === "closeSession") lists.closings.push(step);
+  if (op !== "create" && op !== "delete" && op !== "multi") return;
   // Ephemeral, container and TTL nodes disappear without a delete request.
-  if (step.mode !== "persistent") lists.deletablePaths.add(step.path);
-}
-
-function addMulti(lists: GrowingLists, parts: readonly SubRequest[]): void {
-  for (const part of parts) {
-    if (part.op === "delete") addDeletion(lists, part.path);
-    if (part.op !== "create") continue;
-    // This ignores the mode, which is safe: a deletable path is only exempted from checks.
-    lists.deletablePaths.add(part.path);
-  }
-}
-
-function addDeletion(lists: GrowingLists, path: string): void {
-  lists.deletedPaths.add(path);
-  lists.deletablePaths.add(path);
+  for (const part of op === "multi" ? step.operations : [step])
+    if (part.op === "delete" || (part.op === "create" && part.mode !== "persistent"))
+      lists.deletablePaths.add(part.path);
 }

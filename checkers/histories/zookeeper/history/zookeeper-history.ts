@@ -1,6 +1,7 @@
 import type { SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
+import type { FaultPeriods } from "./fault-periods.ts";
 import type { StepLists } from "./step-lists.ts";
 import type { Step } from "./steps.ts";
 
@@ -59,6 +60,7 @@ export interface ZookeeperHistory extends StepLists {
   readonly steps: readonly Step[];
   readonly watches: readonly WatchStep[];
   readonly sessions: readonly SessionStep[];
+  readonly faults: FaultPeriods;
   /** The handshakes that did not lead to a connection. */
   readonly attempts: readonly SessionStep[];
   /**

@@ -53,7 +53,7 @@ function connectionKey({ session, server }: { readonly session: string; readonly
  * A write that began more than the clocks' error after a response has a greater zxid than that answer. O(n).
  */
 export function checkWritesAcrossClocks(
-  { writesWithZxid, answered, events }: ZookeeperHistory,
+  { writesWithZxid, answered, events, newestReplies: { reads, writes } }: ZookeeperHistory,
   errorMs: number,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -69,6 +69,11 @@ export function checkWritesAcrossClocks(
       const earlierStep = responses.take();
       if (earlierStep.zxid > (newestStep?.zxid ?? 0)) newestStep = earlierStep;
     }
+    const seemsLate = [reads, writes].some(
+      (replies) => step.zxid <= (replies.before(step.invokedAt)?.zxid ?? 0),
+    );
+    if (seemsLate && step.zxid > (newestStep?.zxid ?? 0))
+      guarantee.tolerate("writes within the clocks' error");
     if (newestStep === undefined) continue;
     guarantee.checked();
     if (step.zxid <= newestStep.zxid)

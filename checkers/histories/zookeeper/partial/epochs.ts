@@ -83,6 +83,7 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
         with: [eventOf(newerResponse)],
         doubt: "unknown-settings",
       });
+    else if (last.index > newerResponse.index) guarantee.tolerate("overlaps of epochs");
   }
   return guarantee.verdict(
     "servers stop serving an epoch soon after the next one begins",

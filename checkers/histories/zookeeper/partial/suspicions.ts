@@ -5,6 +5,7 @@ import { appendTo } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
+import { Closes } from "../history/closes.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -28,14 +29,15 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
     "A session does not expire while it is being served.",
   );
   const { events } = history;
-  // A session that a client tried to close may have ended for that reason.
-  const closedSessions = new Set(history.closings.map(({ session }) => session));
+  const closes = Closes.of(history);
 
   for (const { session, timeoutMs, servedAt, expiredAt } of findExpiries(history)) {
-    if (closedSessions.has(session)) continue;
     guarantee.checked();
     const afterMs = (events.timeAt(expiredAt) - events.timeAt(servedAt)) / nsPerMs;
-    if (afterMs < timeoutMs / 2) {
+    if (afterMs >= timeoutMs) continue;
+    if (afterMs >= timeoutMs / 2) guarantee.tolerate("expiries after half a timeout");
+    else if (closes.explain(session, events.timeAt(expiredAt))) guarantee.tolerate("expiries after a close");
+    else {
       const server = events.at(servedAt).server ?? unknownServer;
       guarantee.broken({
         kind: "live-session-expired",
@@ -112,11 +114,13 @@ export function checkRollback(
 
     if (!step.createsSequential) continue;
     guarantee.checked();
-    // A restore shows as a new epoch, so only a name that a later epoch repeats is a sign of one.
-    if (earlierStep === undefined || epochOf(earlierStep.zxid) >= epochOf(step.zxid)) continue;
+    if (earlierStep === undefined) continue;
     lifeChanges ??= lifeChangesIn(timeline);
     const changes = [path, parentPath(path)].flatMap((each) => lifeChanges!.get(each) ?? []);
-    if (!changes.some((zxid) => earlierStep.zxid < zxid && zxid < step.zxid))
+    if (changes.some((zxid) => earlierStep.zxid < zxid && zxid < step.zxid)) continue;
+    // A restore shows as a new epoch, so only a name that a later epoch repeats is a sign of one.
+    if (epochOf(earlierStep.zxid) >= epochOf(step.zxid)) guarantee.tolerate("names repeated within an epoch");
+    else
       guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "name-given-again", path, earlier: referTo(earlierStep), later: referTo(step) },

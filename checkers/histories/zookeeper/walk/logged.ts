@@ -120,7 +120,11 @@ export class LoggedWrites {
       this.#tree.endedSessions.delete(header.session);
     } else if (body.type === "closeSession") this.#closeSession(commit, header.session, body.paths);
     else if (refusal === undefined) this.#applyAll(commit, { header, body });
-    else if (step !== undefined && sessionErrors.has(refusal.error))
+    else if (
+      step !== undefined &&
+      sessionErrors.has(refusal.error) &&
+      this.#servers.mayRefuseWith(refusal.error)
+    )
       this.#checkUpgrade(commit, step, refusal.error);
     else if (step !== undefined) this.#writes.checkRefusal(step, refusal);
   }
@@ -146,6 +150,7 @@ export class LoggedWrites {
         step !== undefined ||
         history.lastAlive.has(session) ||
         effects.some(({ path }) => created.has(path) || created.has(parentPath(path)));
+      if (!isOurs) this.guarantee.tolerate("changes by other clients");
       if (!isOurs || (step !== undefined && zxid > newestSeenBefore(step, history))) continue;
 
       // The history may lack the xid by which the log names a request.
@@ -198,7 +203,9 @@ export class LoggedWrites {
     const needsGlobalSession =
       this.#servers.settings?.localSessions === false ||
       bodies.some((part) => "ephemeral" in part && part.ephemeral);
-    if (needsGlobalSession && this.#tree.endedSessions.has(header.session))
+    const hasEnded = this.#tree.endedSessions.has(header.session);
+    if (hasEnded && !needsGlobalSession) this.guarantee.tolerate("writes of ended sessions");
+    else if (hasEnded)
       this.#report(commit, {
         kind: "success-after-session-end",
         details: { case: "logged-after-session-end" },
@@ -314,7 +321,11 @@ export class LoggedWrites {
     const node = this.#tree.find(path);
     const { timeMs } = commit.logged!.header;
     const why = node && this.#reasonToKeep(node, timeMs);
+    if (node?.owners?.length !== 1 && why === undefined) this.guarantee.count("in part");
     if (why === undefined) return;
+    // With the setting maxNeverUsedIntervalMs, servers also delete containers that never had a child.
+    if (why === "unused" && !this.#servers.areOurs)
+      return this.guarantee.tolerate("deletions of unused containers");
     const isLate =
       why !== "absent" &&
       why !== "parent" &&
@@ -334,9 +345,7 @@ export class LoggedWrites {
     if ((node.numChildren ?? 0) > 0) return "parent";
     if (node.owners?.length !== 1) return undefined;
     const owner = node.owners[0]!;
-    // With the setting maxNeverUsedIntervalMs, servers also delete containers that never had a child.
-    if (ownerKind(owner) === "container")
-      return node.creates === 0 && this.#servers.areOurs ? "unused" : undefined;
+    if (ownerKind(owner) === "container") return node.creates === 0 ? "unused" : undefined;
     if (ownerKind(owner) !== "ttl") return "persistent";
     const ageMs = nowMs - (node.mtime ?? 0);
     return ageMs < ttlOf(owner) ? { ageMs, ttlMs: ttlOf(owner) } : undefined;

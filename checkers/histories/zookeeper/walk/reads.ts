@@ -110,8 +110,8 @@ export class Reads {
     const isPermitted = this.#permits(node, op, step);
     if (isPermitted === (error === undefined)) return true;
     if (isPermitted === undefined) {
-      if (error !== undefined) compare.isFull = false;
-      else if (node.changes !== undefined && op !== "getACL")
+      if (error !== undefined || node.acl.options !== undefined) compare.isFull = false;
+      if (error === undefined && node.changes !== undefined && op !== "getACL")
         appendTo((node.acl.readers ??= new Map()), step.session, step);
       return true;
     }

@@ -66,7 +66,7 @@ export class KnownServers {
 
   /** True if the cause of this error lies outside the tree and the known settings. */
   mayRefuseWith(error: string, isWrite: boolean = true): boolean {
-    if (sessionErrors.has(error)) return true;
+    if (sessionErrors.has(error)) return this.settings?.disabledErrors.includes(error) !== true;
     if (this.settings !== undefined) return false;
     return (
       error === "Unimplemented" || (isWrite && (error === "QuotaExceeded" || error === "MarshallingError"))

@@ -32,6 +32,8 @@ export interface ResponseCounts {
   full: number;
   part: number;
   none: number;
+  /** Those among them with an error whose cause lies outside the tree. */
+  excused: number;
 }
 
 /** One walk through a history in the order of the zxids (README.md). The constructor performs it. */
@@ -40,8 +42,8 @@ export class Walk {
   /** The tree after the last gap. */
   readonly tree: KnownTree;
   readonly contradictions: Contradiction[] = [];
-  readonly readCounts: ResponseCounts = { full: 0, part: 0, none: 0 };
-  readonly writeCounts: ResponseCounts = { full: 0, part: 0, none: 0 };
+  readonly readCounts: ResponseCounts = { full: 0, part: 0, none: 0, excused: 0 };
+  readonly writeCounts: ResponseCounts = { full: 0, part: 0, none: 0, excused: 0 };
   readonly options: WalkInput;
   readonly #hindsight: LaterStats;
   readonly #compare: Comparison;
@@ -117,7 +119,10 @@ export class Walk {
     if (logged !== undefined) this.#logged!.commit(commit, logged);
     else this.#writes.commit(commit, step!);
     if (step === undefined) return this.#refute(commit);
-    if (step.zxid === zxid) this.#count(step);
+    if (step.zxid === zxid) {
+      this.#excuseError(step);
+      this.#count(step);
+    }
     this.#conclude(step, commit);
   }
 
@@ -137,11 +142,7 @@ export class Walk {
     if (op === "closeSession" && error === undefined)
       this.tree.endSession(step.session, { write: { is: "commit", zxid: step.zxid, step } });
     // The end of a local session is no transaction, and the model does not know configurations.
-    if (
-      op === "closeSession" ||
-      op === "reconfig" ||
-      (error && this.options.servers.mayRefuseWith(error, step.isWrite))
-    ) {
+    if (op === "closeSession" || op === "reconfig" || this.#excuseError(step)) {
       (step.isWrite ? this.writeCounts : this.readCounts).none++;
       return;
     }
@@ -153,6 +154,12 @@ export class Walk {
     if (op === "setWatches") this.options.onSetWatches(step, this.tree);
     this.#count(step);
     this.#conclude(step);
+  }
+
+  #excuseError({ error, isWrite }: Step): boolean {
+    if (error === undefined || !this.options.servers.mayRefuseWith(error, isWrite)) return false;
+    (isWrite ? this.writeCounts : this.readCounts).excused++;
+    return true;
   }
 
   #count({ isWrite }: Step): void {

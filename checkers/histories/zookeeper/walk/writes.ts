@@ -181,7 +181,7 @@ export class Writes {
     }
     const fits = (prepared: TransactionBody): boolean => outcomeOf(prepared) === outcome;
     const body = this.#leader.prepare(claim, fits);
-    if (this.#leader.hasAssumed) compare.isFull = false;
+    if (this.#leader.hasAssumed || exceedsQuota === undefined) compare.isFull = false;
     if (!fits(body)) {
       const isStaleQuota = outcome === "QuotaExceeded" && outcomeOf(body) === "ok" && this.#quotas.mayBeStale;
       return this.#reportOutcome(

@@ -21,6 +21,8 @@ export interface Connection {
    * - "continued": it may be the previous connection of its session, or a new one.
    */
   readonly start: "handshake" | "unseen" | "continued";
+  /** The index of the event from which on it may be closed. */
+  endsAt: number;
   /** In the order in which they were sent. */
   steps: Step[];
   /** The steps that were in flight when a connection began, and so may have used either. */
@@ -61,6 +63,7 @@ function split(messages: readonly Message[]): Connection[] {
   let lostAt = Infinity;
   const begin = (start: Connection["start"], index: number): void => {
     const previous = connections.at(-1)!;
+    previous.endsAt = index;
     const next = newConnection(start);
     if (start !== "unseen")
       next.steps = previous.steps.filter((step) => step.completion && step.completedAt > index);
@@ -86,7 +89,7 @@ function split(messages: readonly Message[]): Connection[] {
 }
 
 function newConnection(start: Connection["start"]): Connection {
-  return { start, steps: [], carried: new Set(), pings: [], events: [] };
+  return { start, endsAt: Infinity, steps: [], carried: new Set(), pings: [], events: [] };
 }
 
 /** A history need not record connections. A client sets its watches again only at the beginning of one. */

@@ -5,6 +5,7 @@ import { getOrCreate } from "../../../support/collections.ts";
 import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import { noticeOf } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
+import { configPath } from "../history/server-managed.ts";
 import { changeByEvent, type OtherResponse, type WatchStep } from "../history/zookeeper-history.ts";
 import type { ZxidSpan } from "../walk/gaps.ts";
 import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
@@ -41,6 +42,7 @@ export class SentEvents {
     const { progress, sendsZxids, guarantee } = this.#context;
     const { index, zxid, session } = event;
     guarantee.checked();
+    if (event.path === configPath) guarantee.count("in part");
     let kind: WrongEvent | undefined;
     if (hasZxid(event)) {
       if (this.#checkOrder(event)) kind = this.#explain(event, { after: zxid - 1, upTo: zxid });
@@ -104,7 +106,7 @@ export class SentEvents {
 
   /** A setWatches reports missed changes without a zxid, just before its response. */
   #isMissedChange(event: WatchStep, after: Zxid): boolean {
-    const { table, connection, servers } = this.#context;
+    const { table, guarantee, servers } = this.#context;
     const { index, path } = event;
     const fitting = (table.catchingUp.get(path) ?? []).filter((watch) => {
       const isInTime = index < watch.step.completedAt && after <= watch.after;
@@ -118,12 +120,14 @@ export class SentEvents {
       return true;
     }
     // The history may lack the setWatches.
-    if (!table.isComplete && after === 0) return true;
-    if (connection.start === "continued" && !table.isComplete) return true;
+    if (!table.isComplete && after === 0) {
+      guarantee.tolerate("events of unseen setWatches");
+      return true;
+    }
     if (table.unplaced.get(path)?.some((each) => catchesUp(each, event)) !== true) return false;
     // If a lasting watch can have sent it too, it proves nothing about the one-shot watch.
     const others = this.#context.sendsZxids ? [] : this.#watchesFor(event, { after, upTo: Infinity });
-    return others.length > 0 || this.#assignUnplaced(event, new Set());
+    return others.length > 0 || this.#useUnplaced(event);
   }
 
   /** Uses up the first change and the watches that explain the event, or says what is missing. */
@@ -165,8 +169,10 @@ export class SentEvents {
     const starts = [...watches, ...unplaced].map((watch) => Math.max(watch.after, range.after));
     const after = table.isComplete ? Math.min(...starts) : range.after;
     for (const watch of watches) if (watch.mode === "one-shot" && watch.after <= after) watch.event = event;
-    if (watches.length > 0 || !table.isComplete) return after;
-    return unplaced.length > 0 && this.#assignUnplaced(event, new Set()) ? after : undefined;
+    if (watches.length > 0) return after;
+    if (table.isComplete) return unplaced.length > 0 && this.#useUnplaced(event) ? after : undefined;
+    this.#context.guarantee.tolerate("events of older watches");
+    return after;
   }
 
   /**
@@ -202,6 +208,12 @@ export class SentEvents {
       if (lasting !== undefined) watches.push(lasting);
     }
     return watches;
+  }
+
+  #useUnplaced(event: WatchStep): boolean {
+    const isAssigned = this.#assignUnplaced(event, new Set());
+    if (isAssigned) this.#context.guarantee.tolerate("events of unanswered requests");
+    return isAssigned;
   }
 
   /** Gives the event an unplaced one-shot watch of its own. This is Kuhn's search for an augmenting path. */

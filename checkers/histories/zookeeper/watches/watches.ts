@@ -52,6 +52,11 @@ export function checkWatches(
         const isNew = connection.start === "handshake" || (isWhole && connection !== connections[0]);
         table = new WatchTable(changes, isNew || !isExcerpt);
         startDoubt = !isNew && hasPast ? "older-watch" : undefined;
+      } else {
+        const waiting = table.current.filter(
+          ({ event, certainUpTo }) => event === undefined && certainUpTo === Infinity,
+        );
+        if (waiting.length > 0) guarantee.count("watches not followed to their end", waiting.length);
       }
       const report: WatchContext["report"] = (finding, { type, path, zxid }, evidence) => {
         const [at, ...others] = evidence.map((index) => new EventReference(events, index));
@@ -126,10 +131,18 @@ class OwedEvents {
     const { changes, progress } = this.#context;
     for (const change of changes.certainAfter(watch, watch.after)) {
       const dueAt = progress.dueAt(change.upTo);
-      if (change.upTo > watch.certainUpTo || dueAt === undefined) return;
+      if (change.upTo > watch.certainUpTo) return;
+      if (dueAt === undefined) return this.#noteIfUnderWay(watch, change);
       this.#checkChange(watch, change, dueAt);
       if (watch.mode === "one-shot") return;
     }
+  }
+
+  /** No message has followed the change. If the connection was still open, its event may have been lost. */
+  #noteIfUnderWay(watch: HeldWatch, { path, after, shownAt = Infinity }: ZnodeChange): void {
+    const { connection, guarantee } = this.#context;
+    const hasArrived = watch.event !== undefined || (this.#arrivals.get(path)?.at(-1)?.upTo ?? 0) > after;
+    if (!hasArrived && shownAt < connection.endsAt) guarantee.tolerate("events under way");
   }
 
   /** Returns true if the setWatches has reported no missed change, and so must have set the watch. */

@@ -1,4 +1,171 @@
 import type { HistoryTolerance } from "../../../../checkers/index.ts";
 import type { ToleranceRow } from "./row.ts";
 
-export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {};
+/** One row of a table can have both sides: its `-` steps and its `+` steps. */
+function rules(table: string, inside: string, outside: string = inside): ToleranceRow["tests"] {
+  return [`checkers/histories/zookeeper/testing/rules/${table}.txt`, inside, outside];
+}
+
+export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
+  "long waits for a write": {
+    checks: "availability",
+    reason: "A busy machine delays an election or a restart.",
+    bound: "initLimit + syncLimit + 10 s; 60 s more for the first response after each change of the faults",
+    tests: rules(
+      "connections",
+      "a server answers a write every 100 ms",
+      "after a fault, a server gets another 200 ms",
+    ),
+  },
+  "outages during faults": {
+    checks: "availability",
+    reason: "A server with a fault, or without a quorum, need not answer.",
+    bound: "while the server or half of the voters have a fault",
+    tests: rules("connections", "half of the voters are not a majority"),
+  },
+  "expiries near faults": {
+    checks: "live-sessions",
+    reason: "A fault can keep the leader from hearing of a session.",
+    bound: "two session timeouts after the fault was undone",
+    tests: rules("connections", "a fault within two timeouts is an excuse, and a later one is not"),
+  },
+  "expiries of active sessions": {
+    checks: "live-sessions",
+    reason: "A follower reports its sessions only when the leader pings it.",
+    bound:
+      "until one server has served the session for a quarter of its timeout, and has then committed a write in the same epoch",
+    tests: rules("connections", "a session of which the leader has heard does not expire"),
+  },
+  "expiries after a close": {
+    checks: "session-end live-sessions busy-sessions",
+    reason: "A close looks like an expiry to everybody else.",
+    bound: "one session for each close that was sent at most 1 s after the expiry was seen",
+    tests: rules("sessions", "but not long before it tried that", "a close without a session ends only one"),
+  },
+  "slightly early expiries": {
+    checks: "session-end",
+    reason: "A server starts the timeout before its client notes the connection.",
+    bound: "1 s (`expirySlackMs`)",
+    tests: rules("sessions", "a session lives for its timeout, less a second of slack"),
+  },
+  "expiries after half a timeout": {
+    checks: "busy-sessions",
+    reason: "The leader hears of a request late, and traffic does not show when.",
+    bound: "a silence of at least half the timeout; 2 s without the handshake",
+    tests: rules("partial", "a session may expire after half its timeout of silence"),
+  },
+  "late closes and refusals": {
+    checks: "client-order",
+    reason: "A refused write changes nothing, and a leader accepts a close through any server.",
+    bound: "only unanswered requests that are refused, or that close their session",
+    tests: rules(
+      "log-transactions",
+      "a late write may be refused",
+      "a write does not take effect after a later one",
+    ),
+  },
+  "stale reads": {
+    checks: "staleness",
+    reason: "A server answers reads from its own tree, and ZooKeeper promises only timeliness.",
+    bound:
+      "in a run that starts its servers, initLimit + syncLimit + 30 s without a fault; elsewhere only `staleMsMax` or `timelinessMs`, if given",
+    tests: rules("order", "a server catches up in time after the last fault"),
+  },
+  "stale syncs of leaders": {
+    checks: "synced-reads",
+    reason: "A leader may answer a sync before it has applied what it has committed.",
+    bound: "one server in each epoch, and 12 s of service without the same write",
+    tests: rules("order", "a leader does not miss a write for more than 12 s of service"),
+  },
+  "stale syncs of deposed leaders": {
+    checks: "synced-reads",
+    reason: "A sync asks no quorum (ZOOKEEPER-1675). Each such read is a warning.",
+    bound: "only writes of later epochs, and the `timelinessMs` of stale reads",
+    tests: [
+      "checkers/histories/zookeeper/guarantees/synced-reads.test.ts",
+      "a deposed leader answers syncs only for a while",
+      "a later epoch does not excuse",
+    ],
+  },
+  "final counts of children": {
+    checks: "final-agreement",
+    reason: "A session may end between two final reads.",
+    bound: "cversion, numChildren and pzxid, unless both responses have the same zxid",
+    tests: rules("lost-writes", "final counts of children differ only across a transaction"),
+  },
+  "errors of sessions and settings": {
+    checks: "writes-linearizable reads-from-snapshot",
+    reason: "Errors such as SessionMoved and ThrottledOp say nothing about the tree.",
+    bound: "the request has no effect; if the settings are known, an error that needs a setting must have it",
+    tests: rules(
+      "log-responses",
+      "unless it is about the session",
+      "an error that needs a setting is wrong without it",
+    ),
+  },
+  "writes of ended sessions": {
+    checks: "transactions",
+    reason: "A leader takes an unknown session for a follower's local one.",
+    bound:
+      "only if local sessions may be enabled, and no ephemeral znode; `session-end` reports a success after the client knew of the end",
+    tests: rules("log-transactions", "an ended session passes for a local one, which owns no znode"),
+  },
+  "changes by other clients": {
+    checks: "transactions",
+    reason: "Other clients may share the ensemble.",
+    bound: "no session of the history, no znode that it has created, and no child of one",
+    tests: rules("log-transactions", "other clients change only their own znodes"),
+  },
+  "deletions of unused containers": {
+    checks: "transactions",
+    reason: "The setting maxNeverUsedIntervalMs allows them.",
+    bound: "only childless containers, and only if the servers or the clients are not ours",
+    tests: rules(
+      "log-foreign-clients",
+      "a setting may let the leader collect an unused container",
+      "no setting lets it collect a persistent znode",
+    ),
+  },
+  "writes within the clocks' error": {
+    checks: "writes-across-servers",
+    reason: "The captures of two servers have different clocks.",
+    bound: "`--clock-error`",
+    tests: rules("partial", "beyond the clocks' error, a write follows the writes of other servers"),
+  },
+  "overlaps of epochs": {
+    checks: "one-epoch",
+    reason: "A server without a quorum serves until syncLimit has passed.",
+    bound: "12 s of service, in which a pause counts as 6 s at most",
+    tests: rules("partial", "an old epoch is served for 12 s at most"),
+  },
+  "names repeated within an epoch": {
+    checks: "no-rollback",
+    reason: "An unseen client may have recreated the parent, and a restore begins a new epoch.",
+    bound: "one epoch; `writes-linearizable` demands an unseen transaction in between",
+    tests: rules("partial", "only a new epoch makes a repeated name a sign of a restore"),
+  },
+  "events under way": {
+    checks: "watches",
+    reason: "An event may still be on its way when the connection or the history ends.",
+    bound: "until the connection's first message from after the change",
+    tests: rules("log-watches", "an event may be under way until the next message"),
+  },
+  "events of older watches": {
+    checks: "watches",
+    reason: "A watch may be older than the history.",
+    bound: "one event for each change, on a connection whose handshake an excerpt lacks",
+    tests: rules("watches", "in an excerpt, the watch may be older, unless the connection is new"),
+  },
+  "events of unseen setWatches": {
+    checks: "watches",
+    reason: "A setWatches that the history lacks may report missed changes.",
+    bound: "until the first zxid on a connection whose handshake an excerpt lacks",
+    tests: rules("partial", "an unseen setWatches reports changes only before the first response"),
+  },
+  "events of unanswered requests": {
+    checks: "watches",
+    reason: "A request without a response may have set its watch.",
+    bound: "one event for each one-shot watch",
+    tests: rules("watches", "each unanswered request explains one event"),
+  },
+};

@@ -16,7 +16,11 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
     }),
   partial: ({ events, ensemble }, { plain, fields }) =>
     checkZookeeper(events, {
-      partial: { hasOneClock: !plain.includes("clocks"), ...fields },
+      partial: {
+        hasOneClock: !plain.includes("clocks"),
+        reportsSuspicions: plain.includes("suspicions"),
+        ...fields,
+      },
       log: plain.includes("log") ? { transactions: ensemble.log } : undefined,
     }),
   log: checkByLog,
@@ -27,7 +31,13 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
     ...checkReadOnlyMode(events),
   ],
   availability: ({ events }, { fields: { voters = "s1,s2,s3" } }) => [
-    checkAvailability(events, { voters: String(voters).split(","), boundMs: 100, untilNs: 1e9 }),
+    checkAvailability(events, {
+      voters: String(voters).split(","),
+      electionMs: 50,
+      boundMs: 100,
+      restartMs: 200,
+      untilNs: 1e9,
+    }),
   ],
 };
 

@@ -14,6 +14,7 @@ export interface RuleRow {
   readonly neighbour: readonly string[];
   readonly findings: readonly string[];
   readonly verdicts: readonly string[];
+  readonly tolerated: readonly string[];
 }
 
 /** Runs the checks that a table is about. */
@@ -36,6 +37,7 @@ export function parseRules(table: string): readonly RuleRow[] {
     neighbour: after("[ -]", row),
     findings: after("!", row),
     verdicts: after("=", row),
+    tolerated: after("~", row),
   }));
 }
 

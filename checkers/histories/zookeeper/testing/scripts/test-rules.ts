@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { test } from "vitest";
 import { describeFinding } from "../../../../verdicts/sentences/index.ts";
 import { expectDetails, type RowFindings } from "../../../../testing/details.ts";
+import { describeTolerated } from "../../../../verdicts/tolerances.ts";
 import type { Verdict } from "../../../../verdicts/verdict.ts";
 import {
   type RuleChecker,
@@ -16,7 +17,9 @@ import {
 
 /** Makes a test of each row of the tables in a folder. */
 export function testRules(folder: string, evaluate: RuleChecker): void {
-  for (const { name, options, steps, neighbour, findings, verdicts: expected } of readRules(folder)) {
+  for (const { name, options, steps, neighbour, findings, tolerated, verdicts: expected } of readRules(
+    folder,
+  )) {
     const history = historyFrom(steps, options);
     const legal =
       findings.length > 0 || neighbour.join() !== steps.join() ? historyFrom(neighbour, options) : undefined;
@@ -29,6 +32,10 @@ export function testRules(folder: string, evaluate: RuleChecker): void {
       assert.deepEqual(named.map(verdictLine), expected);
       verdicts.forEach(assertWellFormed);
       if (legal !== undefined) assert.deepEqual(findingLines(evaluate(legal, options), legal), []);
+      for (const line of tolerated) {
+        const verdict = evaluate(legal ?? history, options).find((each) => line.startsWith(`${each.name}:`))!;
+        assert.equal(`${verdict.name}: ${describeTolerated(verdict.tolerated ?? {}) || "nothing"}`, line);
+      }
     });
   }
   test.for(readdirSync(folder))("the findings of %s have their details", async (file) => {
