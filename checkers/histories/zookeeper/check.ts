@@ -16,7 +16,7 @@ import { TreeGuarantees } from "./guarantees/tree.ts";
 import { writeOrderVisitor } from "./guarantees/write-order.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { visitSteps } from "./history/show-steps.ts";
+import { visitSteps } from "./history/step-lists.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import { checkResumedSessions, checkWritesAcrossClocks } from "./partial/across-servers.ts";
 import { mergeVerdicts, splitByServer } from "./partial/clocks.ts";

@@ -2,7 +2,7 @@ import { unknownBlame } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { type StatVisitor, forEachStat } from "../history/for-each-stat.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";

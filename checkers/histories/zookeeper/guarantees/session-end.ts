@@ -2,7 +2,7 @@ import { blameFor, unknownBlame } from "../../../verdicts/blame.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import { Closes, expirySlackMsDefault } from "../history/closes.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";

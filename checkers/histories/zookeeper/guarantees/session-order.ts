@@ -2,7 +2,7 @@ import { countFrom } from "../../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";

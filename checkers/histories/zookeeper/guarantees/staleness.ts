@@ -2,7 +2,7 @@ import { plural } from "../../../../model/plural.ts";
 import { firstThat } from "../../../support/ascending.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 import { referTo } from "../history/describe.ts";

@@ -6,7 +6,7 @@ import { groupBy } from "../../../support/collections.ts";
 import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
-import type { NewestReplies } from "../history/newest-replies.ts";
+import type { NewestReplies } from "../history/step-lists.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";

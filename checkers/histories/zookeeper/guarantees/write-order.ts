@@ -1,6 +1,6 @@
 import { unknownBlame } from "../../../verdicts/blame.ts";
 import type { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../history/writes-by-zxid.ts";
 import { referTo } from "../history/describe.ts";

@@ -5,7 +5,6 @@ import type { Step } from "./steps.ts";
 /** Receives a Stat, its path, the step whose response contains it, and the data that were read with it. */
 export type StatVisitor = (path: string, stat: Stat, step: Step, data?: string | null) => void;
 
-/** Calls `visit` for every Stat in a response. */
 export function forEachStat(step: Step, visit: StatVisitor): void {
   const { op, stat } = step;
   if (op === "multi" || op === "multiRead") forEachStatInParts(step, visit);

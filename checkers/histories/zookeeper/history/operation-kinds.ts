@@ -46,7 +46,6 @@ const checkedOperations: readonly Omit<OperationKind, "f" | "isComposite">[] = [
   { op: "whoAmI", isWrite: false, readsTree: false, isPlain: false },
 ];
 
-/** Each operation has two entries, such as "getData" and "sync+getData". */
 const byName = new Map<string, OperationKind>();
 for (const operation of checkedOperations) {
   const { op } = operation;
@@ -61,19 +60,17 @@ export function isUncheckedRead(f: string): boolean {
   return uncheckedReads.has(f);
 }
 
+export interface UnknownRequest {
+  readonly f: string;
+  readonly index: number;
+  readonly place: string;
+}
+
 /**
  * The error for an operation that is neither checked nor a known read. It cannot be ignored: it may have
  * written something, and that write would appear to have no request.
  */
-export function unknownOperation({
-  f,
-  index,
-  place,
-}: {
-  readonly index: number;
-  readonly f: string;
-  readonly place: string;
-}): EventError {
+export function unknownOperation({ f, index, place }: UnknownRequest): EventError {
   const names = checkedOperations.map(({ op }) => op).join(", ");
   return new EventError(
     index,
@@ -88,7 +85,6 @@ export function checksRequest(f: string): boolean {
   return byName.has(f);
 }
 
-/** Undefined for names that are not operations of ZooKeeper. */
 export function findOperationKind(f: string): OperationKind | undefined {
   return byName.get(f);
 }

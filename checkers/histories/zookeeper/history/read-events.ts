@@ -20,9 +20,8 @@ import { initialZxid } from "../../../support/zxids.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { FaultPeriods } from "./fault-periods.ts";
-import { SeenPaths } from "./seen-paths.ts";
+import { SeenPaths, Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
 import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
-import { Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 import { SortedCursor } from "../../../support/collections.ts";
 
@@ -38,7 +37,6 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
   return reader.end();
 }
 
-/** Turns a history's events into steps, one event after the other. A step is a request with its response. */
 export class StepReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<Step | undefined>;
@@ -49,13 +47,10 @@ export class StepReader {
   readonly #sessions: SessionStep[] = [];
   readonly #attempts: SessionStep[] = [];
   readonly #faultEvents: Event[] = [];
-  /** The operations that do not become steps: how often each name occurs. */
   readonly #otherOperationCounts = new Map<string, number>();
-  /** Responses to reads whose results are not checked, but which show a zxid. */
   readonly #otherResponses: OtherResponse[] = [];
   /** By process: the index of its last such read. */
   readonly #otherRequests = new Map<Event["process"], number>();
-  /** The first request that is neither a step nor a known read. */
   #firstUnknownRequest: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ClientRequest["op"]>();
@@ -76,13 +71,10 @@ export class StepReader {
     // For an invocation, `accept` calls `#createStep` and keeps the result. It returns that step only when it
     // gets the matching completion.
     const step = this.#rules.accept(event);
-    if (step !== undefined) {
-      step.complete(event, this.#paths, this.#globalSessions);
-      this.#noteGlobalSession(step);
-      this.#completions.add(step);
-      return;
-    }
-    this.#takeOtherEvent(event);
+    if (step === undefined) return this.#takeOtherEvent(event);
+    step.complete(event, this.#paths, this.#globalSessions);
+    this.#noteGlobalSession(step);
+    this.#completions.add(step);
   }
 
   /** Only a global session can own a znode. */

@@ -14,11 +14,6 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { firstThat } from "../../../support/ascending.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 
-/*
- * A history can have millions of operations, so a step holds only what checks use. Its events stay in the
- * file, and only the few that a verdict shows are read again.
- */
-
 /** A history whose events stay in the file. */
 export interface FiledHistory {
   readonly history: ZookeeperHistory;
@@ -112,7 +107,6 @@ export class FiledEvents implements RecordedEvents {
     return firstThat(this.#indexes.length, (at) => this.#indexes.at(at) >= index);
   }
 
-  /** The line that begins at this byte of the file. */
   #readLine(from: number): string {
     const descriptor = openSync(this.#file, "r");
     try {

@@ -1,11 +1,10 @@
 import type { Zxid } from "../../../../model/zxid.ts";
-import { NewestReplies } from "./newest-replies.ts";
-import { isUnknownSession, type Step } from "./steps.ts";
+import { type Step, isUnknownSession } from "./steps.ts";
+import { firstAtLeast } from "../../../support/ascending.ts";
 
 /** The operations of a history, grouped by what checks need, so that each check visits only those. */
 export type StepLists = CompletionLists & InvocationLists;
 
-/** What follows from the steps in the order of their completions. */
 interface CompletionLists {
   /** Operations with a completion, in the order of the completions. */
   readonly completed: readonly Step[];
@@ -34,7 +33,6 @@ interface InvocationLists {
   readonly deletablePaths: ReadonlySet<string>;
 }
 
-/** Takes each step as soon as its completion is read. */
 export class CompletionListsBuilder {
   readonly #completed: Step[] = [];
   readonly #answered: Step[] = [];
@@ -113,4 +111,71 @@ function addInvoked(lists: GrowingLists, step: Step): void {
   for (const part of op === "multi" ? step.operations : [step])
     if (part.op === "delete" || (part.op === "create" && part.mode !== "persistent"))
       lists.deletablePaths.add(part.path);
+}
+
+/**
+ * The newest zxid of one kind of reply, at each event of the history. It keeps only the replies that raise
+ * that zxid: of the zxids 3 5 4 5 8, it keeps 3, the first 5, and 8. The three arrays are parallel, and both
+ * `#indexes` (the events of the replies) and `#zxids` ascend, so either can be searched.
+ */
+class NewestReplyIndex {
+  readonly #indexes: number[] = [];
+  readonly #zxids: Zxid[] = [];
+  readonly #steps: Step[] = [];
+
+  /** Steps must be added in the order of their completions. */
+  add(step: Step): void {
+    const last = this.#zxids.at(-1);
+    if (last !== undefined && step.zxid <= last) return;
+    this.#indexes.push(step.completedAt);
+    this.#zxids.push(step.zxid);
+    this.#steps.push(step);
+  }
+
+  /** The reply with the newest zxid among those before the event. */
+  before(index: number): Step | undefined {
+    return this.#steps[firstAtLeast(this.#indexes, index) - 1];
+  }
+
+  /** Like `before`, for calls with indexes that never decrease. */
+  cursor(): (index: number) => Step | undefined {
+    let next = 0;
+    return (index) => {
+      while ((this.#indexes[next] ?? Infinity) < index) next++;
+      return this.#steps[next - 1];
+    };
+  }
+
+  firstAbove(zxid: Zxid): Step | undefined {
+    return this.#steps[firstAtLeast(this.#zxids, zxid + 1)];
+  }
+}
+
+/** The newest zxid that replies had shown at each moment. */
+export class NewestReplies {
+  readonly writes: NewestReplyIndex = new NewestReplyIndex();
+  readonly reads: NewestReplyIndex = new NewestReplyIndex();
+
+  /** Steps must be added in the order of their completions. */
+  add(step: Step): void {
+    if (step.hasOwnZxid) this.writes.add(step);
+    else if (!step.isWrite) this.reads.add(step);
+  }
+}
+
+/** A check that receives the steps in order. */
+export type StepVisitor = (step: Step) => void;
+
+/** This many steps, with everything that they refer to, fit into a processor's cache. */
+const blockSteps = 512;
+
+/**
+ * Passes the steps to all checks, in order and block by block. So the processor fetches what the steps refer
+ * to only once.
+ */
+export function visitSteps(steps: readonly Step[], visitors: readonly StepVisitor[]): void {
+  for (let from = 0; from < steps.length; from += blockSteps) {
+    const block = steps.slice(from, from + blockSteps);
+    for (const visit of visitors) block.forEach(visit);
+  }
 }

@@ -17,7 +17,6 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import type { OperationKind } from "./operation-kinds.ts";
 import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
-import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 
 /** `rejected`: the server answered with an error. `unsent`: the request certainly never reached a server. */
 export type StepOutcome = "ok" | "rejected" | "unsent" | "unknown";
@@ -39,7 +38,6 @@ const leaderErrors: ReadonlySet<string> = new Set<ErrorCode>([
   "RuntimeInconsistency",
 ]);
 
-/** The outcome of the operation that an event completes. */
 function outcomeIn({ type, zxid = -1, error = "" }: Event): StepOutcome {
   if (type === "info") return "unknown";
   if (type === "ok") return "ok";
@@ -57,7 +55,6 @@ export const anyVersion = -1;
 /** A write, or one part of a multi. */
 export type WritePart = SubRequest | Extract<WriteRequest, { op: "setACL" }>;
 
-/** The bits of a step's booleans. */
 const flags = { setsWatches: 1, isFinal: 2, hasOwnZxid: 4 } as const;
 
 /**
@@ -72,9 +69,7 @@ export class Step {
   readonly process: number | string;
   /** The data that a create or setData writes or that a getData has read; undefined if unknown. */
   data: string | null | undefined;
-  /** The version that the request expects, or `anyVersion`. */
   readonly version: number;
-  /** The mode of a create. */
   readonly mode: CreateMode | undefined;
   /** The index of the invocation of the sync that this read follows; undefined for plain reads. */
   syncedSince: number | undefined;
@@ -92,7 +87,6 @@ export class Step {
   zxid: Zxid = unknownZxid;
   /** A made-up session for each operation if the history does not name it (`isUnknownSession`). */
   session: string;
-  /** The server that got the request, or `unknownServer`. */
   server: string;
   /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
   stat: Stat | undefined = undefined;
@@ -100,7 +94,6 @@ export class Step {
   #errorOrCreatedPath = "";
   /** The names that a getChildren returned, the results of a multi's parts, or the result of a rarer read. */
   #result: readonly string[] | readonly SubResult[] | ZnodeResult | undefined = undefined;
-  /** Bits of `flags`. */
   #flags = 0;
   /** The request's path, shared with the other steps on it. */
   readonly #seenPath: SeenPath;
@@ -132,8 +125,8 @@ export class Step {
     // A composite operation is a sync and a read in one, so it is its own sync.
     this.syncedSince = kind.isComposite ? index : undefined;
     const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
-    if (asksForWatch) this.#setFlag(flags.setsWatches);
-    if (isFinalRead(invocation)) this.#setFlag(flags.isFinal);
+    if (asksForWatch) this.#flags |= flags.setsWatches;
+    if (isFinalRead(invocation)) this.#flags |= flags.isFinal;
   }
 
   /**
@@ -163,7 +156,7 @@ export class Step {
     if (op === "closeSession" && !globalSessions.has(this.session)) return;
     // A write that the leader rejects still becomes a transaction, with a zxid of its own.
     const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
-    if (isTransaction && hasZxid(this)) this.#setFlag(flags.hasOwnZxid);
+    if (isTransaction && hasZxid(this)) this.#flags |= flags.hasOwnZxid;
   }
 
   #recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenPaths): void {
@@ -195,14 +188,6 @@ export class Step {
     if (showsOwnSession && isUnknownSession(this.session)) this.session = stat.ephemeralOwner;
   }
 
-  #setFlag(flag: number): void {
-    this.#flags |= flag;
-  }
-
-  #hasFlag(flag: number): boolean {
-    return (this.#flags & flag) !== 0;
-  }
-
   get is(): "step" {
     return "step";
   }
@@ -215,7 +200,6 @@ export class Step {
     return this.kind.isWrite;
   }
 
-  /** True if it reads a node or a node's children. */
   get readsTree(): boolean {
     return this.kind.readsTree;
   }
@@ -225,19 +209,18 @@ export class Step {
     return this.#seenPath.path;
   }
 
-  /** True if it sets a watch. */
   get setsWatches(): boolean {
-    return this.#hasFlag(flags.setsWatches);
+    return (this.#flags & flags.setsWatches) !== 0;
   }
 
   /** True for final reads, which happen when all faults are undone and nobody writes. */
   get isFinal(): boolean {
-    return this.#hasFlag(flags.isFinal);
+    return (this.#flags & flags.isFinal) !== 0;
   }
 
   /** True if the reply carries the zxid of this write's own transaction. */
   get hasOwnZxid(): boolean {
-    return this.#hasFlag(flags.hasOwnZxid);
+    return (this.#flags & flags.hasOwnZxid) !== 0;
   }
 
   /**
@@ -262,12 +245,10 @@ export class Step {
     return this.op === "create" ? this.createdPath : this.path;
   }
 
-  /** The names that a getChildren returned. */
   get children(): readonly string[] | undefined {
     return this.op === "getChildren" ? (this.#result as readonly string[] | undefined) : undefined;
   }
 
-  /** The results of a multi's parts. */
   get results(): readonly SubResult[] | undefined {
     return this.op === "multi" ? (this.#result as readonly SubResult[] | undefined) : undefined;
   }
@@ -302,7 +283,6 @@ export class Step {
     return new EventReference(this.#events, this.completedAt);
   }
 
-  /** True if it creates an ephemeral node. */
   get createsEphemeral(): boolean {
     return this.mode?.startsWith("ephemeral") === true;
   }
@@ -327,7 +307,6 @@ export class Step {
     return op === "multi" ? this.operations : [this.writeRequest as WritePart];
   }
 
-  /** The parts of a multi. */
   get operations(): readonly SubRequest[] {
     return this.request["operations"] as unknown as readonly SubRequest[];
   }
@@ -382,5 +361,50 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
 }
 
 const noFields: JsonObject = {};
-/** The identities of a connection that has not authenticated. */
 export const noIdentities: readonly AuthId[] = [];
+
+/** A path with the last Stat that a response has shown. */
+export class SeenPath {
+  readonly path: string;
+  #stat: Stat | undefined = undefined;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  /** Returns a shared copy of the Stat. The caller may reuse the argument. */
+  internStat(stat: Stat): Stat {
+    if (this.#stat === undefined || !areEqual(this.#stat, stat)) this.#stat = { ...stat };
+    return this.#stat;
+  }
+}
+
+/**
+ * Makes equal paths one string, and equal consecutive Stats of a path one object. A history repeats few paths
+ * many times, and shared objects stay in the processor's caches.
+ */
+export class SeenPaths {
+  readonly #paths = new Map<string, SeenPath>();
+
+  intern(path: string): SeenPath {
+    let seenPath = this.#paths.get(path);
+    if (seenPath === undefined) this.#paths.set(path, (seenPath = new SeenPath(path)));
+    return seenPath;
+  }
+}
+
+function areEqual(a: Stat, b: Stat): boolean {
+  return (
+    a.mzxid === b.mzxid &&
+    a.pzxid === b.pzxid &&
+    a.czxid === b.czxid &&
+    a.version === b.version &&
+    a.cversion === b.cversion &&
+    a.aversion === b.aversion &&
+    a.ctime === b.ctime &&
+    a.mtime === b.mtime &&
+    a.dataLength === b.dataLength &&
+    a.numChildren === b.numChildren &&
+    a.ephemeralOwner === b.ephemeralOwner
+  );
+}

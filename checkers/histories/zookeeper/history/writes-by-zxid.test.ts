@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { findOperationKind } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
 import { ListedEvents } from "../../../verdicts/recorded-events.ts";
-import { SeenPaths } from "../history/seen-paths.ts";
+import { SeenPaths } from "./steps.ts";
 import { Step } from "../history/steps.ts";
 
 const epochs = 2 ** 32;

@@ -2,11 +2,11 @@ import type { SessionEvent, WatchEventType, Zxid } from "../../../../model/index
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import type { FaultPeriods } from "./fault-periods.ts";
+import type { UnknownRequest } from "./operation-kinds.ts";
 import type { StepLists } from "./step-lists.ts";
 import type { Step } from "./steps.ts";
 
 export interface WatchStep {
-  /** The index of the event. */
   readonly index: number;
   readonly type: WatchEventType;
   readonly path: string;
@@ -33,14 +33,12 @@ export const eventByChange: { readonly [type in KindOfChange]: WatchEventType } 
 };
 
 export interface SessionStep {
-  /** The index of the event. */
   readonly index: number;
   readonly event: SessionEvent;
 }
 
 /** The response to a read that is not a step, or to a ping. Its zxid shows how far its server was. */
 export interface OtherResponse {
-  /** The index of the event. */
   readonly index: number;
   /** The index of its request. */
   readonly invokedAt: number;
@@ -70,5 +68,5 @@ export interface ZookeeperHistory extends StepLists {
   readonly otherOperationCounts: ReadonlyMap<string, number>;
   readonly otherResponses: readonly OtherResponse[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
-  readonly unknown: { readonly f: string; readonly index: number; readonly place: string } | undefined;
+  readonly unknown: UnknownRequest | undefined;
 }

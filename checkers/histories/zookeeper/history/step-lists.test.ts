@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { visitSteps } from "./show-steps.ts";
+import { visitSteps } from "./step-lists.ts";
 import type { Step } from "./steps.ts";
 
 test("shows every step once and in order to every check", () => {
