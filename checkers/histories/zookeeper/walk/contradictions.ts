@@ -31,7 +31,6 @@ export interface Contradiction extends Mismatch {
   readonly isLogged?: boolean;
 }
 
-/** The finding for a contradiction. */
 export function reportContradiction(contradiction: Contradiction, events: RecordedEvents): BrokenGuarantee {
   const {
     step,

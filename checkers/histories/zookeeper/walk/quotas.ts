@@ -4,7 +4,7 @@ import { sumBy } from "../../../support/collections.ts";
 import { isServerManaged } from "../history/server-managed.ts";
 import type { WritePart } from "../history/steps.ts";
 import type { Comparison } from "./comparison.ts";
-import type { InFlight } from "./in-flight.ts";
+import type { InFlight } from "./leader.ts";
 import type { Known, KnownServers } from "./servers.ts";
 import type { ZnodeEffect } from "./timeline.ts";
 import type { KnownZnode } from "./znode.ts";

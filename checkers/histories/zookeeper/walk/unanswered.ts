@@ -1,9 +1,9 @@
 import { isSequential, parentPath, requestedNames } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import { appendTo, getOrCreate, groupBy } from "../../../support/collections.ts";
-import { LaterWrites } from "../history/later-writes.ts";
 import type { Step, WritePart } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { firstAtLeast } from "../../../support/ascending.ts";
 
 /** A write whose zxid no response gives. It took effect at most once, above `after` and up to `upTo`. */
 export interface UnansweredWrite {
@@ -12,7 +12,6 @@ export interface UnansweredWrite {
   upTo: Zxid;
 }
 
-/** One part of an unanswered write. */
 export interface UnansweredPart {
   readonly write: UnansweredWrite;
   readonly part: WritePart;
@@ -76,4 +75,30 @@ export function newestSeenBefore(
   { newestReplies: { reads, writes } }: ZookeeperHistory,
 ): Zxid {
   return Math.max(reads.before(invokedAt)?.zxid ?? 0, writes.before(invokedAt)?.zxid ?? 0);
+}
+
+/**
+ * Finds the least zxid among the acknowledged writes that were invoked at or after an event of the history:
+ *
+ *     #invokedAt     10   20   30
+ *     zxid            5    9    7
+ *     #leastZxids     5    7    7   Infinity
+ */
+class LaterWrites {
+  readonly #invokedAt: readonly number[];
+  /** For each write: the least zxid among it and all later ones. The extra element stands for no write. */
+  readonly #leastZxids: Float64Array;
+
+  /** `writes` are in the order of their invocations. */
+  constructor(writes: readonly Step[]) {
+    this.#invokedAt = writes.map((step) => step.invokedAt);
+    this.#leastZxids = new Float64Array(writes.length + 1).fill(Infinity);
+    for (let i = writes.length - 1; i >= 0; i--)
+      this.#leastZxids[i] = Math.min(this.#leastZxids[i + 1]!, writes[i]!.zxid);
+  }
+
+  /** The least zxid of a write that was invoked at the event `index` or later, or Infinity. O(log n). */
+  leastAfter(index: number): Zxid {
+    return this.#leastZxids[firstAtLeast(this.#invokedAt, index)]!;
+  }
 }

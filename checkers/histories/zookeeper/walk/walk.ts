@@ -7,7 +7,7 @@ import type { Contradiction } from "./contradictions.ts";
 import type { DatedChange } from "./dated-changes.ts";
 import type { Gap } from "./gaps.ts";
 import { LaterStats } from "./hindsight.ts";
-import { InFlight } from "./in-flight.ts";
+import { InFlight } from "./leader.ts";
 import { KnownTree } from "./known-tree.ts";
 import { LoggedWrites } from "./logged.ts";
 import { Quotas } from "./quotas.ts";
@@ -79,7 +79,6 @@ export class Walk {
     if (isWhole) this.#logged?.checkRequests(this.timeline, history);
   }
 
-  /** The check of the log's transactions, if there is a log. */
   get transactions(): GuaranteeCheck | undefined {
     return this.#logged?.guarantee;
   }
