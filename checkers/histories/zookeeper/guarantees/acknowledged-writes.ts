@@ -20,7 +20,6 @@ import type { LostWrite } from "./lost-writes.ts";
 
 const evidenceMax = 1000;
 
-/** Every acknowledged write is visible in all later responses. */
 export function checkAcknowledgedWrites(
   history: ZookeeperHistory,
   lostWrites: readonly LostWrite[],
@@ -104,10 +103,6 @@ function missingSince({ firstMiss, stillMissingOn }: LostWrite): Step {
   return since ?? firstMiss;
 }
 
-/**
- * The evidence is the write, the response that acknowledges it, and the first response of each server that
- * lacks it.
- */
 function reportLoss(lostWrite: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
   const { write, firstMiss, stillMissingOn, everMissingOn } = lostWrite;
   const isGone = isLostEverywhere(lostWrite, history);

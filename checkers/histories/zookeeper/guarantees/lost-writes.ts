@@ -14,7 +14,6 @@ import { firstThat } from "../../../support/ascending.ts";
 /** An acknowledged write that is missing from answers that should show it. */
 export interface LostWrite {
   readonly write: KnownWrite;
-  /** The first response that lacks the write. */
   readonly firstMiss: Step;
   /** The servers that lack the write in the end, each with the response since which it has lacked it. */
   readonly stillMissingOn: ReadonlyMap<string, Step>;
@@ -107,7 +106,6 @@ class LostWritesSearch {
   /** The znodes with an unexplained list of children. All their children are suspect. */
   readonly #suspectParents = new Set<string>();
   readonly #evidenceByWrite = new Map<KnownWrite, LossEvidence>();
-  /** The cache of `#seriesStarts`. */
   readonly #seriesStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
@@ -187,7 +185,7 @@ class LostWritesSearch {
       const effect = effectIn(stat, write);
       if (effect === "visible") this.#markVisible(write, step);
       if (effect === "missing") this.#markMissing(write, step);
-      if (effect === "replaced") this.#markReplaced(write, step);
+      if (effect === "replaced") this.#markMissing(write, step).isReplaced = true;
 
       // If the Stat's version is above that of this write, it is also above the lower ones before it. So
       // their whole series is skipped, which keeps the search fast.
@@ -274,11 +272,6 @@ class LostWritesSearch {
     return evidence;
   }
 
-  #markReplaced(write: KnownWrite, step: Step): void {
-    const evidence = this.#markMissing(write, step);
-    evidence.isReplaced = true;
-  }
-
   #markVisible(write: KnownWrite, step: Step): void {
     const evidence = this.#evidenceByWrite.get(write);
     // Only writes that some response has already lacked are tracked.
@@ -347,12 +340,10 @@ class KnownWrites {
     return this.#children.get(parent) ?? [];
   }
 
-  /** The last write of the path up to a zxid. */
   lastUpTo(path: string, upTo: Zxid): KnownWrite | undefined {
     return this.forPath(path)[this.countUpTo(path, upTo) - 1];
   }
 
-  /** The number of writes of the path up to a zxid. */
   countUpTo(path: string, upTo: Zxid): number {
     const writes = this.forPath(path);
     return firstThat(writes.length, (at) => writes[at]!.zxid > upTo);

@@ -17,7 +17,6 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { writesOf } from "../history/written.ts";
 import { referTo } from "../history/describe.ts";
 
-/** A sequential node with its number. */
 interface NumberedZnode {
   readonly step: Step;
   readonly path: string;
@@ -108,7 +107,6 @@ function sequentialCreates(steps: readonly Step[]): SequentialCreate[] {
   for (const step of steps) {
     if (step.outcome !== "ok") continue;
     if (step.createsSequential) creates.push({ step, requested: step.path, path: step.createdPath });
-    // Only a multi has `results`. They are in the order of its operations.
     step.results?.forEach((result, i) => {
       const request = step.operations[i];
       if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
@@ -169,7 +167,6 @@ function checkGrowingInTime(siblings: readonly NumberedZnode[], guarantee: Guara
   let greatest: NumberedZnode | undefined;
   let next = 0;
   for (const { step, path, number } of siblings) {
-    // Advances over the creates that were acknowledged before this one began.
     for (; next < byCompletion.length; next++) {
       const other = byCompletion[next] as NumberedZnode;
       if (other.step.completedAt > step.invokedAt) break;

@@ -60,7 +60,6 @@ export class SessionEndCheck {
         this.#endedAt.set(session, Math.min(this.#endedAt.get(session) ?? Infinity, completedAt));
   }
 
-  /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
     // PrepRequestProcessor does not check the session of a closeSession, so a late one can succeed.
     if (step.outcome !== "ok" || step.kind.op === "closeSession") return;
@@ -76,10 +75,6 @@ export class SessionEndCheck {
     });
   };
 
-  /**
-   * Checks that no session expired too early, and returns the verdict. It checks the sessions that were
-   * reported as expired, and the `expiries` that the walk found.
-   */
   finish(expiries: readonly Expiry[] = [], slackMs: number = expirySlackMsDefault): Verdict {
     this.guarantee.checked(this.#endedAt.size + expiries.length);
     const reported = [...this.#expiredSessions].map((session) => ({
@@ -114,7 +109,6 @@ export class SessionEndCheck {
 }
 
 interface Opening {
-  /** The index of the event. */
   readonly index: number;
   readonly timeoutMs: number;
 }

@@ -24,7 +24,6 @@ export class SessionOrderCheck {
   /** By session: the reply with the highest zxid so far. */
   readonly #newest = new Map<string, Step>();
 
-  /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
     // A server answers addAuth outside the order of the other requests.
     if (!step.isAnswered || step.op === "addAuth") return;
@@ -81,7 +80,6 @@ export class VersionOrderCheck {
     this.#deletablePaths = deletablePaths;
   }
 
-  /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
     const { stat, session, path } = step;
     if (stat === undefined || isUnknownSession(session) || step.op === "create") return;

@@ -6,7 +6,6 @@ import { groupBy } from "../../../support/collections.ts";
 import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
-import type { NewestReplies } from "../history/step-lists.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
@@ -25,10 +24,7 @@ import { referTo } from "../history/describe.ts";
  * The history does not say who led. But if two servers give stale reads in one epoch, one of them is a
  * follower. So is a server that keeps missing one write.
  */
-export function checkSyncedReads({
-  syncedReads: reads,
-  newestReplies,
-}: Pick<ZookeeperHistory, "syncedReads" | "newestReplies">): Verdict {
+export function checkSyncedReads({ syncedReads: reads, newestReplies }: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
@@ -37,7 +33,10 @@ export function checkSyncedReads({
     (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
   guarantee.checked(checkedSteps.length);
-  const stale = findStaleReads(checkedSteps, newestReplies);
+  const stale = checkedSteps.flatMap((step): StaleRead[] => {
+    const missed = newestReplies.writes.before(step.syncedSince!);
+    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
+  });
 
   // A read that misses a later epoch may also miss a write of its own.
   const inEpoch = stale
@@ -50,7 +49,6 @@ export function checkSyncedReads({
   for (const staleReads of groups.values()) checkEpoch(staleReads, guarantee);
   guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
 
-  // The guarantee knows only the violations. The warnings and the legal stale reads are added here.
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   const { findings: violations = [] } = verdict;
   const warnings = stale.filter(missesLaterEpoch).map(warningAbout);
@@ -66,14 +64,6 @@ export function checkSyncedReads({
 interface StaleRead {
   readonly step: Step;
   readonly missed: Step;
-}
-
-/** Each of the `syncedReads` has `syncedSince`, the index of its sync's invocation. */
-function findStaleReads(syncedReads: readonly Step[], { writes }: NewestReplies): StaleRead[] {
-  return syncedReads.flatMap((step): StaleRead[] => {
-    const newestWrite = writes.before(step.syncedSince!);
-    return newestWrite !== undefined && newestWrite.zxid > step.zxid ? [{ step, missed: newestWrite }] : [];
-  });
 }
 
 function missesLaterEpoch({ step, missed }: StaleRead): boolean {

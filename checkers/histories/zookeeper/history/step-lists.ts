@@ -163,7 +163,7 @@ export class NewestReplies {
   }
 }
 
-/** A check that receives the steps in order. */
+/** A check that receives the steps in the order of their invocations. */
 export type StepVisitor = (step: Step) => void;
 
 /** This many steps, with everything that they refer to, fit into a processor's cache. */
