@@ -17,8 +17,12 @@ import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
 import { visitSteps } from "./history/step-lists.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
-import { checkResumedSessions, checkWritesAcrossClocks } from "./partial/across-servers.ts";
-import { mergeVerdicts, splitByServer } from "./partial/clocks.ts";
+import {
+  checkResumedSessions,
+  checkWritesAcrossClocks,
+  mergeVerdicts,
+  splitByServer,
+} from "./partial/across-servers.ts";
 import { coverageVerdict } from "./partial/coverage.ts";
 import { checkEpochs } from "./partial/epochs.ts";
 import { checkBusyExpiries, checkRollback } from "./partial/suspicions.ts";

@@ -19,29 +19,8 @@ const failoverMs = 12_000;
  */
 const countedPauseMsMax = failoverMs / 2;
 
-/** All responses with a zxid, including those to pings, in the order of the history. */
-function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly OtherResponse[] {
-  return answered.map(responseOf).concat(otherResponses).filter(hasZxid).sort(byIndex);
-}
-
 function byIndex(a: OtherResponse, b: OtherResponse): number {
   return a.index - b.index;
-}
-
-/** The responses that one server gave with the zxids of one epoch, in order. There is at least one. */
-type ServedEpoch = readonly OtherResponse[];
-
-function servedEpochsIn(history: ZookeeperHistory): readonly ServedEpoch[] {
-  return [...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
-}
-
-/**
- * For each server and epoch: the first response that shows a transaction of that epoch. In order. An epoch
- * counts only from then on, because until then its followers answer with a zxid of the epoch before.
- */
-function epochStarts(servedEpochs: readonly ServedEpoch[]): readonly OtherResponse[] {
-  const firsts = servedEpochs.map((responses) => responses.find(({ zxid }) => counterOf(zxid) > 0));
-  return firsts.filter((response) => response !== undefined).sort(byIndex);
 }
 
 /** True if answers at these ascending times continue after `sinceNs` for longer than a failover explains. */
@@ -64,8 +43,12 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
   );
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
-  const servedEpochs = servedEpochsIn(history);
-  const starts = epochStarts(servedEpochs);
+  const all = history.answered.map(responseOf).concat(history.otherResponses).filter(hasZxid).sort(byIndex);
+  const servedEpochs = [...groupBy(all, ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
+  // An epoch counts from its first transaction. Until then, its followers answer with an older zxid.
+  const starts = servedEpochs
+    .flatMap((responses) => responses.find(({ zxid }) => counterOf(zxid) > 0) ?? [])
+    .sort(byIndex);
   for (const responses of servedEpochs) {
     const last = responses.at(-1)!;
     const newerResponse = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));

@@ -31,7 +31,6 @@ export class ServerGroups {
     }
   }
 
-  /** Moves all members of one server's group into the group of the other server. */
   #mergeGroups(server: string, other: string): void {
     const oldGroup = this.#groupOf.get(server)!;
     const newGroup = this.#groupOf.get(other)!;

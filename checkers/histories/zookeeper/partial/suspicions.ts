@@ -57,7 +57,6 @@ interface Expiry {
   readonly timeoutMs: number;
   /** The index of the last event at which a server is known to have served the session. */
   readonly servedAt: number;
-  /** The index of the event that reports the expiry. */
   readonly expiredAt: number;
 }
 
@@ -75,7 +74,6 @@ function findExpiries(history: ZookeeperHistory): Iterable<Expiry> {
 
   for (const moment of inOrderOfEvents(history)) {
     if ("other" in moment) {
-      // This is the response to a ping, or to a read that no check uses.
       lastServedAt.set(moment.other.session, moment.index);
     } else if ("answered" in moment) {
       // The server served the request some time after its invocation. Counting from the invocation can only

@@ -32,7 +32,6 @@ export class HistoryWindow {
   /** How many operations were evicted, and how many of their watches may still have been pending. */
   readonly forgotten: { operations: number; watches: number } = { operations: 0, watches: 0 };
   readonly #size: number;
-  /** The total `weightOf` the events. */
   #weight = 0;
   /** The processes whose open invocation was forgotten, with its index. */
   readonly #orphans = new Map<Event["process"], number>();
