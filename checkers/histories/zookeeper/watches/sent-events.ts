@@ -6,12 +6,35 @@ import { placeOfEvent } from "../../../verdicts/event-names.ts";
 import { noticeOf } from "../../../verdicts/sentences/index.ts";
 import { hasZxid } from "../../../support/zxids.ts";
 import { configPath } from "../history/server-managed.ts";
-import { changeByEvent, type OtherResponse, type WatchStep } from "../history/zookeeper-history.ts";
+import { type OtherResponse, type WatchStep, changeByEvent } from "../history/zookeeper-history.ts";
 import type { ZxidSpan } from "../walk/gaps.ts";
 import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
-import { pathsUpwards, typesReportedBy } from "./changes.ts";
-import type { HeldWatch } from "./watch-table.ts";
-import type { WatchContext } from "./context.ts";
+import { type WatchedChanges, pathsUpwards, typesReportedBy } from "./changes.ts";
+import type { HeldWatch, WatchTable } from "./watch-table.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
+import type { KnownServers } from "../walk/servers.ts";
+import type { Connection, ServerProgress } from "./connections.ts";
+
+/** What the two checks of a connection share. */
+export interface WatchContext {
+  readonly connection: Connection;
+  readonly progress: ServerProgress;
+  readonly table: WatchTable;
+  /** True if its server is known to send the zxids of events, as 3.9 and later do. */
+  readonly sendsZxids: boolean;
+  readonly hasOneClock: boolean;
+  readonly changes: WatchedChanges;
+  readonly servers: KnownServers;
+  readonly events: RecordedEvents;
+  readonly guarantee: GuaranteeCheck;
+  /** `evidence` has indexes of events. The first is the one that cannot be explained. */
+  readonly report: (
+    finding: BrokenGuarantee,
+    event: Pick<WatchStep, "type" | "path" | "zxid">,
+    evidence: readonly number[],
+  ) => void;
+}
 
 type WrongEvent =
   | "unexpected-watch-event"
