@@ -14,10 +14,12 @@ export * from "./histories/recipes/index.ts";
 
 export { checkLiveSessions } from "./histories/zookeeper/live-sessions.ts";
 
-export { checkSessionPasswords } from "./histories/zookeeper/session-passwords.ts";
-export { checkReadOnlyMode } from "./histories/zookeeper/read-only-mode.ts";
 export { checkWatchLeaks, leakedSessions } from "./histories/zookeeper/watch-leaks.ts";
-export { checkWireProtocol } from "./histories/zookeeper/wire-protocol.ts";
+export {
+  checkReadOnlyMode,
+  checkSessionPasswords,
+  checkWireProtocol,
+} from "./histories/zookeeper/connection-checks.ts";
 
 export { checkAvailability } from "./histories/zookeeper/availability.ts";
 

@@ -193,7 +193,6 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
   return verdicts;
 }
 
-/** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const sessionEnds = new SessionEndCheck(history);
   visitSteps(history.steps, [sessionEnds.visit]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, sessionEventDraft } from "../../../model/index.ts";
-import { checkReadOnlyMode } from "./read-only-mode.ts";
+import { checkReadOnlyMode } from "./connection-checks.ts";
 
 test("only a server without a leader must refuse a global session", () => {
   const history = new HistoryBuilder();

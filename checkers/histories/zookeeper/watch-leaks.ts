@@ -34,7 +34,6 @@ interface SessionWatch {
 function leakedWatches({ cons, wchc }: WatchLists): readonly SessionWatch[] {
   const connected = new Set([...cons.matchAll(/\bsid=(0x[\da-f]+)/g)].map(([, session]) => session));
   const watches: SessionWatch[] = [];
-  // The session whose paths follow. It is undefined after a line that is not a session id.
   let session: string | undefined;
   for (const line of wchc.split(/\r?\n/)) {
     const isPathLine = line.startsWith("\t");

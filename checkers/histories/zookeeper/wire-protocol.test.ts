@@ -5,7 +5,7 @@ import {
   sessionEventDraft,
   type ProtocolBreach,
 } from "../../../model/index.ts";
-import { checkWireProtocol } from "./wire-protocol.ts";
+import { checkWireProtocol } from "./connection-checks.ts";
 
 /** The findings if a connection with three open requests ends like this. */
 function findingsOn(end: { readonly reason: string; readonly breach?: ProtocolBreach }) {

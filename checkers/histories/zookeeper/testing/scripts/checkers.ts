@@ -1,9 +1,7 @@
 import { checkAvailability } from "../../availability.ts";
 import { checkZookeeper } from "../../check.ts";
 import { checkLiveSessions } from "../../live-sessions.ts";
-import { checkSessionPasswords } from "../../session-passwords.ts";
-import { checkReadOnlyMode } from "../../read-only-mode.ts";
-import { checkWireProtocol } from "../../wire-protocol.ts";
+import { checkReadOnlyMode, checkSessionPasswords, checkWireProtocol } from "../../connection-checks.ts";
 import { checkByLog } from "./check-by-log.ts";
 import type { RuleChecker } from "./rule-tables.ts";
 

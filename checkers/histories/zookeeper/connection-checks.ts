@@ -1,0 +1,128 @@
+import {
+  type BrokenGuarantee,
+  GuaranteeCheck,
+  toFinding,
+  toViolation,
+} from "../../verdicts/guarantee-check.ts";
+import type { Verdict } from "../../verdicts/verdict.ts";
+import { type Event, parseSessionEvent, plural } from "../../../model/index.ts";
+import { appendTo } from "../../support/collections.ts";
+
+/**
+ * Finds connections that our client ended because the server answered out of order, or sent what cannot be
+ * decoded. The client itself detects such a *breach* of the protocol, and records it in its disconnect event.
+ * For example, requests 4 and 5 are open, and the reply to 5 comes first. The server has then skipped 4.
+ */
+export function checkWireProtocol(events: readonly Event[]): Verdict {
+  const guarantee = new GuaranteeCheck(
+    "wire-protocol",
+    "A server answers the requests of a connection in order, and in ZooKeeper's format.",
+  );
+  const lostRequests = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
+
+  for (const event of events) {
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f === "connect") guarantee.checked();
+    if (sessionEvent?.f !== "disconnect") continue;
+    const { breach, reason, server, session } = sessionEvent;
+    if (breach === undefined) continue;
+    if (breach.kind === "malformed") {
+      guarantee.broken({ kind: "malformed-response", details: { reason }, at: event });
+      continue;
+    }
+
+    // The breach names the two requests only by xid. Both were open, so both end as "info" after this event.
+    const findRequest = (xid: number): Event | undefined =>
+      lostRequests.find((lost) => lost.index > event.index && lost.session === session && lost.xid === xid);
+    const { skippedXid, answeredXid } = breach;
+    const skipped = findRequest(skippedXid);
+    const answered = findRequest(answeredXid);
+    guarantee.broken({
+      kind: "skipped-response",
+      details: { server, answered: answered?.f, answeredXid, skipped: skipped?.f, skippedXid },
+      at: event,
+      with: [skipped, answered],
+    });
+  }
+  return guarantee.verdict("replies come in order and can be decoded", "connections");
+}
+
+/**
+ * Finds handshakes with a wrong password that a server has accepted. There is a verdict only if a client has
+ * tried one.
+ */
+export function checkSessionPasswords(events: readonly Event[]): readonly Verdict[] {
+  const guarantee = new GuaranteeCheck(
+    "session-passwords",
+    "A client can resume a session only with its password.",
+  );
+  const attempts = events.flatMap((event) => {
+    const sessionEvent = parseSessionEvent(event);
+    return sessionEvent?.f === "wrong-password" ? { ...sessionEvent, event } : [];
+  });
+  for (const { accepted, server, session, event } of attempts) {
+    guarantee.checked();
+    if (accepted)
+      guarantee.broken({ kind: "wrong-password-accepted", details: { server, session }, at: event });
+  }
+  return attempts.length === 0 ? [] : [guarantee.verdict("servers refuse wrong passwords", "handshakes")];
+}
+
+/**
+ * Finds global sessions that a server in read-only mode has accepted. Such a server has no leader. So the
+ * leader does not hear of these sessions, and expires them while their clients are connected.
+ *
+ * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a connection counts
+ * only if the server must have known its session: the client had seen a zxid, and a server with a leader
+ * resumed the session later, which shows that it had not ended.
+ *
+ * A refusal leaves no trace in a history, so no case can show that the guarantee was kept. Without a
+ * violation, the verdict is vacuous.
+ */
+export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
+  let acceptedCount = 0;
+  const observations: BrokenGuarantee[] = [];
+  // By session: the connections that count once a server with a leader resumes that session.
+  const awaitingResume = new Map<string, BrokenGuarantee[]>();
+  for (const event of events) {
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f !== "connect") continue;
+    const { session, server, withoutLeader, lastZxidSeen } = sessionEvent;
+    if (withoutLeader === true) {
+      acceptedCount++;
+      const observation = { kind: "leaderless-session", details: { server, session }, at: event } as const;
+      if (lastZxidSeen > 0) appendTo(awaitingResume, session, observation);
+    } else {
+      observations.push(...(awaitingResume.get(session) ?? []));
+      awaitingResume.delete(session);
+    }
+  }
+  if (acceptedCount === 0) return [];
+
+  observations.sort((a, b) => a.at!.index - b.at!.index);
+  return [
+    {
+      name: "read-only-mode",
+      meaning: "A server without a leader accepts no global session.",
+      ...concludeReadOnly(observations, acceptedCount),
+      findings: observations.map(toFinding),
+      coverage: { examined: observations.length, skipped: acceptedCount - observations.length },
+      counts: { checked: 0, violations: observations.length, "accepted without a leader": acceptedCount },
+    },
+  ];
+}
+
+function concludeReadOnly(
+  observations: readonly BrokenGuarantee[],
+  acceptedCount: number,
+): Pick<Verdict, "verdict" | "vacuous" | "detail" | "violation"> {
+  const [first, ...others] = observations;
+  if (first === undefined) {
+    const detail = `Not checked: ${plural(acceptedCount, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
+    return { verdict: "holds", vacuous: true, detail };
+  }
+
+  const violation = toViolation(first);
+  const aboutOthers = others.length === 0 ? "" : ` (and ${others.length} more like it)`;
+  return { verdict: "violated", detail: violation.summary + aboutOthers, violation };
+}
