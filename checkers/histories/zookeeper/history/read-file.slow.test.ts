@@ -43,7 +43,7 @@ function told(step: Step): unknown {
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
-  const { steps, watches, sessions, floor, lastAlive, deletablePaths, deletablePaths } = history;
+  const { steps, watches, sessions, floor, lastAlive, deletablePaths } = history;
   const { completed, answered, writesWithZxid, open, creates, closings, watching, syncedReads } = history;
   const lists = [
     completed,
@@ -57,7 +57,7 @@ function whole(history: ZookeeperHistory): unknown {
     syncedReads,
   ];
   const places = lists.map((list) => list.map((step) => step.invokedAt));
-  return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, deletablePaths, places];
+  return [steps.map(told), watches, sessions, floor, lastAlive, deletablePaths, places];
 }
 
 /** The slow twin. It decodes every line. */
