@@ -6,20 +6,23 @@ import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
 import { checkClientOrder } from "./guarantees/client-order.ts";
 import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
-import { FutureCheck } from "./guarantees/never-from-the-future.ts";
+import { FutureCheck, writeOrderVisitor } from "./guarantees/real-time.ts";
 import { checkSequentialNodes } from "./guarantees/sequential-nodes.ts";
 import { SessionEndCheck, type Expiry } from "./guarantees/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./guarantees/session-order.ts";
 import { StalenessCheck } from "./guarantees/staleness.ts";
 import { checkSyncedReads } from "./guarantees/synced-reads.ts";
 import { TreeGuarantees } from "./guarantees/tree.ts";
-import { writeOrderVisitor } from "./guarantees/write-order.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { visitSteps } from "./history/show-steps.ts";
+import { visitSteps } from "./history/step-lists.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
-import { checkResumedSessions, checkWritesAcrossClocks } from "./partial/across-servers.ts";
-import { mergeVerdicts, splitByServer } from "./partial/clocks.ts";
+import {
+  checkResumedSessions,
+  checkWritesAcrossClocks,
+  mergeVerdicts,
+  splitByServer,
+} from "./partial/across-servers.ts";
 import { coverageVerdict } from "./partial/coverage.ts";
 import { checkEpochs } from "./partial/epochs.ts";
 import { checkBusyExpiries, checkRollback } from "./partial/suspicions.ts";
@@ -35,6 +38,10 @@ export interface ZookeeperOptions {
    * reported.
    */
   readonly staleMsMax?: number;
+  /**
+   * No read may be staler than this, in ms, unless the history has a fault in that time. No bound by default.
+   */
+  readonly timelinessMs?: number;
   /** How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. */
   readonly expirySlackMs?: number;
   /** Present if the history may lack writes, as a packet capture does. */
@@ -142,7 +149,7 @@ function checkOrder(
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options),
+    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options.expirySlackMs),
   ];
 }
 
@@ -186,7 +193,6 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
   return verdicts;
 }
 
-/** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const sessionEnds = new SessionEndCheck(history);
   visitSteps(history.steps, [sessionEnds.visit]);

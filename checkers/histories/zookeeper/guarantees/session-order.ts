@@ -2,7 +2,7 @@ import { countFrom } from "../../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import type { StepVisitor } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/step-lists.ts";
 import { isUnknownSession, type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../history/describe.ts";
@@ -24,7 +24,6 @@ export class SessionOrderCheck {
   /** By session: the reply with the highest zxid so far. */
   readonly #newest = new Map<string, Step>();
 
-  /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
     // A server answers addAuth outside the order of the other requests.
     if (!step.isAnswered || step.op === "addAuth") return;
@@ -65,7 +64,7 @@ function goesBack(earlierStep: Step, laterStep: Step): boolean {
 }
 
 /**
- * Like `SessionOrderCheck`, without zxids. On a znode that nobody deletes, the versions that a session sees
+ * Like `SessionOrderCheck`, without the zxids of replies. The versions of a znode that a session sees
  * never decrease. After its own setData, they are at least the version that it made.
  */
 export class VersionOrderCheck {
@@ -81,17 +80,16 @@ export class VersionOrderCheck {
     this.#deletablePaths = deletablePaths;
   }
 
-  /** Receives all steps in the order of their invocations. */
   readonly visit: StepVisitor = (step) => {
     const { stat, session, path } = step;
-    if (stat === undefined || isUnknownSession(session)) return;
-    // A znode that is created again starts at version 0, so a lower version would prove nothing there.
-    if (step.op === "create" || this.#deletablePaths.has(path)) return;
+    if (stat === undefined || isUnknownSession(session) || step.op === "create") return;
 
     let seen = this.#newest.get(session);
     if (seen === undefined) this.#newest.set(session, (seen = new Map()));
     const last = seen.get(path);
-    if (last !== undefined) {
+    // A znode that is created again starts at version 0.
+    const hasSameCzxid = stat.czxid > 0 && stat.czxid === last?.stat?.czxid;
+    if (last !== undefined && (hasSameCzxid || !this.#deletablePaths.has(path))) {
       this.guarantee.checked();
       const version = last.stat?.version ?? 0;
       // Versions wrap around at 32 bits, so `<` would not do.

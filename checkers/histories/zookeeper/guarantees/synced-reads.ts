@@ -6,7 +6,6 @@ import { groupBy } from "../../../support/collections.ts";
 import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
-import type { NewestReplies } from "../history/newest-replies.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
@@ -17,7 +16,7 @@ import { referTo } from "../history/describe.ts";
  * that misses one is *stale*. There are three cases:
  *
  * - The write is of a later epoch. Sync does not ask a quorum, so a deposed leader and its followers may miss
- *   it. That is a warning.
+ *   it. That is a warning, and `staleness` bounds its age.
  * - The write is of the same epoch, and the leader answered. It may do so before it has applied what it has
  *   told its followers to commit. That is legal, but not for longer than it may lead without a quorum.
  * - The write is of the same epoch, and a follower answered. That is a violation.
@@ -25,10 +24,7 @@ import { referTo } from "../history/describe.ts";
  * The history does not say who led. But if two servers give stale reads in one epoch, one of them is a
  * follower. So is a server that keeps missing one write.
  */
-export function checkSyncedReads({
-  syncedReads: reads,
-  newestReplies,
-}: Pick<ZookeeperHistory, "syncedReads" | "newestReplies">): Verdict {
+export function checkSyncedReads({ syncedReads: reads, newestReplies }: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
@@ -37,14 +33,22 @@ export function checkSyncedReads({
     (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
   guarantee.checked(checkedSteps.length);
-  const stale = findStaleReads(checkedSteps, newestReplies);
+  const stale = checkedSteps.flatMap((step): StaleRead[] => {
+    const missed = newestReplies.writes.before(step.syncedSince!);
+    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
+  });
 
+  // A read that misses a later epoch may also miss a write of its own.
+  const inEpoch = stale
+    .map((read) =>
+      missesLaterEpoch(read) ? { ...read, missed: newestReplies.writes.firstAbove(read.step.zxid)! } : read,
+    )
+    .filter((read) => !missesLaterEpoch(read));
   // A read whose server is unknown cannot help to show that two different servers were stale.
-  const inEpoch = stale.filter((read) => !missesLaterEpoch(read) && read.step.server !== unknownServer);
-  for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
-    checkEpoch(staleReads, guarantee);
+  const groups = groupBy(inEpoch, ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`);
+  for (const staleReads of groups.values()) checkEpoch(staleReads, guarantee);
+  guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
 
-  // The guarantee knows only the violations. The warnings and the legal stale reads are added here.
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   const { findings: violations = [] } = verdict;
   const warnings = stale.filter(missesLaterEpoch).map(warningAbout);
@@ -56,18 +60,10 @@ export function checkSyncedReads({
   };
 }
 
-/** A read, and the newest write that was acknowledged before its sync began. */
+/** A read, and a write that it misses, although that was acknowledged before its sync began. */
 interface StaleRead {
   readonly step: Step;
   readonly missed: Step;
-}
-
-/** Each of the `syncedReads` has `syncedSince`, the index of its sync's invocation. */
-function findStaleReads(syncedReads: readonly Step[], { writes }: NewestReplies): StaleRead[] {
-  return syncedReads.flatMap((step): StaleRead[] => {
-    const newestWrite = writes.before(step.syncedSince!);
-    return newestWrite !== undefined && newestWrite.zxid > step.zxid ? [{ step, missed: newestWrite }] : [];
-  });
 }
 
 function missesLaterEpoch({ step, missed }: StaleRead): boolean {
@@ -100,7 +96,10 @@ function checkLeaderLag(stale: readonly StaleRead[], guarantee: GuaranteeCheck):
   const series = groupBy(stale, (read) => (missed = read.step.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
     const times = reads.map(({ step }) => step.invocation.read().time).sort((a, b) => a - b);
-    if (!outlastsFailover(times, write.reply.read().time)) continue;
+    if (!outlastsFailover(times, write.reply.read().time)) {
+      guarantee.tolerate("stale syncs of leaders", reads.length);
+      continue;
+    }
     const { step } = reads.at(-1)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",

@@ -1,12 +1,10 @@
-import { type SubRequest } from "../../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import { NewestReplies } from "./newest-replies.ts";
-import { isUnknownSession, type Step } from "./steps.ts";
+import { type Step, isUnknownSession } from "./steps.ts";
+import { firstAtLeast } from "../../../support/ascending.ts";
 
 /** The operations of a history, grouped by what checks need, so that each check visits only those. */
 export type StepLists = CompletionLists & InvocationLists;
 
-/** What follows from the steps in the order of their completions. */
 interface CompletionLists {
   /** Operations with a completion, in the order of the completions. */
   readonly completed: readonly Step[];
@@ -31,13 +29,10 @@ interface InvocationLists {
   readonly watching: readonly Step[];
   /** Reads that follow a sync on their session. */
   readonly syncedReads: readonly Step[];
-  /** Paths that a client tried to delete. */
-  readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
   readonly deletablePaths: ReadonlySet<string>;
 }
 
-/** Takes each step as soon as its completion is read. */
 export class CompletionListsBuilder {
   readonly #completed: Step[] = [];
   readonly #answered: Step[] = [];
@@ -97,7 +92,6 @@ function emptyLists() {
     closings: [] as Step[],
     watching: [] as Step[],
     syncedReads: [] as Step[],
-    deletedPaths: new Set<string>(),
     deletablePaths: new Set<string>(),
   };
 }
@@ -110,28 +104,78 @@ function addInvoked(lists: GrowingLists, step: Step): void {
   if (step.setsWatches || op === "removeWatches" || op === "checkWatches") lists.watching.push(step);
   if (step.syncedSince !== undefined) lists.syncedReads.push(step);
 
-  if (op === "create") addCreate(lists, step);
-  else if (op === "delete") addDeletion(lists, step.path);
-  else if (op === "multi") addMulti(lists, step.operations);
-  else if (op === "closeSession") lists.closings.push(step);
-}
-
-function addCreate(lists: GrowingLists, step: Step): void {
-  lists.creates.push(step);
+  if (op === "create") lists.creates.push(step);
+  if (op === "closeSession") lists.closings.push(step);
+  if (op !== "create" && op !== "delete" && op !== "multi") return;
   // Ephemeral, container and TTL nodes disappear without a delete request.
-  if (step.mode !== "persistent") lists.deletablePaths.add(step.path);
+  for (const part of op === "multi" ? step.operations : [step])
+    if (part.op === "delete" || (part.op === "create" && part.mode !== "persistent"))
+      lists.deletablePaths.add(part.path);
 }
 
-function addMulti(lists: GrowingLists, parts: readonly SubRequest[]): void {
-  for (const part of parts) {
-    if (part.op === "delete") addDeletion(lists, part.path);
-    if (part.op !== "create") continue;
-    // This ignores the mode, which is safe: a deletable path is only exempted from checks.
-    lists.deletablePaths.add(part.path);
+/**
+ * The newest zxid of one kind of reply, at each event of the history. It keeps only the replies that raise
+ * that zxid: of the zxids 3 5 4 5 8, it keeps 3, the first 5, and 8. The three arrays are parallel, and both
+ * `#indexes` (the events of the replies) and `#zxids` ascend, so either can be searched.
+ */
+class NewestReplyIndex {
+  readonly #indexes: number[] = [];
+  readonly #zxids: Zxid[] = [];
+  readonly #steps: Step[] = [];
+
+  /** Steps must be added in the order of their completions. */
+  add(step: Step): void {
+    const last = this.#zxids.at(-1);
+    if (last !== undefined && step.zxid <= last) return;
+    this.#indexes.push(step.completedAt);
+    this.#zxids.push(step.zxid);
+    this.#steps.push(step);
+  }
+
+  /** The reply with the newest zxid among those before the event. */
+  before(index: number): Step | undefined {
+    return this.#steps[firstAtLeast(this.#indexes, index) - 1];
+  }
+
+  /** Like `before`, for calls with indexes that never decrease. */
+  cursor(): (index: number) => Step | undefined {
+    let next = 0;
+    return (index) => {
+      while ((this.#indexes[next] ?? Infinity) < index) next++;
+      return this.#steps[next - 1];
+    };
+  }
+
+  firstAbove(zxid: Zxid): Step | undefined {
+    return this.#steps[firstAtLeast(this.#zxids, zxid + 1)];
   }
 }
 
-function addDeletion(lists: GrowingLists, path: string): void {
-  lists.deletedPaths.add(path);
-  lists.deletablePaths.add(path);
+/** The newest zxid that replies had shown at each moment. */
+export class NewestReplies {
+  readonly writes: NewestReplyIndex = new NewestReplyIndex();
+  readonly reads: NewestReplyIndex = new NewestReplyIndex();
+
+  /** Steps must be added in the order of their completions. */
+  add(step: Step): void {
+    if (step.hasOwnZxid) this.writes.add(step);
+    else if (!step.isWrite) this.reads.add(step);
+  }
+}
+
+/** A check that receives the steps in the order of their invocations. */
+export type StepVisitor = (step: Step) => void;
+
+/** This many steps, with everything that they refer to, fit into a processor's cache. */
+const blockSteps = 512;
+
+/**
+ * Passes the steps to all checks, in order and block by block. So the processor fetches what the steps refer
+ * to only once.
+ */
+export function visitSteps(steps: readonly Step[], visitors: readonly StepVisitor[]): void {
+  for (let from = 0; from < steps.length; from += blockSteps) {
+    const block = steps.slice(from, from + blockSteps);
+    for (const visit of visitors) block.forEach(visit);
+  }
 }

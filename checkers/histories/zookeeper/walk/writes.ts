@@ -15,9 +15,8 @@ import { lengthOf } from "../history/for-each-stat.ts";
 import { configPath, hasHashedName } from "../history/server-managed.ts";
 import { anyVersion, type Step, type WritePart } from "../history/steps.ts";
 import type { Comparison } from "./comparison.ts";
-import type { InFlight } from "./in-flight.ts";
+import { type ClaimedOutcome, type InFlight, KnownTreeLeader } from "./leader.ts";
 import type { KnownTree, ProvenWrite } from "./known-tree.ts";
-import { type ClaimedOutcome, KnownTreeLeader } from "./leader.ts";
 import type { Quotas } from "./quotas.ts";
 import type { KnownServers } from "./servers.ts";
 import type { Commit, ZnodeEffect } from "./timeline.ts";
@@ -181,7 +180,7 @@ export class Writes {
     }
     const fits = (prepared: TransactionBody): boolean => outcomeOf(prepared) === outcome;
     const body = this.#leader.prepare(claim, fits);
-    if (this.#leader.hasAssumed) compare.isFull = false;
+    if (this.#leader.hasAssumed || exceedsQuota === undefined) compare.isFull = false;
     if (!fits(body)) {
       const isStaleQuota = outcome === "QuotaExceeded" && outcomeOf(body) === "ok" && this.#quotas.mayBeStale;
       return this.#reportOutcome(
