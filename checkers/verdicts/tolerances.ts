@@ -13,7 +13,27 @@ export type HistoryTolerance = never;
 export type RecipeTolerance = never;
 
 /** Of the servers' disks and logs. */
-export type ServerTolerance = never;
+export type ServerTolerance =
+  | "incomplete files"
+  | "repeated records"
+  | "replaced conflicts"
+  | "gaps before a purge"
+  | "fuzzy snapshots"
+  | "routine errors"
+  | "errors after faults"
+  | "accompanying errors"
+  | "warnings about fuzzy snapshots"
+  | "warnings about repeated zxids"
+  | "lines that the user ignores"
+  | "past refusals to start"
+  | "quick restarts"
+  | "silent followers"
+  | "second leaders"
+  | "older configurations"
+  | "disks ahead of a quorum"
+  | "clients ahead of a leader"
+  | "replaced disks"
+  | "usual warnings";
 
 /** Of the servers' messages, and of what a run must exercise. */
 export type RunTolerance = never;

@@ -6,7 +6,7 @@ import { type Verdict, attribute } from "../../checkers/index.ts";
 import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
-import { type Event, type Transaction } from "../../model/index.ts";
+import type { Event, Transaction } from "../../model/index.ts";
 import {
   type DiskInput,
   compareDisks,
@@ -151,4 +151,26 @@ test.each([
     value,
   }));
   expect(damagedOnPurpose(events)).toEqual(excused);
+});
+
+test.each([
+  [1, { name: "disks", tolerated: { "incomplete files": 1 }, counts: { "skipped by same-transaction": 4 } }],
+  [-1, { name: "logs-readable", verdict: "unknown", detail: expect.stringContaining("no fault of the run") }],
+])("a kill that ends at %i explains only a torn log that may have existed then", (time, expected) => {
+  const data = join(folder, "s1", "data", "version-2");
+  put("s1", logFile(transactions.slice(0, 2)));
+  writeFileSync(
+    join(data, "log.100000003"),
+    logFile([transactions[2]!, Buffer.from(logRecord(transactions[3]!)).subarray(0, 20)]),
+  );
+  writeFileSync(join(data, "log.100000004"), logFile(transactions.slice(3)));
+  const event = { index: 0, time, process: faultsProcess, type: "info", f: "kill" } as const;
+  const kill: readonly Event[] = [
+    { ...event, value: { id: 0, action: "apply", fault: { kind: "kill", servers: ["s1"] } } },
+    { ...event, value: { id: 0, action: "undone" } },
+  ];
+  const history = [...events, ...kill]
+    .sort((a, b) => a.time - b.time)
+    .map((each, index) => ({ ...each, index, time: each.time + 1 }));
+  expect(analyzeDisks({ folder, events: history, voters: ["s1"] })).toMatchObject([expected]);
 });

@@ -1,16 +1,26 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkTransactionLogs, type Verdict, type CommittedLog, committedLog } from "../../checkers/index.ts";
+import {
+  type CommittedLog,
+  type DiskIncident,
+  type Verdict,
+  checkTransactionLogs,
+  committedLog,
+  sumTolerated,
+} from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import {
   type Event,
+  type FaultKind,
   type ServerDisk,
-  messageOf,
   type ServerName,
-  faultEvents,
+  type Zxid,
   formatCount,
+  messageOf,
 } from "../../model/index.ts";
 import { Missing } from "./missing.ts";
+import { faultSpans } from "./fault-spans.ts";
+import { sumBy } from "../../checkers/support/collections.ts";
 
 /** The disks of a run's servers, and the clients' history. */
 export interface DiskInput {
@@ -40,8 +50,13 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
   if (directories.length === 0) return new Missing("The servers' disks could not be collected.");
   try {
     const disks = readServerDisks(directories);
-    const damaged = damagedOnPurpose(events);
-    return { disks, verdicts: checkTransactionLogs(disks, { history: events, voters, damaged }) };
+    const options = {
+      history: events,
+      voters,
+      damaged: damagedOnPurpose(events),
+      incidents: incidentsIn(events),
+    };
+    return { disks, verdicts: checkTransactionLogs(disks, options) };
   } catch (error) {
     // An error here must not hide the other verdicts.
     return new Missing(`The disks could not be compared: ${messageOf(error)}.`);
@@ -49,8 +64,8 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
 }
 
 /**
- * The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. It only counts their
- * warnings, such as a torn log, because kills cause those in most runs. `diagnose` shows them.
+ * The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. It counts what they
+ * have tolerated and skipped. `diagnose` shows the details.
  */
 export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
   const failedVerdicts = verdicts.filter(({ verdict }) => verdict !== "holds");
@@ -70,13 +85,30 @@ export function commonLogOf(compared: ComparedDisks | undefined): CommittedLog |
 
 /** The servers whose logs an injected fault has corrupted. Their unreadable records are not violations. */
 export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
-  const faults = faultEvents(events);
-  const skippedIds = new Set(faults.filter(({ action }) => action === "skipped").map(({ id }) => id));
-  return faults.flatMap(({ id, fault }) => {
-    if (fault?.kind !== "corrupt-log") return [];
-    // A fault damages its servers in turn. One that was skipped has not come as far as the last.
-    return skippedIds.has(id) ? fault.servers.slice(0, -1) : fault.servers;
+  return faultSpans(events).flatMap(({ kind, servers }) => (kind === "corrupt-log" ? servers : []));
+}
+
+const endingProcesses: readonly FaultKind[] = ["kill", "rolling-restart", "upgrade", "reconfig"];
+const losingWrites: readonly FaultKind[] = ["power-cut", "disk-error", "corrupt-log"];
+
+function incidentsIn(events: readonly Event[]): readonly DiskIncident[] {
+  return faultSpans(events).flatMap(({ kind, servers, toNs }) => {
+    const losesWrites = losingWrites.includes(kind);
+    if (!losesWrites && !endingProcesses.includes(kind)) return [];
+    const upTo = firstWriteAfter(events, toNs);
+    return servers.map((server) => ({ server, upTo, losesWrites }));
   });
+}
+
+/** A write that was requested after this time is newer than all that any server had then. */
+function firstWriteAfter(events: readonly Event[], timeNs: number): Zxid {
+  const writers = new Set<Event["process"]>();
+  for (const { time, type, f, process, zxid } of events) {
+    if (time <= timeNs || (f !== "setData" && f !== "create")) continue;
+    if (type === "invoke") writers.add(process);
+    if (type === "ok" && zxid !== undefined && writers.has(process)) return zxid;
+  }
+  return Infinity;
 }
 
 function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdict {
@@ -84,13 +116,16 @@ function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdic
     verdicts.find(({ name }) => name === check)?.counts?.[figure] ?? 0;
   const transactions = count("nothing-missing", "transactions");
   const acknowledged = count("acknowledged-on-disk", "acknowledged");
-  const warnings = verdicts.flatMap(({ findings = [] }) => findings).length;
+  const skips = verdicts
+    .map(({ name, coverage }) => [`skipped by ${name}`, coverage?.skipped ?? 0] as const)
+    .filter(([, skipped]) => skipped > 0);
   return {
     ...disksCheck,
     verdict: "holds",
     detail: `The disks of ${servers} servers agree on ${formatCount(transactions)} transactions, and ${formatCount(acknowledged)} acknowledged writes are on a quorum.`,
     ...(transactions === 0 ? { vacuous: true } : {}),
-    coverage: { examined: transactions, skipped: 0 },
-    counts: { servers, transactions, acknowledged, warnings },
+    coverage: { examined: transactions, skipped: sumBy(skips, ([, skipped]) => skipped) },
+    ...sumTolerated(verdicts),
+    counts: { servers, transactions, acknowledged, ...Object.fromEntries(skips) },
   };
 }

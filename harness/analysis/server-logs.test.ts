@@ -42,3 +42,36 @@ test("it has no time if a fault changed the servers' clocks", async () => {
     events: [],
   });
 });
+
+const full = "No space left on device";
+const partial = "Last transaction was partial";
+
+test.each([
+  ["1 s before a full disk", true, "disk-full", "undone", -1, full],
+  ["2 s before a full disk", false, "disk-full", "undone", -2, full],
+  ["30 s after a full disk", true, "disk-full", "undone", 30, full],
+  ["31 s after a full disk", false, "disk-full", "undone", 31, full],
+  ["about a torn log after a kill", true, "kill", "undone", 99, partial],
+  ["after a skipped kill", false, "kill", "skipped", 1, partial],
+  ["about a checksum after a kill", false, "kill", "undone", 1, "CRC check failed"],
+  ["about a checksum after a power cut", true, "power-cut", "undone", 1, "CRC check failed"],
+])("an error %s is explained: %s", async (_, isExplained, kind, action, second, text) => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-servers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "s1"));
+  writeFileSync(
+    join(folder, "s1", "server.log"),
+    `${new Date(1000 * second).toISOString()} ERROR X - ${text}`,
+  );
+  const event = { time: 0, process: "faults", type: "info", f: kind } as const;
+  const events: readonly Event[] = [
+    { ...event, index: 0, value: { id: 0, action: "apply", fault: { kind, servers: ["s1"] } } },
+    { ...event, index: 1, value: { id: 0, action } },
+  ];
+  const { verdict, tolerated } = analyzeServerLogs(
+    await readServerLogs({ events, kind: "zookeeper", folder, zeroMs: 0 }),
+  );
+  expect([verdict, tolerated]).toEqual(
+    isExplained ? ["holds", { "errors after faults": 1 }] : ["unknown", undefined],
+  );
+});

@@ -7,8 +7,8 @@ import {
   type LogPattern,
   type ReadServerLog,
 } from "../../checkers/index.ts";
-import { failsDisk, serversOf } from "../../model/fault.ts";
-import { type Event, type Fault, type FaultKind, type ServerName, faultEvents } from "../../model/index.ts";
+import type { Event, FaultKind, ServerName } from "../../model/index.ts";
+import { type FaultSpan, faultSpans } from "./fault-spans.ts";
 
 /**
  * The errors that each kind of fault may cause in a server's log. An error can appear long after its fault,
@@ -18,14 +18,16 @@ const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
   kill: ["damaged files"],
   "rolling-restart": ["damaged files"],
   upgrade: ["damaged files"],
-  "power-cut": ["damaged files"],
-  "disk-error": ["disk", "damaged files"],
-  "corrupt-log": ["damaged files"],
+  "power-cut": ["damaged files", "corrupt files"],
+  "disk-error": ["disk", "damaged files", "corrupt files"],
+  "corrupt-log": ["damaged files", "corrupt files"],
   reconfig: ["reconfiguration"],
 };
 
 /** The tolerance between a server's clock and ours. */
 const toleranceNs = 1e9;
+/** A slow server may log a failed write this long after its disk works again. */
+const diskErrorLagNs = 30e9;
 
 /** The logs of a run's servers, and what is known about the run. */
 export interface ServerLogInput {
@@ -44,17 +46,12 @@ export interface ServerLogInput {
  */
 export async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
   const { events, kind, folder, zeroMs, patterns = [] } = input;
-  const faults = faultEvents(events);
+  const faults = faultSpans(events);
   const clock = logClock(events, zeroMs);
   const read: ReadServerLog[] = [];
   for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
-    const explains = (cause: Cause, timeMs: number | undefined): boolean => {
-      const errorNs = clock(server, timeMs);
-      return faults.some(
-        ({ fault, time }) =>
-          fault !== undefined && canCause(fault, server, cause) && mayFollow(errorNs, time),
-      );
-    };
+    const explains = (cause: Cause, timeMs: number | undefined): boolean =>
+      faults.some((fault) => canCause(fault, server, cause) && isInTime(fault, cause, clock(server, timeMs)));
     const log = await readServerLog(join(folder, server, "server.log"), { server, kind, explains, patterns });
     if (log !== undefined) read.push(log);
   }
@@ -62,14 +59,12 @@ export async function readServerLogs(input: ServerLogInput): Promise<readonly Re
 }
 
 /** An error whose time is unknown, as after a fault of the server's clock, may follow any fault. */
-function mayFollow(errorNs: number | undefined, faultNs: number): boolean {
-  return errorNs === undefined || errorNs >= faultNs - toleranceNs;
+function isInTime({ fromNs, toNs }: FaultSpan, cause: Cause, errorNs: number | undefined): boolean {
+  if (errorNs === undefined) return true;
+  return errorNs >= fromNs - toleranceNs && (cause !== "disk" || errorNs <= toNs + diskErrorLagNs);
 }
 
-function canCause(fault: Fault, server: ServerName, cause: Cause): boolean {
+function canCause({ kind, servers }: FaultSpan, server: ServerName, cause: Cause): boolean {
   // A reconfiguration affects every server.
-  const isHit = fault.kind === "reconfig" || serversOf(fault).includes(server);
-  // All faults that make writes fail, such as a full disk, share the row of "disk-error".
-  const possibleCauses = leadsTo[failsDisk(fault) ? "disk-error" : fault.kind] ?? [];
-  return isHit && possibleCauses.includes(cause);
+  return (kind === "reconfig" || servers.includes(server)) && leadsTo[kind]?.includes(cause) === true;
 }

@@ -28,6 +28,7 @@ import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
 import { differingZnodes } from "./tree-at-start.ts";
 import { type EnsembleWarning, checkWarnings, warningsOf } from "./warnings.ts";
+import { sumTolerated } from "../../verdicts/tolerances.ts";
 
 export { nextRelease } from "./next-release.ts";
 export type { ServerOverview } from "./overview.ts";
@@ -185,7 +186,9 @@ function runChecks(examination: Examination, options: DiagnosisOptions): readonl
  * If not, `checkStarts` and `checkServes` report it.
  */
 function withoutRefusals(log: ReadServerLog): ReadServerLog {
-  return { ...log, complaints: log.complaints.filter(({ kind }) => !preventsStart(kind)) };
+  const complaints = log.complaints.filter(({ kind }) => !preventsStart(kind));
+  const tolerated = { "past refusals to start": log.complaints.length - complaints.length };
+  return { ...log, complaints, ...sumTolerated([log, { tolerated }]) };
 }
 
 function unreadFiles(reasons: readonly string[]): Verdict {

@@ -3,6 +3,7 @@ import { ownerKind, parentPath } from "../../../model/sequential/znodes/index.ts
 import { groupBy } from "../../support/collections.ts";
 import { initialZxid, newestOf, standaloneEpoch } from "../../support/zxids.ts";
 import type { Branch } from "./branches.ts";
+import { isWrittenByServer } from "../transaction-logs/index.ts";
 
 /*
  * Before `diagnose` advises to wipe a disk, it must know that another disk has everything on it. A *branch*
@@ -127,8 +128,7 @@ function persistentPaths(tree: ZnodeTree): readonly string[] {
   const paths: string[] = [];
   for (const [path, { mzxid, ephemeralOwner }] of tree.entries()) {
     const isBuiltIn = mzxid === initialZxid;
-    const isWrittenByServer = path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
-    if (isBuiltIn || isWrittenByServer) continue;
+    if (isBuiltIn || isWrittenByServer(path)) continue;
     if (ownerKind(ephemeralOwner) !== "session") paths.push(path);
   }
   return paths;

@@ -4,7 +4,7 @@
  */
 import { type Finding, type Zxid, counterOf, epochOf } from "../../../model/index.ts";
 import { unknownBlame } from "../../verdicts/blame.ts";
-import { groupBy, maxBy } from "../../support/collections.ts";
+import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
 import type { Term } from "../server-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
@@ -40,11 +40,19 @@ export function checkNothingForgotten(
   ].map(doubtIfUntimed);
   // One loss breaks several of these invariants, on several servers.
   const clearest = all.find(({ severity }) => severity === "violation") ?? all[0];
+  const refusingLeaders = servers
+    .flatMap(({ terms }) => terms)
+    .filter((term) => isInCharge(term) && term.refusal);
+  const tolerated = {
+    "clients ahead of a leader": refusingLeaders.length,
+    "replaced disks": sumBy(servers, (server) => shortStartsOf(server).length),
+  };
   return verdictFromFindings({
     name: "nothing-forgotten",
     meaning: "No leader has less than was committed before, and each epoch is established once.",
     findings: clearest === undefined ? [] : [clearest],
     coverage: { examined: claims.length, skipped: 0 },
+    tolerated: clearest === undefined ? tolerated : {},
     detailIfHolds: "no log names a committed zxid that the servers lacked later",
   });
 }

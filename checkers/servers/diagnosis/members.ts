@@ -20,10 +20,14 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
   const numbered = servers.filter(({ id }) => id !== undefined);
   const leaders = servers.filter((server) => roleOf(server) === "leader");
   const configured = servers.flatMap((server) => newestConfiguration(server) ?? []);
+  const rivals = leaders.filter((one) =>
+    leaders.some((other) => one !== other && leadTogether([one, other])),
+  );
+  const newest = maxBy(configured, ({ version }) => version);
   const problems = [
     ...findDuplicateIds(numbered),
     ...findStandaloneServers(servers),
-    ...findSplitBrain(leaders),
+    ...findSplitBrain(rivals),
     ...findDifferentVoters(configured),
   ];
 
@@ -35,6 +39,12 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     meaning: "The servers have different ids, the same members, and one leader.",
     findings: problems,
     coverage: serverCoverage(examined, servers),
+    tolerated: {
+      "second leaders": leaders.length - Math.max(1, rivals.length),
+      "older configurations": configured.filter(
+        ({ version, key }) => version !== newest!.version && key !== newest!.key,
+      ).length,
+    },
     detailIfHolds: `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
   });
 }
@@ -62,7 +72,7 @@ function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedSe
 }
 
 function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {
-  if (leaders.length <= 1 || !leadTogether(leaders)) return [];
+  if (leaders.length === 0) return [];
   return [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })];
 }
 

@@ -4,6 +4,7 @@ import { describeFinding } from "../../verdicts/sentences/index.ts";
 import { type Verdict, outcomeOfSeverity, violatedWith } from "../../verdicts/verdict.ts";
 import type { DiskDivergence } from "./divergences.ts";
 import type { Replicas } from "./replicas.ts";
+import { sumTolerated } from "../../verdicts/tolerances.ts";
 
 /** The verdict on what `findDivergences` found. `servers` also counts those whose disks were not given. */
 export function checkOneHistory(
@@ -29,7 +30,11 @@ export function checkOneHistory(
   if (examined < 2)
     return { ...common, verdict: "holds", vacuous: true, detail: "there are no two trees to compare" };
   const detail = `the znodes of ${examined} servers fit one history${describeTails(replicas)}`;
-  return { ...common, verdict: "holds", detail };
+  const ahead = replicas.all.filter(({ branch }) =>
+    replicas.isQuorum(replicas.all.filter((other) => !replicas.contains(other.branch, branch))),
+  );
+  const tolerated = { "disks ahead of a quorum": ahead.length };
+  return { ...common, verdict: "holds", detail, ...sumTolerated([{ tolerated }]) };
 }
 
 /**

@@ -45,6 +45,8 @@ export interface Presence {
    * an election.
    */
   readonly state: LoggedState | "is silent" | "is left behind" | "has left" | "is unreachable";
+  /** True if it counts as serving only because it has logged no failure since it found its leader. */
+  readonly isAssumed?: true;
   readonly sinceMs: number | undefined;
   /** Those of its last term, which may have ended. */
   readonly role: string | undefined;

@@ -5,6 +5,7 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import { type TimedServer, isServing } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 import { bestFirst, explanationFor } from "./warnings.ts";
+import { sumBy } from "../../support/collections.ts";
 
 const kind = "not-serving";
 
@@ -12,7 +13,7 @@ const kind = "not-serving";
 const joining = { failuresMax: 3, msMax: 300_000 };
 
 /** Kubernetes waits up to five minutes before it restarts a container. */
-const crashLoop = { startsMin: 5, gapMsMax: 600_000 };
+const crashLoop = { startsMin: 5, rollingStartsMax: 20, gapMsMax: 600_000 };
 
 /**
  * Checks that every server serves. `isOfRun` is true if faults were injected. The logs may then end in the
@@ -37,6 +38,7 @@ export function checkServes(
         (isOfRun ? undefined : findCrashLoop(server, servers)) ?? whyNotServing(server, servers) ?? [],
     )
     .filter(({ severity }) => !isOfRun || severity === "violation");
+  const withoutLoop = servers.filter((server) => isOfRun || findCrashLoop(server, servers) === undefined);
   return verdictFromFindings({
     name: "serves",
     meaning: "Every server serves, in the newest epoch.",
@@ -48,6 +50,10 @@ export function checkServes(
       new Set([...names(serving), ...findings.flatMap(({ blame }) => blamedServers(blame))]).size,
       servers,
     ),
+    tolerated: {
+      "quick restarts": sumBy(withoutLoop, (server) => lastQuickStarts(server).slice(1).length),
+      "silent followers": serving.filter(({ now }) => now.isAssumed).length,
+    },
     detailIfHolds: `${namesOf(serving)} served when last seen`,
   });
 }
@@ -61,6 +67,7 @@ function findCrashLoop(server: TimedServer, all: readonly TimedServer[]): Findin
   const failure = loop.findLast(({ end }) => end?.state === "has failed")?.end;
   const others = all.filter((other) => other !== server && other.log !== undefined);
   const isRolling =
+    loop.length <= crashLoop.rollingStartsMax &&
     others.length > 0 &&
     others.every((other) => loop.length - lastQuickStarts(other).length < crashLoop.startsMin - 1);
   // A server that serves after a series of failed starts was repaired.

@@ -58,9 +58,9 @@ function lastObservationOf({ incarnations, terms, log, disk, status }: Omit<Time
     return logged.state === "serves" ? { ...logged, state: "joins", sinceMs: undefined } : logged;
   if (status?.isSilent === true && last.end === undefined) return { ...logged, state: "is silent" };
   // An idle follower of 3.4 logs nothing after its synchronization, so it seems to be joining forever.
-  const mayRun34 = log?.releases.at(-1)?.startsWith("3.4.") ?? true;
+  const mayRun34 = log?.releases.at(-1)?.startsWith("3.4.") ?? !terms.some(({ logsPhases }) => logsPhases);
   const isIdle = logged.state === "joins" && mayRun34 && term?.hasFoundLeader && term.failedJoins === 0;
-  return isIdle ? { ...logged, state: "serves" } : logged;
+  return isIdle ? { ...logged, state: "serves", isAssumed: true } : logged;
 }
 
 /** A server that serves is in the newest epoch, and connected to its leader. */

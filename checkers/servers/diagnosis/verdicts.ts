@@ -2,6 +2,7 @@ import type { Finding } from "../../../model/index.ts";
 import { names } from "../names-of.ts";
 import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
 import { type CheckCoverage, type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 
 /** A violation for which one of these servers is to blame. */
 export function violationOn(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
@@ -19,6 +20,7 @@ interface CheckResult {
   readonly meaning: string;
   readonly findings: readonly Finding[];
   readonly coverage: CheckCoverage;
+  readonly tolerated?: Tolerated;
   readonly detailIfHolds: string;
 }
 
@@ -26,14 +28,9 @@ interface CheckResult {
  * The verdict is unknown if all findings are undecided, and violated if there is any other. Without findings
  * it holds, vacuously if nothing could be examined.
  */
-export function verdictFromFindings({
-  name,
-  meaning,
-  findings,
-  coverage,
-  detailIfHolds,
-}: CheckResult): Verdict {
-  const common = { name, meaning, findings, coverage };
+export function verdictFromFindings(result: CheckResult): Verdict {
+  const { name, meaning, findings, coverage, detailIfHolds } = result;
+  const common = { name, meaning, findings, coverage, ...sumTolerated([result]) };
   const problems = findings.filter(({ severity }) => severity !== "undecided");
   if (problems.length > 0) return { ...common, ...violatedWith(problems.map(describeFinding).join("; ")) };
   if (findings.length > 0)

@@ -162,6 +162,7 @@ export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number
     meaning: "Servers log no warnings beyond those of a normal restart.",
     findings,
     coverage: { examined: logs, skipped: 0 },
+    tolerated: { "usual warnings": sumBy(warnings, (warning) => (warning.isAlarming ? 0 : warning.count)) },
     detailIfHolds: "no warning is unusual",
   });
 }

@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 async function verdictsOn(log: string, options: Partial<ServerLogOptions> = {}): Promise<readonly Verdict[]> {
   const path = join(folder, "server.log");
   writeFileSync(path, log);
-  const read = await readServerLog(path, { server: "s3", ...options });
+  const read = await readServerLog(path, { server: "s3", explains: () => true, ...options });
   const logs = read === undefined ? [] : [read];
   return attribute([analyzeServerLogs(logs)], { logs });
 }

@@ -16,6 +16,7 @@ import { type Cause, routineCauses } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 import { releaseLine } from "../../../model/releases.ts";
+import { sumTolerated } from "../../verdicts/tolerances.ts";
 
 /*
  * Turns the servers' text logs into one verdict. The reader of a log has already sorted its entries:
@@ -68,12 +69,19 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
 
   const findings = logs.flatMap((log) => findingsIn(log, context)).toSorted(bySeverityThenTime);
   const counts = countOrdinary(logs);
+  const repeats = logs.flatMap((log) =>
+    log.complaints.filter((each) => isHarmlessRepeat(each, log, context.disks ?? [])),
+  );
+  const tolerated = sumTolerated([
+    ...logs,
+    { tolerated: { "warnings about repeated zxids": sumBy(repeats, ({ count }) => count) } },
+  ]);
   const errors = findings.filter(({ severity }) => severity !== "warning");
   const [first] = errors;
   if (first === undefined) {
     const unread = coverage.skipped === 0 ? "" : `; ${plural(coverage.skipped, "log")} could not be read`;
     const detail = `${plural(logs.length, "server")} logged no error without an explanation${describeOrdinary(counts)}${unread}`;
-    return { ...common, verdict: "holds", detail, findings, coverage, counts };
+    return { ...common, verdict: "holds", detail, findings, coverage, ...tolerated, counts };
   }
 
   let detail = errors.slice(0, quotedMax).map(describeFinding).join(" ");
@@ -92,6 +100,7 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     detail,
     findings,
     coverage,
+    ...tolerated,
     violation: verdict === "violated" ? violation : undefined,
     counts: { ...counts, unexplained: sumBy(evidence, ({ count }) => count) },
     evidence,

@@ -6,6 +6,7 @@ import { OvertakenCommit } from "./overtaken-commit.ts";
 import type { LogPattern } from "./patterns.ts";
 import { preventsStart, signatures } from "./signatures.ts";
 import { SnapshotWarnings, digestMismatch, mismatchedZxid, receivedSnapshot } from "./snapshot-warnings.ts";
+import { ToleranceTally } from "../../verdicts/tolerances.ts";
 
 /** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
 export interface Complaint {
@@ -35,6 +36,9 @@ const textCharactersMax = 300;
 const reasonLinesMax = 60;
 /** An exception follows its announcement within this time, even if its thread has to wait for a processor. */
 const exceptionDelayMsMax = 1000;
+/** A thread can meet a server that is half stopped only this close to a time at which it does not serve. */
+const shutdownMsMax = 60_000;
+const shutdownRace = /^java\.[\w.]+\.(NullPointer|RejectedExecution)Exception\b/;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
 
@@ -86,6 +90,7 @@ function wraps(exception: string, inner: string): boolean {
  * counted once, so `read` needs the entries in order. Call `end` after the last one.
  */
 export class Complaints {
+  readonly tolerated: ToleranceTally = new ToleranceTally();
   readonly #explains: Explains;
   readonly #patterns: readonly LogPattern[];
   readonly #complaints = new ComplaintTable();
@@ -110,6 +115,13 @@ export class Complaints {
    * failures to load it are separate incidents if an election lies between them.
    */
   #elections = 0;
+  /** The entry with which the server began to serve, while it does. */
+  #service: LogEntry | undefined;
+  /** Errors in the middle of a term that are ordinary only if it ends soon. */
+  readonly #races: { readonly text: string; readonly entry: LogEntry }[] = [];
+  /** How often it has begun to serve since a disk error that a fault explains. */
+  #termsSinceDiskError = Infinity;
+  #hasLoggedAgain = false;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -125,8 +137,9 @@ export class Complaints {
     return this.#ordinary;
   }
 
-  read(entry: LogEntry): void {
+  read(entry: LogEntry, isServing: boolean): void {
     const { message, text, exceptions } = entry;
+    this.#trackService(entry, isServing);
     this.#recordAnnouncementsBefore((entry.timeMs ?? -Infinity) - exceptionDelayMsMax);
     if (message.startsWith("New election. ")) this.#elections++;
     this.#commit.read(entry);
@@ -146,12 +159,28 @@ export class Complaints {
     // The log does not say which entry an exception belongs to. We match it with an earlier announcement if
     // we can. That may hide an error, but it avoids false alarms.
     const ownExceptions = isError(entry) && announcement.test(message) ? 1 : 0;
-    this.#announcements.splice(0, exceptions.length - ownExceptions);
+    const announced = this.#announcements.splice(0, exceptions.length - ownExceptions);
+    this.tolerated.add("accompanying errors", announced.length);
     this.#followUps.endEntry(entry);
   }
 
   end(): void {
     this.#recordAnnouncementsBefore(Infinity);
+    this.#forgiveRaces();
+  }
+
+  #trackService(entry: LogEntry, isServing: boolean): void {
+    if (isServing && this.#service === undefined) this.#termsSinceDiskError++;
+    this.#service = isServing ? (this.#service ?? entry) : undefined;
+    if (!isServing) this.#forgiveRaces();
+    while (isLongAfter(entry, this.#races[0]?.entry)) {
+      const race = this.#races.shift()!;
+      this.#recordUnknown(race.text, race.entry);
+    }
+  }
+
+  #forgiveRaces(): void {
+    while (this.#races.pop() !== undefined) this.#countOrdinary("shutdown");
   }
 
   /** No exception has followed these announcements, so each is an error by itself. */
@@ -171,7 +200,8 @@ export class Complaints {
 
     // The messages with an ordinary cause are known to come without an exception.
     if (announcement.test(message) && ordinaryCause(message) === undefined) this.#announcements.push(entry);
-    else if (!this.#followUps.tryAbsorb(entry)) this.#recordError(message, entry);
+    else if (this.#followUps.tryAbsorb(entry)) this.tolerated.add("accompanying errors");
+    else this.#recordError(message, entry);
   }
 
   /** Records the text as the first matching pattern says. Returns false if none matches. */
@@ -180,8 +210,10 @@ export class Complaints {
     if (match === undefined) return false;
     this.#followUps.noteError(entry);
     const { verdict, issue, summary = text } = match;
-    // The user has declared this text harmless. It counts as handled, but no complaint is stored.
-    if (verdict === "holds") return true;
+    if (verdict === "holds") {
+      this.tolerated.add("lines that the user ignores");
+      return true;
+    }
 
     // With a summary, all matches are one complaint. Otherwise each different text is one.
     const key = `${match.pattern.source} ${match.summary === undefined ? withoutNumbers(text) : ""}`;
@@ -199,8 +231,13 @@ export class Complaints {
     // After a disk error, the log may well have the hole.
     const isRace = match.kind === "refuses-hole" && this.#commit.isOvertaken && !this.#hasDiskFailed;
     const kind = isRace ? "replay-overtakes-commit" : match.kind;
-    // A fault has already explained a disk error in this log, and this symptom is a known consequence of one.
-    if (followsDiskErrors && this.#ordinary.has("disk")) return true;
+    // The next leader sends again what the server failed to log. Every later replay meets those records, too.
+    const isReplay = this.#hasLoggedAgain && text.includes("(next log)");
+    if (followsDiskErrors && (this.#termsSinceDiskError <= 1 || isReplay)) {
+      this.#hasLoggedAgain = true;
+      this.tolerated.add("warnings about repeated zxids");
+      return true;
+    }
     // Each failed start is a complaint of its own. Other symptoms are counted together, by kind.
     const key = preventsStart(kind) ? `${kind} ${this.#elections}` : kind;
     this.#complaints.add(key, { kind, severity }, text, entry);
@@ -213,7 +250,12 @@ export class Complaints {
   #recordError(text: string, entry: LogEntry): void {
     const cause = this.#causeOf(text);
     this.#hasDiskFailed ||= cause === "disk";
-    if (cause === "damaged files" && this.#hasDiskFailed) this.#damageAfterDiskError = text;
+    if ((cause === "damaged files" || cause === "corrupt files") && this.#hasDiskFailed)
+      this.#damageAfterDiskError = text;
+    if (cause === "shutdown" && shutdownRace.test(text) && isLongAfter(entry, this.#service)) {
+      this.#races.push({ text, entry });
+      return;
+    }
     // A routine cause needs no fault to explain it, and is no reason for an exit.
     if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
 
@@ -223,6 +265,10 @@ export class Complaints {
       return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
     if (!this.#hasDiskFailed && findsUnfinishedLog(text, entry))
       return this.#complaints.add(lateLogThread.kind, lateLogThread, text, entry);
+    this.#recordUnknown(text, entry);
+  }
+
+  #recordUnknown(text: string, entry: LogEntry): void {
     const quote = shortened(text);
     this.#complaints.add(
       withoutNumbers(text),
@@ -243,7 +289,14 @@ export class Complaints {
 
   #countOrdinary(cause: Cause): void {
     this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
+    if (cause === "disk") this.#termsSinceDiskError = 0;
+    if (cause === "fuzzy snapshots") this.tolerated.add("warnings about fuzzy snapshots");
+    else this.tolerated.add(routineCauses.has(cause) ? "routine errors" : "errors after faults");
   }
+}
+
+function isLongAfter(entry: LogEntry, earlier: LogEntry | undefined): boolean {
+  return (entry.timeMs ?? NaN) - (earlier?.timeMs ?? NaN) > shutdownMsMax;
 }
 
 function isError({ level }: LogEntry): boolean {

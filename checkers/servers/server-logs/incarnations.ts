@@ -36,6 +36,8 @@ export interface Term {
   ownZxid?: Zxid;
   baseZxid?: Zxid | undefined;
   hasFoundLeader?: true;
+  /** Since 3.6, a server logs each phase of its term. */
+  logsPhases?: true;
   /** When a quorum had acknowledged it as the leader. */
   established?: Moment;
   service?: Moment;
@@ -224,6 +226,7 @@ export class IncarnationReader {
       /^(?:Peer state changed: (?=\w)|(?=[A-Z]+$))(\w+)/.exec(message)?.[1]!.toLowerCase() ?? "",
     );
     if (role !== undefined) this.#term.role = role;
+    if (role !== undefined && message.startsWith("Peer state changed")) this.#term.logsPhases = true;
     const [, epoch] = /^Set the current epoch to (\d+)/.exec(message) ?? [];
     if (epoch !== undefined && !this.#term.established) this.#term.epoch = Number(epoch);
 

@@ -119,7 +119,7 @@ test.each<readonly [string, readonly string[], readonly string[], number]>([
   ["a message of four lines", ["a.Error", ...times(3, "x"), frame("f")], ["a.Error at Peer.f"], 1],
   ["no longer message", ["a.Error", ...times(4, "x")], ["a.Error"], 2],
   ["no text after its frames", ["a.Error", frame("f"), "look at Caused by: x"], ["a.Error at Peer.f"], 2],
-  ["eight exceptions at most", times(9, "a.Error"), times(8, "a.Error"), 1],
+  ["eight exceptions at most", times(9, "a.Error"), times(8, "a.Error"), 2],
   ["no line that only mentions one", ["see a.Error", "a.Error happened"], [], 3],
 ])("an entry's exceptions have %s", (_, lines, texts, count) => {
   const entries = entriesIn(apache, ...lines);

@@ -29,7 +29,7 @@ export interface LogEntry {
   readonly exceptions: readonly LoggedException[];
 }
 
-// These limits bound the memory of one entry. What exceeds them is dropped.
+// These limits bound the memory of one entry. Further exceptions begin a new one; the rest is dropped.
 const charactersMax = 2000;
 const exceptionsMax = 8;
 const framesMax = 4;
@@ -100,6 +100,8 @@ export class LogEntries {
    * interrupt a stack trace.
    */
   #takeUntimedLine(line: string): void {
+    if (this.#drafts.at(-1)?.entry.exceptions.length === exceptionsMax && exceptionLine.test(line))
+      this.end();
     // An excerpt may begin with a stack trace, which needs an entry to belong to.
     if (this.#drafts.length === 0 && exceptionLine.test(line)) this.#takeUntimedLine("");
     if (this.#drafts.at(-1)?.tryAppend(line) === true) return;
@@ -143,7 +145,7 @@ class Draft {
   tryAppend(line: string): boolean {
     const what = exceptionLine.exec(line)?.[1];
     if (what !== undefined) {
-      if (this.#exceptions.length < exceptionsMax) this.#exceptions.push(new Exception(what));
+      this.#exceptions.push(new Exception(what));
       return true;
     }
     return this.#exceptions.at(-1)?.tryAppend(line) ?? false;

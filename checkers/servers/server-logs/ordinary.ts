@@ -10,6 +10,7 @@ export const causes = [
   "fuzzy snapshots",
   "disk",
   "damaged files",
+  "corrupt files",
   "reconfiguration",
 ] as const;
 export type Cause = (typeof causes)[number];
@@ -48,6 +49,8 @@ const table: readonly Ordinary[] = [
   },
   // Java's `mkdirs` does not say why it failed.
   { cause: "disk", pattern: /\bUnable to create (data|snap) directory\b/ },
+  // The end of a process can leave a file incomplete, but cannot change its bytes.
+  { cause: "corrupt files", pattern: /\bCRC (check failed|corruption)\b|\b[Ii]nvalid magic number\b/ },
   {
     cause: "damaged files",
     pattern:
@@ -55,8 +58,7 @@ const table: readonly Ordinary[] = [
   },
   {
     cause: "damaged files",
-    pattern:
-      /^Last transaction was partial|\bCRC check failed\b|\bInvalid magic number\b|^Read incorrect number of bytes from snapshot/,
+    pattern: /^Last transaction was partial|^Read incorrect number of bytes from snapshot/,
   },
   {
     cause: "reconfiguration",
@@ -161,6 +163,19 @@ const table: readonly Ordinary[] = [
   { cause: "shutdown", pattern: /^Exception thrown by downstream processor/ },
 ];
 
+/** Exceptions of a routine class that no client, broken connection or shutdown can cause. */
+const neverRoutine: readonly RegExp[] = [
+  // A transaction is decoded from memory, after all of its bytes have arrived.
+  /^java\.io\..* at .*\bSerializeUtils\.deserializeTxn\b/,
+  // Anybody can send nonsense to a server's ports, but a learner reads only from its leader.
+  /^java\.io\.IOException: Unreasonable length.* at .*\b(Learner\.readPacket|DataTree\.deserialize)\b/,
+  /^org\.apache\.zookeeper\.KeeperException\$(DataInconsistency|RuntimeInconsistency|SystemError)/,
+  /(^|; caused by )[\w.]+\.(OutOf\w*Memory|StackOverflow|Assertion)Error\b/,
+  /; caused by java\.\w+\.(NullPointer|ClassCast|ConcurrentModification)Exception\b/,
+];
+
 export function ordinaryCause(text: string): Cause | undefined {
-  return table.find(({ pattern }) => pattern.test(text))?.cause;
+  const cause = table.find(({ pattern }) => pattern.test(text))?.cause;
+  if (cause === undefined || !routineCauses.has(cause)) return cause;
+  return neverRoutine.some((pattern) => pattern.test(text)) ? undefined : cause;
 }

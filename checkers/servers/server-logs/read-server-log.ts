@@ -18,6 +18,7 @@ import { TruncatedProposals } from "./truncated-proposals.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 import { ZookeeperEvents } from "./zookeeper-events.ts";
+import type { Tolerated } from "../../verdicts/tolerances.ts";
 
 /** What the log of one server shows. */
 export interface ReadServerLog {
@@ -40,6 +41,7 @@ export interface ReadServerLog {
   readonly milestones?: readonly string[];
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
+  readonly tolerated?: Tolerated;
 }
 
 export interface ServerLogOptions {
@@ -47,7 +49,7 @@ export interface ServerLogOptions {
   readonly server: string;
   /** "zookeeper" by default: releases 3.4 to 3.9, in any of the layouts in `layouts.ts`. */
   readonly kind?: "embedded" | "zookeeper";
-  /** By default every error with a cause outside of the server is explained. */
+  /** By default no fault is known, so only routine errors are ordinary. */
   readonly explains?: Explains;
   readonly patterns?: readonly LogPattern[];
   /** True for pasted text in which no line begins with a time. */
@@ -71,7 +73,7 @@ export async function readServerLog(
 /** Like `readServerLog`, for lines from any source. */
 export async function readServerLines(
   lines: AsyncIterable<string> | Iterable<string>,
-  { server, kind = "zookeeper", explains = () => true, patterns = [], isUntimed = false }: ServerLogOptions,
+  { server, kind = "zookeeper", explains = () => false, patterns = [], isUntimed = false }: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
   if (kind === "embedded") return readEmbeddedLines(lines, server);
 
@@ -86,7 +88,7 @@ export async function readServerLines(
     for (const detector of detectors) detector.read(entry, reported);
     lives.read(entry, reported);
     warnings.read(entry, stateOf(lives.current));
-    complaints.read(entry);
+    complaints.read(entry, stateOf(lives.current) === "serves");
     for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
 
@@ -106,6 +108,7 @@ export async function readServerLines(
     complaints: complaints.all,
     warnings: warnings.all,
     ordinary: complaints.ordinary,
+    ...complaints.tolerated.field,
   };
 }
 

@@ -230,7 +230,7 @@ test.each<readonly [Cause, string, boolean]>([
   ["damaged files", "java.io.EOFException: null at FileHeader.deserialize", true],
   ["damaged files", "Last transaction was partial", true],
   ["damaged files", "Read incorrect number of bytes from snapshot", true],
-  ["damaged files", "CRC check failed", false],
+  ["corrupt files", "CRC check failed", false],
   ["reconfiguration", "My id 12 not in the peer list", false],
   ["reconfiguration", "/conf/zoo.cfg.tmp (Permission denied)", false],
   ["reconfiguration", "setLastSeenQuorumVerifier called with stale config", true],
@@ -256,7 +256,7 @@ test.each<readonly [Cause, string, boolean]>([
     isAnchored ? undefined : cause,
   ]);
   const entry = text.startsWith("Unable") ? thrown(`io.IOException: ${text}`) : `!${text}`;
-  const needsFault = ["disk", "damaged files", "reconfiguration"].includes(cause);
+  const needsFault = ["disk", "damaged files", "corrupt files", "reconfiguration"].includes(cause);
   expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
 });
 

@@ -8,9 +8,10 @@ import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./fi
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
 import { checkEpochFiles, checkReadability, checkZxidOrder } from "./single-server.ts";
-import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords } from "./skimmed.ts";
+import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords, countPurgedGaps } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { compareTrees } from "./trees.ts";
+import { type DiskIncident, excuseCorruptions, requireIncidents } from "./damage.ts";
 
 export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
@@ -20,10 +21,10 @@ export interface TransactionLogOptions {
    * every server that ever took part.
    */
   readonly voters?: readonly string[];
-  /**
-   * The names of servers whose files were damaged on purpose. Their unreadable files cause only a warning.
-   */
+  /** A server's name for each log that was damaged on purpose. Such a log causes only a warning. */
   readonly damaged?: readonly string[];
+  /** All crashes and disk faults, if they are known. A torn file without one is then undecided. */
+  readonly incidents?: readonly DiskIncident[];
 }
 
 /**
@@ -40,12 +41,13 @@ export function checkTransactionLogs(
 ): Verdict[] {
   const ensemble = indexEnsemble(disks.map(indexServerLog), options.voters);
   const { trees, findings: treeFindings } = compareTrees(ensemble);
-  const findings: DiskFinding[] = [
+  const found = [
     ...ensemble.servers.flatMap((server) => checkServer(server, ensemble, options)),
     ...checkAgreement(ensemble),
     ...checkSkimmedLogs(disks),
     ...treeFindings,
   ];
+  const findings = options.incidents ? requireIncidents(found, ensemble.servers, options.incidents) : found;
 
   // Each verdict picks its own findings from the list, by `checkOfKind`.
   const totals = countTotals(ensemble);
@@ -67,7 +69,7 @@ function checkServer(
   { damaged = [] }: TransactionLogOptions,
 ): DiskFinding[] {
   return [
-    ...checkReadability(server).map((finding) => excuseIfDamaged(finding, damaged)),
+    ...excuseCorruptions(checkReadability(server), damaged.filter((name) => name === server.name).length),
     ...checkEpochFiles(server),
     ...checkZxidOrder(server, ensemble.lastReplacedZxids.get(server) ?? initialZxid),
   ];
@@ -80,8 +82,8 @@ function countViolations(findings: readonly DiskFinding[], check: LogCheck): num
     .reduce((sum, { count = 1 }) => sum + count, 0);
 }
 
-function excuseIfDamaged(finding: DiskFinding, damaged: readonly string[]): DiskFinding {
-  return damaged.includes(finding.server) ? { ...finding, severity: "warning" } : finding;
+function warningsOf(findings: readonly DiskFinding[], check: LogCheck): readonly DiskFinding[] {
+  return findings.filter(({ kind, severity }) => checkOfKind[kind] === check && severity === "warning");
 }
 
 /** An ensemble, with the figures that several verdicts report. */
@@ -115,12 +117,21 @@ function readabilityVerdict(
   findings: readonly DiskFinding[],
 ): Verdict {
   const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
-  const unread = findings.filter(({ kind }) => kind === "unread-log").length;
+  const unread =
+    findings.filter(({ kind }) => kind === "unread-log").length +
+    sumBy(servers, ({ disk }) => disk.snapshots.filter((file) => file.unread !== undefined).length);
+  const malformed = sumBy(servers, ({ disk }) => disk.malformedFiles?.length ?? 0);
   const skimmed = sumBy(servers, ({ disk }) => countOfSkimmedRecords(disk));
   const caveat = skimmed === 0 ? "" : `; of ${formatCount(skimmed)} older ones, only the headers were read`;
+  const incomplete = warningsOf(findings, "logs-readable").filter(
+    ({ details }) => !("why" in details) || details.why === "invalid",
+  );
   const readable = buildVerdict("logs-readable", findings, {
     detailIfHolds: `${formatCount(records)} records of ${serversText} were read to the ends of their logs${caveat}`,
-    coverage: { examined: files - unread, skipped: unread },
+    coverage: { examined: files - unread, skipped: unread + malformed },
+    tolerated: {
+      "incomplete files": new Set(incomplete.map(({ server, file }) => `${server} ${file}`)).size,
+    },
     counts: { records, files },
   });
   if (records > 0 || readable.verdict !== "holds") return readable;
@@ -147,6 +158,7 @@ function orderVerdicts(
     buildVerdict("zxid-order", findings, {
       detailIfHolds: `zxids increase within every log of ${serversText}`,
       coverage: { examined: records, skipped: 0 },
+      tolerated: { "repeated records": warningsOf(findings, "zxid-order").length },
       counts: { records },
       isVacuous: records < 2,
     }),
@@ -161,6 +173,7 @@ function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Ve
   return [
     buildVerdict("same-transaction", findings, {
       detailIfHolds: `${formatCount(sharedCount)} zxids that several servers logged name equal transactions${caveat}`,
+      tolerated: { "replaced conflicts": warningsOf(findings, "same-transaction").length },
       coverage,
       counts: { transactions, shared: sharedCount },
       isVacuous: hasNothingToCompare,
@@ -183,6 +196,7 @@ function nothingMissingVerdict(
   const missingVerdict = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
+    tolerated: { "gaps before a purge": sumBy(servers, countPurgedGaps) },
     counts: { transactions, missing: countViolations(findings, "nothing-missing") },
   });
   if (!hasNothingToCompare || missingVerdict.verdict !== "holds") return missingVerdict;
@@ -214,14 +228,19 @@ function digestsVerdict(
   trees: readonly RebuiltTree[],
 ): Verdict {
   const replayed = sumBy(trees, ({ comparedDigestCount }) => comparedDigestCount);
+  const digests = sumBy(servers, ({ entries }) => entries.filter(({ record }) => record.digest).length);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
   // A tree is tested against another server's tree, or against the digests in the log. Without a record,
   // nothing was built: the trees are only the first snapshots.
   const isTested = records > 0 && (rebuilt >= 2 || replayed > 0);
   return buildVerdict("digests", findings, {
     detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
-    coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
-    counts: { trees: rebuilt, replayed },
+    coverage: {
+      examined: rebuilt,
+      skipped: servers.length - rebuilt + sumBy(trees, (tree) => tree.skippedSnapshots),
+    },
+    tolerated: { "fuzzy snapshots": sumBy(trees, (tree) => tree.fuzzySnapshots) },
+    counts: { trees: rebuilt, replayed, notReplayed: digests - replayed },
     isVacuous: !isTested,
   });
 }

@@ -11,11 +11,13 @@ import {
 import { omitUndefined } from "../../support/collections.ts";
 import {
   type RecordReference,
-  describeExample,
-  describeBriefly,
   type RuleReport,
+  describeBriefly,
+  describeExample,
+  describeFinding,
 } from "../../verdicts/sentences/index.ts";
 import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../../verdicts/verdict.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 
 /** The properties in the order in which they are reported, each with its guarantee. */
 export const logChecks = {
@@ -125,6 +127,7 @@ export interface CheckSummary {
   readonly detailIfHolds: string;
   readonly coverage: CheckCoverage;
   readonly counts: { readonly [name: string]: number };
+  readonly tolerated?: Tolerated;
   readonly isVacuous?: boolean;
 }
 
@@ -157,14 +160,17 @@ export function buildVerdict(
     ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
     findings: severities.flatMap(withSeverity).map(asFinding),
     coverage,
+    ...sumTolerated([compared]),
     ...(outcome === "violated" ? { violation: { summary, events: [], isInDetail: true } } : {}),
     counts: { ...counts, violations: withSeverity("violation").length, warnings: warnings.length },
   };
 }
 
 function describeFindings(findings: readonly DiskFinding[], max: number): string {
+  const describe = (finding: DiskFinding): string =>
+    "doubt" in finding.details ? describeFinding(finding) : describeBriefly(finding);
   const more = findings.length > max ? ` (and ${findings.length - max} more)` : "";
-  return `${findings.slice(0, max).map(describeBriefly).join("; ")}${more}`;
+  return `${findings.slice(0, max).map(describe).join("; ")}${more}`;
 }
 
 function asFinding(finding: DiskFinding): Finding {

@@ -55,7 +55,13 @@ test.each<readonly [string, string | undefined, ShortLog, ShortLog]>([
   ["/ cversion, /b missing", "/b", [made(11)], [made(11), made(11, "/b")]],
   ["/a missing, /b missing", "/a", [made(11, "/b")], [made(11)]],
   ["/a mzxid, /b data", "/b", [made(11), made(11, "/b")], [made(11), made(11, "/b", "x"), 12]],
-  ["", undefined, [made(11, "/zookeeper/a")], [made(11, "/zookeeper/b")]],
+  ["/zookeeper/a data", "/zookeeper/a", [made(11, "/zookeeper/a")], [made(11, "/zookeeper/a", "x")]],
+  [
+    "",
+    undefined,
+    [made(11, "/zookeeper/quota/zookeeper_stats")],
+    [made(11, "/zookeeper/quota/zookeeper_stats", "x")],
+  ],
 ])("trees differ in '%s', most plainly at %s", (all, plainest, first, second) => {
   const [one, other] = [
     { name: "s1", tree: treeOf(first) },

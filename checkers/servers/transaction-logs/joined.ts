@@ -149,11 +149,13 @@ function checkDurability(
 function checkFailed(joined: readonly JoinedWrite[]): Verdict {
   const violations: WriteViolation[] = [];
   const counts = { failed: 0, logged: 0 };
+  let skipped = 0;
   for (const { operation, entry } of joined) {
     const { completion } = operation;
     // A failure without a zxid was never sent, so no server has refused it.
     if (completion?.type !== "fail" || completion.zxid === undefined) continue;
     counts.failed += 1;
+    if (completion.session === undefined || completion.xid === undefined) skipped += 1;
     if (entry === undefined) continue;
     counts.logged += 1;
     const isLoggedAsError = refusalIn(entry.record.transaction.body) !== undefined;
@@ -167,10 +169,10 @@ function checkFailed(joined: readonly JoinedWrite[]): Verdict {
     };
     violations.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, details });
   }
-  const detailIfHolds = `none of ${counts.failed} writes that a server refused has an effect in a log`;
+  const detailIfHolds = `none of ${counts.failed - skipped} writes that a server refused has an effect in a log`;
   return writesVerdict("failed-writes", violations, {
     detailIfHolds,
-    coverage: { examined: counts.failed, skipped: 0 },
+    coverage: { examined: counts.failed - skipped, skipped },
     counts,
   });
 }

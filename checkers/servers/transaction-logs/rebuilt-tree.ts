@@ -20,6 +20,9 @@ export interface RebuiltTree {
   readonly mismatch: LoggedRecord | undefined;
   /** How snapshots differ from the tree that the log builds, at the ends of their fuzzy ranges. */
   readonly wrongSnapshots: readonly DiskFinding[];
+  /** How many snapshots differed only within their fuzzy ranges, and how many could not be compared. */
+  readonly fuzzySnapshots: number;
+  readonly skippedSnapshots: number;
 }
 
 /** A tree's digest is the sum of its nodes' digests. With more nodes, that sum may not be exact. */
@@ -42,7 +45,7 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
     for (const snapshot of pendingSnapshots) {
       if (snapshot.zxid >= next) break;
       pendingSnapshots.delete(snapshot);
-      if (snapshot.zxid >= highestApplied) rebuilder.addSnapshot(snapshot, highestApplied);
+      rebuilder.addSnapshot(snapshot, highestApplied);
     }
   };
 
@@ -101,6 +104,10 @@ class Rebuilder {
 
   /** A snapshot that was written when `highestApplied` was the newest record in the log. */
   addSnapshot(snapshot: SnapshotFile, highestApplied: Zxid): void {
+    if (snapshot.zxid < highestApplied) {
+      this.#snapshotCheck.skippedCount += 1;
+      return;
+    }
     // If the log has reached exactly the snapshot's zxid, the snapshot adds nothing, and is only checked.
     // Otherwise it has transactions that the replay lacks.
     if (this.#tree !== undefined && snapshot.zxid === highestApplied)
@@ -120,7 +127,7 @@ class Rebuilder {
 
     this.#tree = tree;
     this.#fuzzyTo = snapshot.newestZxid;
-    this.#digestCheck.restartFrom(snapshot);
+    this.#digestCheck.restartFrom(snapshot, this.#snapshotCheck.fuzzyEnds.get(snapshot)!);
   }
 
   apply(entry: LoggedRecord): void {
@@ -142,61 +149,54 @@ class Rebuilder {
   }
 
   result(digests: ReadonlyMap<Zxid, number>): RebuiltTree {
+    const wrongSnapshots = this.#snapshotCheck.findingsAtEnd(this.#tree);
+    // The log ends before the tree could become exact.
+    if (this.#server.last < this.#fuzzyTo) this.#digestCheck.forgive();
     return {
       server: this.#server,
       tree: this.#tree,
       digests,
-      comparedDigestCount: this.#digestCheck.comparedCount,
+      comparedDigestCount: this.#digestCheck.confirmedZxids.length + (this.#digestCheck.mismatch ? 1 : 0),
       confirmedZxids: this.#digestCheck.confirmedZxids,
       mismatch: this.#digestCheck.mismatch,
-      wrongSnapshots: this.#snapshotCheck.findingsAtEnd(this.#tree),
+      wrongSnapshots,
+      fuzzySnapshots: this.#digestCheck.forgivenCount + this.#snapshotCheck.forgivenCount,
+      skippedSnapshots: this.#snapshotCheck.skippedCount,
     };
   }
 }
 
-/** What the comparison of the tree with the logged digests has shown so far. */
-type DigestState =
-  /** The next digest must agree. */
-  | { readonly kind: "trusted" }
-  /** A fuzzy snapshot has taken over. The first mismatch since then is forgiven if a later digest agrees. */
-  | { readonly kind: "unverified"; readonly mismatch?: LoggedRecord }
-  /** A trusted tree had a wrong digest. No more digests are compared. */
-  | { readonly kind: "wrong"; readonly mismatch: LoggedRecord };
-
 /** Decides which mismatch between the rebuilt tree and the logged digests is reported. */
 class DigestCheck {
-  comparedCount = 0;
   readonly confirmedZxids: Zxid[] = [];
-  #state: DigestState = { kind: "trusted" };
+  mismatch: LoggedRecord | undefined;
+  /** True if nothing can excuse `mismatch` any more. */
+  hasFailed = false;
+  forgivenCount = 0;
+  /** From this zxid on, every digest must agree. */
+  #exactFrom = initialZxid;
 
-  get hasFailed(): boolean {
-    return this.#state.kind === "wrong";
-  }
-
-  get mismatch(): LoggedRecord | undefined {
-    return this.#state.kind === "trusted" ? undefined : this.#state.mismatch;
-  }
-
-  /** The snapshot's tree has replaced a different one. */
-  restartFrom(snapshot: SnapshotFile): void {
-    // A mismatch of a trusted tree must still be reported, even though the snapshot has replaced that tree.
-    if (this.hasFailed) return;
-    // A snapshot that shows no transaction cannot be fuzzy, so it is trusted at once.
-    this.#state = { kind: snapshot.newestZxid === initialZxid ? "trusted" : "unverified" };
+  /** The snapshot's tree has replaced a different one. If it shows no transaction, it cannot be fuzzy. */
+  restartFrom(snapshot: SnapshotFile, fuzzyEnd: Zxid): void {
+    this.forgive();
+    this.#exactFrom = snapshot.newestZxid === initialZxid ? initialZxid : fuzzyEnd;
   }
 
   noteMatch({ zxid }: LoggedRecord): void {
-    this.comparedCount += 1;
+    this.forgive();
     this.confirmedZxids.push(zxid);
-    this.#state = { kind: "trusted" };
+    this.#exactFrom = zxid;
   }
 
   noteMismatch(entry: LoggedRecord): void {
-    this.comparedCount += 1;
-    const state = this.#state;
-    if (state.kind === "trusted") this.#state = { kind: "wrong", mismatch: entry };
-    else if (state.kind === "unverified")
-      this.#state = { kind: "unverified", mismatch: state.mismatch ?? entry };
+    this.mismatch ??= entry;
+    this.hasFailed = entry.zxid >= this.#exactFrom;
+  }
+
+  forgive(): void {
+    if (this.mismatch === undefined || this.hasFailed) return;
+    this.mismatch = undefined;
+    this.forgivenCount += 1;
   }
 }
 
@@ -205,28 +205,34 @@ class DigestCheck {
  * tree that the log has built up to the same record.
  */
 class SnapshotCheck {
+  forgivenCount = 0;
+  skippedCount = 0;
   readonly #server: ServerLog;
   /** Where the fuzzy range of each snapshot ends. */
-  readonly #fuzzyEnds: ReadonlyMap<SnapshotFile, Zxid>;
+  readonly fuzzyEnds: ReadonlyMap<SnapshotFile, Zxid>;
   /** The trees of the snapshots whose fuzzy ranges are being applied. */
   readonly #unfinished = new Map<SnapshotFile, ZnodeTree>();
   readonly #findings: DiskFinding[] = [];
 
   constructor(server: ServerLog) {
     this.#server = server;
-    this.#fuzzyEnds = fuzzyEnds(server);
+    this.fuzzyEnds = fuzzyEnds(server);
   }
 
   /** Keeps the snapshot's tree until the end of its fuzzy range, unless it equals the log's tree already. */
   begin(snapshot: SnapshotFile, logTree: ZnodeTree): void {
     const tree = snapshot.readTree?.();
-    if (tree === undefined) return;
+    if (tree === undefined) {
+      this.skippedCount += 1;
+      return;
+    }
     const hasSameDigest = snapshot.treeDigest === logTree.digest;
     const equalsLog = hasSameDigest && this.#compare(snapshot, tree, logTree).length === 0;
     if (!equalsLog) this.#unfinished.set(snapshot, tree);
   }
 
   dropUnfinished(): void {
+    this.skippedCount += this.#unfinished.size;
     this.#unfinished.clear();
   }
 
@@ -235,9 +241,7 @@ class SnapshotCheck {
     const { transaction } = entry.record;
     for (const [snapshot, tree] of this.#unfinished) {
       tree.applyWithoutResponse(transaction.header, transaction.body);
-      if (entry.zxid < this.#fuzzyEnds.get(snapshot)!) continue;
-      this.#findings.push(...this.#compare(snapshot, tree, logTree));
-      this.#unfinished.delete(snapshot);
+      if (entry.zxid >= this.fuzzyEnds.get(snapshot)!) this.#finish(snapshot, tree, logTree);
     }
   }
 
@@ -245,13 +249,21 @@ class SnapshotCheck {
   findingsAtEnd(logTree: ZnodeTree | undefined): readonly DiskFinding[] {
     // A follower can apply a transaction before it logs it, so a snapshot that is ahead of the log is not
     // wrong, and is left out.
-    const comparable = [...this.#unfinished].filter(([snapshot]) => lastShown(snapshot) <= this.#server.last);
-    const lastFindings = comparable.flatMap(([snapshot, tree]) => this.#compare(snapshot, tree, logTree));
-    return [...this.#findings, ...lastFindings];
+    for (const [snapshot, tree] of this.#unfinished)
+      if (lastShown(snapshot) <= this.#server.last) this.#finish(snapshot, tree, logTree);
+    this.dropUnfinished();
+    return this.#findings;
   }
 
-  #compare(snapshot: SnapshotFile, tree: ZnodeTree, logTree: ZnodeTree | undefined): readonly DiskFinding[] {
-    if (logTree === undefined) return [];
+  #finish(snapshot: SnapshotFile, tree: ZnodeTree, logTree: ZnodeTree | undefined): void {
+    const findings = logTree && this.#compare(snapshot, tree, logTree);
+    if (findings === undefined) this.skippedCount += 1;
+    else if (findings.length === 0) this.forgivenCount += 1;
+    else this.#findings.push(...findings);
+    this.#unfinished.delete(snapshot);
+  }
+
+  #compare(snapshot: SnapshotFile, tree: ZnodeTree, logTree: ZnodeTree): readonly DiskFinding[] {
     const server = this.#server.name;
     const { path: file, zxid, digest } = snapshot;
     const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: logTree });

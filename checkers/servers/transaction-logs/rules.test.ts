@@ -261,24 +261,28 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ],
     [
       "that no log explains",
-      "digest-unexplained s1 1:1 (warning), digest-unexplained s2 1:1 (warning)",
+      "digest-unexplained s1 1:1 (undecided), digest-unexplained s2 1:1 (undecided)",
       [s1([noted("0x1")], none), s2([noted("0x1")], none)],
     ],
     [
       "beside a server without a tree",
-      "digest-unexplained s1 1:1 (warning)",
+      "digest-unexplained s1 1:1 (undecided)",
       [s1([noted("0x1")], none), s2([noted("0x1")])],
     ],
     [
       "although the next one fits",
-      "digest-unexplained s1 1:1 (warning)",
+      "digest-unexplained s1 1:1 (undecided)",
       [s1([noted("0x1"), digested(b)], none)],
     ],
-    ["only the first one", "digest-unexplained s1 1:1 (warning)", [s1([noted("0x1"), digested(a, b)], none)]],
+    [
+      "only the first one",
+      "digest-unexplained s1 1:1 (undecided)",
+      [s1([noted("0x1"), digested(a, b)], none)],
+    ],
     ["none, without a snapshot", "", [s1([digested(a), digested(a, b)], none)]],
     [
       "the first after an empty snapshot",
-      "digest-unexplained s1 1:1 (warning)",
+      "digest-unexplained s1 1:1 (undecided)",
       [s1([noted("0x1"), digested(b)], withTrees())],
     ],
     [
@@ -288,12 +292,12 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ],
     [
       "beside a log that ends before it",
-      "digest-unexplained s1 1:2 (warning)",
+      "digest-unexplained s1 1:2 (undecided)",
       [s1([digested(a), digested(b)], none), s2([digested(a)], none)],
     ],
     [
       "beside a log without that digest",
-      "digest-unexplained s1 1:2 (warning)",
+      "digest-unexplained s1 1:2 (undecided)",
       [s1([digested(a), digested(b)], none), s2([digested(a), b], none)],
     ],
     ["of another version", "", [s1([noted("0x1", 1)], none)]],
@@ -304,7 +308,7 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ],
     [
       "after it has settled",
-      "digest-unexplained s1 1:3 (warning)",
+      "digest-unexplained s1 1:3 (undecided)",
       [s1([digested(a, b), digested(13), digested(a, b, 13, 14)], only(snap(11, [a])))],
     ],
     ["in a log whose beginning is missing", "", [s1([digested(a, b)], none)]],

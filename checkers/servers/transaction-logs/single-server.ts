@@ -166,7 +166,7 @@ function reportRepeated(server: ServerLog, copies: readonly LoggedRecord[]): Dis
   const last = copies.at(-1) as LoggedRecord;
   const original = server.byZxid.get(first.zxid) as LoggedRecord;
   const previousRecord = server.entries[server.entries.indexOf(first) - 1];
-  const wentBack = previousRecord !== undefined && previousRecord.zxid > first.zxid;
+  const wentBack = previousRecord !== undefined && copies.some(({ zxid }) => zxid < previousRecord.zxid);
   const severity = wentBack ? "anomaly" : "warning";
   const details = {
     server: server.name,

@@ -11,6 +11,7 @@ import type { LoggedTransaction } from "../../../model/server-disk.ts";
 import { getOrCreate, sumBy } from "../../support/collections.ts";
 import { afterAllZxids, firstInEpochOf, initialZxid } from "../../support/zxids.ts";
 import type { DiskFinding } from "./findings.ts";
+import type { ServerLog } from "./server-log.ts";
 
 /*
  * On a large disk, the older logs are only *skimmed*: their records are not decoded. What remains of such a
@@ -84,43 +85,43 @@ function findDamage({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] 
   });
 }
 
+/** The other checks cover the gaps within the decoded logs. */
 function findHoles(disk: ServerDisk): readonly DiskFinding[] {
-  const { name, logs } = disk;
-  const runs = runsOf(disk).flatMap((log) => log.runs);
-  const findings: DiskFinding[] = [];
-  const firstDecoded = logs[0]?.firstZxid ?? afterAllZxids;
-  let highest = initialZxid;
-  for (const { from, to } of runs) {
-    // The other checks cover the decoded logs. Only their first run is checked here, for a hole before it.
-    if (from > firstDecoded) break;
-
-    // One log does not show where an epoch ended. So a new epoch only has to begin with the counter 1.
-    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : firstInEpochOf(from);
-    // Nothing is expected of the first run, because older logs may have been purged.
-    const followsGap = highest !== initialZxid && from > expected;
-    if (followsGap && !maySnapshotFillGap(disk, expected, from)) {
-      findings.push({
-        kind: "hole-in-log",
-        severity: "violation",
-        server: name,
-        zxid: expected,
-        to: from - 1,
-        count: from - expected,
-        details: { case: "skimmed-hole", server: name, range: [expected, from - 1], next: from },
-      });
-    }
-    highest = Math.max(highest, to);
-  }
-  return findings;
+  const { name: server, logs } = disk;
+  return gapsWithoutSnapshot(disk)
+    .filter(({ next }) => oldestSnapshotZxid(disk) < next && next <= (logs[0]?.firstZxid ?? afterAllZxids))
+    .map(({ from, next }) => ({
+      kind: "hole-in-log",
+      severity: "violation",
+      server,
+      zxid: from,
+      to: next - 1,
+      count: next - from,
+      details: { case: "skimmed-hole", server, range: [from, next - 1], next },
+    }));
 }
 
-/**
- * A server that receives its leader's snapshot does not log the transactions in it, which leaves a legal gap.
- * If the gap is older than all snapshots, a purge may have deleted that one.
- */
-function maySnapshotFillGap({ snapshots }: ServerDisk, firstMissing: Zxid, nextLogged: Zxid): boolean {
-  const mayBePurged = snapshots.every(({ zxid }) => nextLogged <= zxid);
-  return mayBePurged || snapshots.some(({ zxid }) => firstMissing <= zxid && zxid < nextLogged);
+/** The gaps in all logs that are legal only if a purge has deleted the snapshot that filled them. */
+export function countPurgedGaps({ disk, purgedTo }: ServerLog): number {
+  return gapsWithoutSnapshot(disk).filter(({ next }) => next <= Math.min(purgedTo, oldestSnapshotZxid(disk)))
+    .length;
+}
+
+function oldestSnapshotZxid({ snapshots }: ServerDisk): Zxid {
+  return snapshots[0]?.zxid ?? afterAllZxids;
+}
+
+function gapsWithoutSnapshot(disk: ServerDisk): readonly { readonly from: Zxid; readonly next: Zxid }[] {
+  const gaps = [];
+  let highest = initialZxid;
+  for (const { from: next, to } of runsOf(disk).flatMap((log) => log.runs)) {
+    // One log does not show where an epoch ended. So a new epoch only has to begin with the counter 1.
+    const from = epochOf(next) === epochOf(highest) ? highest + 1 : firstInEpochOf(next);
+    // Nothing is expected of the first run, because older logs may have been purged.
+    if (highest !== initialZxid && next > from) gaps.push({ from, next });
+    highest = Math.max(highest, to);
+  }
+  return gaps.filter(({ from, next }) => !disk.snapshots.some(({ zxid }) => from <= zxid && zxid < next));
 }
 
 /** Compares each block with that of the first server that has all of it. */

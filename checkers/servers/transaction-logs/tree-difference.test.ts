@@ -4,7 +4,7 @@ import { stateDifferences } from "./tree-difference.ts";
 
 test.each([
   ["/zookeeper/config", []],
-  ["/zookeeper/quota", ["/zookeeper"]],
+  ["/zookeeper/quota", ["/zookeeper/quota", "/zookeeper"]],
 ])("a snapshot without %s differs from a new tree in %j", (absent, paths) => {
   const tree = new ZnodeTree();
   const nodes = [...tree.entries()].filter(([path]) => path !== absent);

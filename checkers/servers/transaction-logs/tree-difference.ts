@@ -1,4 +1,4 @@
-import { statOf, type Stat, type Znode, type ZnodeTree } from "../../../model/index.ts";
+import { type Stat, type Znode, type ZnodeTree, statOf } from "../../../model/index.ts";
 import { nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { TreeDifference } from "../../verdicts/sentences/index.ts";
 
@@ -42,7 +42,7 @@ export function stateDifferences(actual: NamedTree, expected: NamedTree): readon
 function* aclDifferences(actual: NamedTree, expected: NamedTree): Generator<TreeDifference> {
   for (const [path, node] of actual.tree.entries()) {
     const expectedNode = expected.tree.node(path);
-    if (expectedNode === undefined || expectedNode.acl.length === 0 || isInternal(path)) continue;
+    if (expectedNode === undefined || expectedNode.acl.length === 0 || isWrittenByServer(path)) continue;
     const values = [aclText(node), aclText(expectedNode)] as const;
     if (values[0] !== values[1]) yield { path, field: "ACL", on: [actual.name, expected.name], values };
   }
@@ -59,9 +59,11 @@ function* sessionDifferences(actual: NamedTree, expected: NamedTree): Generator<
   }
 }
 
-/** A server writes there without a transaction, for example its configuration. */
-function isInternal(path: string): boolean {
-  return path.startsWith("/zookeeper/");
+/** A server changes its configuration and the counters of quotas without a transaction. */
+export function isWrittenByServer(path: string): boolean {
+  return (
+    path === "/zookeeper/config" || (path.startsWith("/zookeeper/") && path.endsWith("/zookeeper_stats"))
+  );
 }
 
 /**
@@ -77,11 +79,11 @@ function aclText({ acl }: Pick<Znode, "acl">): string {
   return acl.map(({ scheme, id, permissions }) => `${scheme}:${id}:${permissions}`).join(",") || "(missing)";
 }
 
-/** Yields each znode that differs between two trees, ordered by path, except those below /zookeeper. */
+/** Yields each znode that differs between two trees, ordered by path, except those that servers write. */
 export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<TreeDifference> {
   const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
   for (const path of [...paths].sort()) {
-    if (isInternal(path)) continue;
+    if (isWrittenByServer(path)) continue;
     const difference = znodeDifference(one, other, path);
     if (difference !== undefined) yield difference;
   }

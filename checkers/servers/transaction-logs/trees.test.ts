@@ -93,7 +93,7 @@ test("a server that had no tree at a digest is no witness for it, even if its la
     snapshots: [withoutTree, snapshot(zxidOf(1, 2), begin)],
   });
   expect(verdictOf("digests", [one, two])?.findings?.map(fieldsIn)).toEqual([
-    "digest-unexplained s1 1:1 (warning)",
+    "digest-unexplained s1 1:1 (undecided)",
   ]);
 });
 

@@ -5,7 +5,7 @@ import type { LoggedEnsemble } from "./ensemble.ts";
 import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { type RebuiltTree, rebuild } from "./rebuilt-tree.ts";
 import { reachedZxid, type ServerLog } from "./server-log.ts";
-import { mostVisibleDifference, treeDifferences } from "./tree-difference.ts";
+import { mostVisibleDifference, stateDifferences, treeDifferences } from "./tree-difference.ts";
 
 /**
  * Rebuilds the trees of all servers, and compares them with each other and with the digests in logs and
@@ -29,18 +29,16 @@ export function compareTrees({ servers }: LoggedEnsemble): {
 
 /**
  * If a server's log does not explain a digest but another server's log does, the first log has missing or
- * extra records. If no log explains it, that is only a warning, because some releases compute digests
- * incorrectly.
+ * extra records. If no log explains it, all logs may be wrong, or the leader's digest.
  */
 function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly RebuiltTree[]): DiskFinding[] {
   if (mismatch === undefined) return [];
   const witness = trees.find((other) => confirmsDigest(other, mismatch));
-  const severity = witness === undefined ? "warning" : "violation";
+  const severity = witness === undefined ? "undecided" : "violation";
   const details = {
     server: server.name,
     record: referToRecord(mismatch),
     witness: witness?.server.name,
-    followsRepeat: followsRepeatedRecord(server, mismatch) ? (true as const) : undefined,
   };
   return [{ kind: "digest-unexplained", severity, ...recordLocation(server.name, mismatch), details }];
 }
@@ -49,12 +47,6 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
 function confirmsDigest({ server, confirmedZxids }: RebuiltTree, { zxid, record }: LoggedRecord): boolean {
   const hasSameDigest = server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value;
   return hasSameDigest && confirmedZxids.includes(zxid);
-}
-
-/** True if the record before this one has a zxid that is in the log twice. `byZxid` has the other copy. */
-function followsRepeatedRecord({ entries, byZxid }: ServerLog, entry: LoggedRecord): boolean {
-  const before = entries[entries.indexOf(entry) - 1];
-  return before !== undefined && byZxid.get(before.zxid) !== before;
 }
 
 /** All servers that have reached `zxid` have equal trees at that zxid. */
@@ -67,10 +59,12 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
   const majority = maxBy(reaching, countEqual);
   if (majority === undefined) return [];
   return reaching.flatMap((other): DiskFinding[] => {
-    if (other.digests.get(zxid) === majority.digests.get(zxid)) return [];
     // Only the final trees are kept, so a znode can be named only if both servers end here.
     const bothEndHere = [majority, other].every((rebuilt) => reachedZxid(rebuilt.server) === zxid);
-    const difference = bothEndHere ? mostVisibleDifference(namedTree(majority), namedTree(other)) : undefined;
+    const hasSameDigest = other.digests.get(zxid) === majority.digests.get(zxid);
+    const findDifference = hasSameDigest ? differenceBeyondDigest : differenceInZnodes;
+    const difference = bothEndHere && other !== majority ? findDifference(majority, other) : undefined;
+    if (hasSameDigest && difference === undefined) return [];
     return [
       {
         kind: "trees-differ",
@@ -82,6 +76,22 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
       },
     ];
   });
+}
+
+function differenceInZnodes(one: RebuiltTree, other: RebuiltTree): TreeDifference | undefined {
+  return mostVisibleDifference(namedTree(one), namedTree(other));
+}
+
+/** A digest covers neither ACLs nor sessions. */
+function differenceBeyondDigest(one: RebuiltTree, other: RebuiltTree): TreeDifference | undefined {
+  // A logged digest shows that a tree is no longer fuzzy. Servers without digests store uncommitted sessions.
+  const hasExactSessions = [one, other].every(
+    ({ server, confirmedZxids }) =>
+      server.entries[0]?.record.digest !== undefined && confirmedZxids.at(-1) === reachedZxid(server),
+  );
+  return stateDifferences(namedTree(other), namedTree(one)).find(
+    ({ field }) => field === "ACL" || (field === "session" && hasExactSessions),
+  );
 }
 
 function namedTree({ server, tree }: RebuiltTree): { name: string; tree: ZnodeTree } {

@@ -65,8 +65,6 @@ export interface AgreementDetails {
     record: RecordReference;
     /** Another server, whose log does lead to that digest. */
     witness?: string | undefined;
-    /** The record before it in the log is a second copy. Applying that again has changed the tree. */
-    followsRepeat?: true | undefined;
   };
   "snapshot-differs-from-log": { server: string; file: string; difference: TreeDifference };
   "restore-failed": { server: string; file: string; zxid: Zxid; exception: string };

@@ -12,6 +12,7 @@ type PlainDoubt =
   | "unseen-partition"
   | "unseen-deletions"
   | "unseen-acl"
+  | "unseen-crash"
   | "older-watch"
   | "unknown-clocks"
   | "unseen-requests"
@@ -37,6 +38,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
     "that is too early, unless its server was cut off from the leader or somebody else closed it",
   "unseen-deletions": "writes were lost, unless its parent was deleted unseen; --logs can tell",
   "unseen-acl": "the event was lost, unless an ACL that the history lacks has hidden it; --logs can tell",
+  "unseen-crash": "no fault of the run explains that",
   "older-watch": "the history lacks the beginning of that connection, which may have set the watch",
   "unknown-clocks": "the captures' clocks may differ; --clock-error says by how much",
   "unknown-settings":

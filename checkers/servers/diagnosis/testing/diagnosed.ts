@@ -24,7 +24,7 @@ export async function diagnosed(servers: readonly Given[], options?: DiagnosisOp
       name,
       status,
       disk: disk && { ...disk, name },
-      log: await readServerLines(lines, { server: name }),
+      log: await readServerLines(lines, { server: name, explains: () => true }),
     };
   });
   const diagnosis = diagnose(await Promise.all(given), options);

@@ -14,7 +14,7 @@ export async function read(
     { pattern: /forbidden/, verdict: "violated" },
     { pattern: /odd/, verdict: "unknown", summary: "Odd." },
   ] as const;
-  return (await readServerLines(lines, { server: "s1", patterns, ...options }))!;
+  return (await readServerLines(lines, { server: "s1", patterns, explains: () => true, ...options }))!;
 }
 
 export const thrown = (what: string, frame = "X.run"): string =>

@@ -1,4 +1,142 @@
 import type { ServerTolerance } from "../../../../checkers/index.ts";
 import type { ToleranceRow } from "./row.ts";
 
-export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {};
+const disks = "checkers/servers/transaction-logs/tolerances.test.ts";
+const logs = "checkers/servers/server-logs/tolerances.test.ts";
+const diagnosis = "checkers/servers/diagnosis/tolerances.test.ts";
+
+export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
+  "incomplete files": {
+    checks: "logs-readable",
+    reason:
+      "A crash tears the log and the snapshot that are being written. A power cut or a disk fault can harm several. A run copies the files of running servers.",
+    bound:
+      "The server must not need the damaged part, except in one log for each `corrupt-log`. In a run: the newest log and snapshot, one more of each for each crash, and files begun before the end of a power cut or disk fault.",
+    tests: [disks, "two torn logs after two crashes", "two torn logs after one crash"],
+  },
+  "repeated records": {
+    checks: "zxid-order",
+    reason: "A server that joins twice can get its last proposal again.",
+    bound: "Exact copies of the newest record.",
+    tests: [disks, "copies of the newest record", "a copy of an older record behind them"],
+  },
+  "replaced conflicts": {
+    checks: "same-transaction",
+    reason: "Servers that have lost their disks use zxids again.",
+    bound: "Records before a snapshot that has replaced them. In a run, a fault must have lost writes.",
+    tests: [disks, "a replaced conflict after a power cut", "a replaced conflict after a crash"],
+  },
+  "gaps before a purge": {
+    checks: "nothing-missing",
+    reason: "A purge may have deleted the leader's snapshot that filled a gap.",
+    bound: "Up to the oldest snapshot. Decoded logs need three snapshots, which a purge always leaves.",
+    tests: [disks, "a gap up to the oldest snapshot", "a gap just after the oldest snapshot"],
+  },
+  "fuzzy snapshots": {
+    checks: "digests",
+    reason: "A server applies transactions while it writes or sends a snapshot.",
+    bound:
+      "The tree must be right one record after the last that the snapshot shows. It gets 1,000 more if it came from a leader, or has no digest.",
+    tests: [disks, "a SNAP that is right after 1,001 records", "a SNAP that is right after 1,002 records"],
+  },
+  "routine errors": {
+    checks: "server-logs",
+    reason: "Connections break, elections fail, and a server that stops does not wait for its threads.",
+    bound:
+      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. Broken connections have no limit.",
+    tests: [logs, "a race 60 s into a term", "a race 61 s from both ends of a term"],
+  },
+  "errors after faults": {
+    checks: "server-logs",
+    reason:
+      "A fault makes writes fail, damages files, or changes the members. A damaged file stays, and is read again.",
+    bound:
+      "From 1 s before a fault on that server. Failed writes end 30 s after it. A crash explains no wrong checksum or magic number.",
+    tests: ["harness/analysis/server-logs.test.ts", "30 s after a full disk", "31 s after a full disk"],
+  },
+  "accompanying errors": {
+    checks: "server-logs",
+    reason: "One incident fills several entries, and other threads log between them.",
+    bound:
+      "One announcement within 1 s before each exception, one dump for each failed request, and an exit within 60 lines after an error.",
+    tests: [logs, "an exception 1 s after its announcement", "an exception 2 s after its announcement"],
+  },
+  "warnings about fuzzy snapshots": {
+    checks: "server-logs",
+    reason: "A server compares digests with a tree that is ahead, or reads a snapshot that it is writing.",
+    bound:
+      "Up to a received snapshot's zxid, and 1,000 more within 5 s or during the SNAP. One zxid for a loaded snapshot.",
+    tests: [logs, "a mismatch 1,000 zxids after a SNAP", "a mismatch 1,001 zxids after a SNAP"],
+  },
+  "warnings about repeated zxids": {
+    checks: "server-logs",
+    reason: "A leader sends again what a server failed to log. One of 3.4 can send a transaction twice.",
+    bound:
+      "The first term in which it serves after a disk fault, and later replays if it warned then. On 3.4, one for each exact copy on the disk.",
+    tests: [logs, "in the first term after a disk error", "in the second term after a disk error"],
+  },
+  "lines that the user ignores": {
+    checks: "server-logs",
+    reason: "A pattern of `--log-patterns` has the verdict `holds`.",
+    bound: "The matching line or exception, and not the rest of its entry.",
+    tests: [logs, "an ignored line", "an exception below an ignored line"],
+  },
+  "past refusals to start": {
+    checks: "server-logs",
+    reason: "An operator may have repaired the server.",
+    bound: "Only outside of runs. If the refusal was its last start, `serves` reports it.",
+    tests: [diagnosis, "a refusal before a good start", "a refusal at the last start"],
+  },
+  "quick restarts": {
+    checks: "serves",
+    reason: "Operators and faults restart servers.",
+    bound:
+      "4 starts that are at most 10 minutes apart, or 20 if all servers restart without an error. More only in a run, or if failed starts end in service.",
+    tests: [diagnosis, "20 rolling starts", "21 rolling starts"],
+  },
+  "silent followers": {
+    checks: "serves",
+    reason: "3.4 does not log the end of a synchronization.",
+    bound: "Until its next failure or election, and only if nothing shows a later release.",
+    tests: [diagnosis, "silence after a DIFF", "silence of a server that logs its phases"],
+  },
+  "second leaders": {
+    checks: "one-ensemble",
+    reason:
+      "A deposed leader needs up to syncLimit to notice. A saved status has no time to compare with a log.",
+    bound: "60 s between two logs, and never between two statuses.",
+    tests: [diagnosis, "two leaders for 60 s", "two leaders for 61 s"],
+  },
+  "older configurations": {
+    checks: "one-ensemble",
+    reason: "A server can miss a reconfiguration.",
+    bound: "Versions below the newest.",
+    tests: [diagnosis, "other voters in an older version", "other voters in the same version"],
+  },
+  "disks ahead of a quorum": {
+    checks: "one-history",
+    reason: "Disks are copied one after the other, and a log can end with proposals.",
+    bound:
+      "Writes that span 1 hour of one epoch. If the others have continued without them: 10 minutes, and no sign of a commit.",
+    tests: [diagnosis, "a quorum lacks an hour of writes", "a quorum lacks more than an hour"],
+  },
+  "clients ahead of a leader": {
+    checks: "nothing-forgotten",
+    reason:
+      "A follower can apply a commit before its leader, and a deposed leader meets clients of its successor.",
+    bound: "10 s within one epoch.",
+    tests: [diagnosis, "a client is ahead for 10 s", "a client is ahead for 11 s"],
+  },
+  "replaced disks": {
+    checks: "nothing-forgotten",
+    reason: "An operator may empty a server, which then copies its leader.",
+    bound: "It must follow before it leads.",
+    tests: [diagnosis, "an emptied server follows", "an emptied server leads"],
+  },
+  "usual warnings": {
+    checks: "warnings",
+    reason: "Every restart causes notices and lost connections.",
+    bound: "A lost connection may precede one outage for each start, and two more.",
+    tests: [diagnosis, "two outages without a start", "three outages without a start"],
+  },
+};
