@@ -9,7 +9,7 @@ import {
   epochOf,
   makeZxid,
 } from "../../../model/index.ts";
-import { lastShown } from "../transaction-logs/fuzzy-range.ts";
+import { lastShown } from "../transaction-logs/server-log.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import {
   afterAllZxids,

@@ -7,7 +7,7 @@ import {
   plural,
 } from "../../../model/index.ts";
 import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
-import { lastShown } from "../transaction-logs/fuzzy-range.ts";
+import { lastShown } from "../transaction-logs/server-log.ts";
 import { stateDifferences } from "../transaction-logs/tree-difference.ts";
 import { type Verdict, violatedWith } from "../../verdicts/verdict.ts";
 import { planRestores } from "./plan.ts";

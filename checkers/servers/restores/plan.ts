@@ -2,8 +2,7 @@ import type { PlannedRestore, ServerDisk, SnapshotFile } from "../../../model/in
 import { firstAtLeast } from "../../support/ascending.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
-import { lastShown } from "../transaction-logs/fuzzy-range.ts";
-import { type ServerLog, indexServerLog } from "../transaction-logs/server-log.ts";
+import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/server-log.ts";
 import { initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
 
 /**

@@ -39,7 +39,6 @@ import { firstAtLeast } from "../../support/ascending.ts";
  * `TransactionRanges` merges equal findings about consecutive transactions.
  */
 
-/** Compares the servers' logs, transaction by transaction. */
 export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
   const conflicts: DiskFinding[] = [];
@@ -48,7 +47,6 @@ export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   for (const loggedHolders of loggedAnywhere(ensemble.servers)) {
     position += 1;
     conflicts.push(...checkSameTransaction(loggedHolders, ensemble));
-    // If every server has logged it, none can lack it.
     if (loggedHolders.copies.length === ensemble.servers.length) continue;
 
     const groups = groupServers(loggedHolders, ensemble);
@@ -180,7 +178,6 @@ function findBehindEnd(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"]
 /** The newest transaction that two servers have both logged. */
 type NewestSharedZxid = (one: ServerLog, other: ServerLog) => Zxid;
 
-/** Searches the logs of each pair only once. */
 function newestSharedZxids({ servers }: LoggedEnsemble): NewestSharedZxid {
   const cache = new Map(servers.map((server) => [server, new Map<ServerLog, Zxid>()]));
   return (one, other) => {
@@ -219,7 +216,6 @@ function* checkPrefixes(
 interface CounterGap {
   /** The first zxid that neither the log nor a snapshot has. */
   readonly from: Zxid;
-  /** The zxid of the record after the gap. */
   readonly next: Zxid;
 }
 
@@ -278,7 +274,6 @@ function checkGap(
   return findings;
 }
 
-/** Something that is wrong with one transaction on one server. */
 interface TransactionProblem extends Pick<DiskFinding, "severity" | "server" | "otherServer" | "witnesses"> {
   readonly zxid: Zxid;
   /** A record of the transaction, from any server. */
@@ -368,7 +363,6 @@ function checkSameTransaction({ zxid, copies }: ZxidHolders, ensemble: LoggedEns
   ];
 }
 
-/** The first record, and the first one with another content. */
 function findConflict(
   copies: readonly RecordCopy[],
 ): { readonly one: RecordCopy; readonly other: RecordCopy } | undefined {

@@ -1,4 +1,4 @@
-import { epochOf, type Event, type ServerDisk, formatCount } from "../../../model/index.ts";
+import { type Event, type ServerDisk, type Severity, epochOf, formatCount } from "../../../model/index.ts";
 import { sumBy } from "../../support/collections.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid } from "../../support/zxids.ts";
@@ -7,11 +7,17 @@ import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
 import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./findings.ts";
 import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
-import { checkEpochFiles, checkReadability, checkZxidOrder } from "./single-server.ts";
+import {
+  type DiskIncident,
+  checkEpochFiles,
+  checkReadability,
+  checkZxidOrder,
+  excuseCorruptions,
+  requireIncidents,
+} from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords, countOfSkimmedRecords, countPurgedGaps } from "./skimmed.ts";
 import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { compareTrees } from "./trees.ts";
-import { type DiskIncident, excuseCorruptions, requireIncidents } from "./damage.ts";
 
 export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
@@ -49,15 +55,14 @@ export function checkTransactionLogs(
   ];
   const findings = options.incidents ? requireIncidents(found, ensemble.servers, options.incidents) : found;
 
-  // Each verdict picks its own findings from the list, by `checkOfKind`.
-  const totals = countTotals(ensemble);
+  const totals = countTotals(ensemble, findings);
   const verdicts = [
-    readabilityVerdict(totals, findings),
-    ...orderVerdicts(totals, findings),
-    ...agreementVerdicts(totals, findings),
-    nothingMissingVerdict(totals, findings, options),
-    nothingKeptVerdict(totals, findings),
-    digestsVerdict(totals, findings, trees),
+    readabilityVerdict(totals),
+    ...orderVerdicts(totals),
+    ...agreementVerdicts(totals),
+    nothingMissingVerdict(totals, options),
+    nothingKeptVerdict(totals),
+    digestsVerdict(totals, trees),
   ];
   if (options.history !== undefined) verdicts.push(...analyzeHistory(options.history, ensemble, trees));
   return verdicts;
@@ -75,15 +80,8 @@ function checkServer(
   ];
 }
 
-/** The number of transactions that violate a property, counted once for each server. */
-function countViolations(findings: readonly DiskFinding[], check: LogCheck): number {
-  return findings
-    .filter((finding) => checkOfKind[finding.kind] === check && finding.severity === "violation")
-    .reduce((sum, { count = 1 }) => sum + count, 0);
-}
-
-function warningsOf(findings: readonly DiskFinding[], check: LogCheck): readonly DiskFinding[] {
-  return findings.filter(({ kind, severity }) => checkOfKind[kind] === check && severity === "warning");
+function findingsOf(findings: readonly DiskFinding[], check: LogCheck, wanted: Severity): DiskFinding[] {
+  return findings.filter(({ kind, severity }) => checkOfKind[kind] === check && severity === wanted);
 }
 
 /** An ensemble, with the figures that several verdicts report. */
@@ -91,18 +89,20 @@ interface Totals extends LoggedEnsemble {
   /** A transaction that three servers have logged counts once here, and three times in `records`. */
   readonly transactions: number;
   readonly records: number;
+  /** Those of all checks. */
+  readonly findings: readonly DiskFinding[];
   readonly withLogs: readonly ServerLog[];
-  /** True if there are no two logs to compare. */
   readonly hasNothingToCompare: boolean;
   /** For example "3 servers". */
   readonly serversText: string;
 }
 
-function countTotals(ensemble: LoggedEnsemble): Totals {
+function countTotals(ensemble: LoggedEnsemble, findings: readonly DiskFinding[]): Totals {
   const { servers, loggedZxids } = ensemble;
   const withLogs = servers.filter((server) => server.entries.length > 0);
   return {
     ...ensemble,
+    findings,
     // `loggedZxids` lacks the older records of a large disk, which were counted but not decoded.
     transactions: Math.max(loggedZxids.length, ...servers.map(({ disk }) => countOfRecords(disk))),
     records: sumBy(servers, ({ entries }) => entries.length),
@@ -112,10 +112,7 @@ function countTotals(ensemble: LoggedEnsemble): Totals {
   };
 }
 
-function readabilityVerdict(
-  { servers, records, serversText }: Totals,
-  findings: readonly DiskFinding[],
-): Verdict {
+function readabilityVerdict({ servers, records, serversText, findings }: Totals): Verdict {
   const files = sumBy(servers, ({ disk }) => disk.logs.length + disk.snapshots.length);
   const unread =
     findings.filter(({ kind }) => kind === "unread-log").length +
@@ -123,7 +120,7 @@ function readabilityVerdict(
   const malformed = sumBy(servers, ({ disk }) => disk.malformedFiles?.length ?? 0);
   const skimmed = sumBy(servers, ({ disk }) => countOfSkimmedRecords(disk));
   const caveat = skimmed === 0 ? "" : `; of ${formatCount(skimmed)} older ones, only the headers were read`;
-  const incomplete = warningsOf(findings, "logs-readable").filter(
+  const incomplete = findingsOf(findings, "logs-readable", "warning").filter(
     ({ details }) => !("why" in details) || details.why === "invalid",
   );
   const readable = buildVerdict("logs-readable", findings, {
@@ -141,10 +138,7 @@ function readabilityVerdict(
   return { ...readable, verdict: "unknown", detail };
 }
 
-function orderVerdicts(
-  { servers, records, serversText }: Totals,
-  findings: readonly DiskFinding[],
-): Verdict[] {
+function orderVerdicts({ servers, records, serversText, findings }: Totals): Verdict[] {
   const withEpochs = servers.filter(
     ({ disk }) => disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined,
   );
@@ -158,22 +152,22 @@ function orderVerdicts(
     buildVerdict("zxid-order", findings, {
       detailIfHolds: `zxids increase within every log of ${serversText}`,
       coverage: { examined: records, skipped: 0 },
-      tolerated: { "repeated records": warningsOf(findings, "zxid-order").length },
+      tolerated: { "repeated records": findingsOf(findings, "zxid-order", "warning").length },
       counts: { records },
       isVacuous: records < 2,
     }),
   ];
 }
 
-function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Verdict[] {
-  const { servers, transactions, sharedCount, hasNothingToCompare, serversText } = totals;
+function agreementVerdicts(totals: Totals): Verdict[] {
+  const { servers, transactions, sharedCount, hasNothingToCompare, serversText, findings } = totals;
   const coverage = { examined: sharedCount, skipped: transactions - sharedCount };
   const isSkimmed = servers.some(({ disk }) => disk.skimmed !== undefined);
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
   return [
     buildVerdict("same-transaction", findings, {
       detailIfHolds: `${formatCount(sharedCount)} zxids that several servers logged name equal transactions${caveat}`,
-      tolerated: { "replaced conflicts": warningsOf(findings, "same-transaction").length },
+      tolerated: { "replaced conflicts": findingsOf(findings, "same-transaction", "warning").length },
       coverage,
       counts: { transactions, shared: sharedCount },
       isVacuous: hasNothingToCompare,
@@ -187,17 +181,15 @@ function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Ve
   ];
 }
 
-function nothingMissingVerdict(
-  totals: Totals,
-  findings: readonly DiskFinding[],
-  options: TransactionLogOptions,
-): Verdict {
-  const { servers, voters, quorum, loggedZxids, transactions, withLogs, hasNothingToCompare } = totals;
+function nothingMissingVerdict(totals: Totals, options: TransactionLogOptions): Verdict {
+  const { servers, voters, quorum, loggedZxids, transactions, withLogs, hasNothingToCompare, findings } =
+    totals;
+  const losses = findingsOf(findings, "nothing-missing", "violation");
   const missingVerdict = buildVerdict("nothing-missing", findings, {
     detailIfHolds: `no server lacks one of ${formatCount(transactions)} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     tolerated: { "gaps before a purge": sumBy(servers, countPurgedGaps) },
-    counts: { transactions, missing: countViolations(findings, "nothing-missing") },
+    counts: { transactions, missing: sumBy(losses, ({ count = 1 }) => count) },
   });
   if (!hasNothingToCompare || missingVerdict.verdict !== "holds") return missingVerdict;
 
@@ -208,10 +200,7 @@ function nothingMissingVerdict(
   return { ...missingVerdict, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
 }
 
-function nothingKeptVerdict(
-  { transactions, hasNothingToCompare }: Totals,
-  findings: readonly DiskFinding[],
-): Verdict {
+function nothingKeptVerdict({ transactions, hasNothingToCompare, findings }: Totals): Verdict {
   return buildVerdict("nothing-kept", findings, {
     detailIfHolds: `no server keeps one of ${formatCount(transactions)} transactions that a later epoch skipped`,
     coverage: hasNothingToCompare
@@ -222,11 +211,7 @@ function nothingKeptVerdict(
   });
 }
 
-function digestsVerdict(
-  { servers, records }: Totals,
-  findings: readonly DiskFinding[],
-  trees: readonly RebuiltTree[],
-): Verdict {
+function digestsVerdict({ servers, records, findings }: Totals, trees: readonly RebuiltTree[]): Verdict {
   const replayed = sumBy(trees, ({ comparedDigestCount }) => comparedDigestCount);
   const digests = sumBy(servers, ({ entries }) => entries.filter(({ record }) => record.digest).length);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;

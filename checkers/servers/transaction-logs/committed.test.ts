@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { digestVersion, type ServerDisk, ZnodeTree } from "../../../model/index.ts";
-import { committedLog, unbrokenLog } from "./committed.ts";
-import { LogStream } from "./log-stream.ts";
+import { LogStream, committedLog, unbrokenLog } from "./committed.ts";
 import { at } from "./testing/checked-disks.ts";
 import { s1, s2, s3, zx } from "./testing/rows.ts";
 import { disk, snapshot, zxidOf } from "./testing/server-disks.ts";

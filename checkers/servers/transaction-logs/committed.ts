@@ -1,10 +1,10 @@
-import { digestVersion, type Transaction, ZnodeTree } from "../../../model/sequential/znodes/index.ts";
+import { type Transaction, ZnodeTree, digestVersion } from "../../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction, ServerDisk } from "../../../model/server-disk.ts";
 import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
 import { searchFirst, searchIndex } from "../../support/ascending.ts";
 import { minBy } from "../../support/collections.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
-import { type ServerLog, indexServerLog } from "./server-log.ts";
+import { type ServerLog, indexServerLog, purgedUpTo } from "./server-log.ts";
 
 /** The transactions that an ensemble has committed, in order and without gaps. */
 export interface CommittedLog {
@@ -14,8 +14,7 @@ export interface CommittedLog {
   readonly tree: ZnodeTree | undefined;
 }
 
-/** Records with consecutive zxids. */
-export interface LogPiece {
+interface LogPiece {
   readonly from: Zxid;
   readonly to: Zxid;
 }
@@ -31,7 +30,7 @@ interface LogOutline<Of extends LogPiece> extends Pick<ServerLog, "snapshots" | 
  * the newest transaction. `after` is the zxid before the first piece: `initialZxid` if the log is complete,
  * and undefined if it is unknown.
  */
-export function unbrokenPieces<Of extends LogPiece>(
+function unbrokenPieces<Of extends LogPiece>(
   servers: readonly LogOutline<Of>[],
 ): { readonly pieces: readonly Of[]; readonly after: Zxid | undefined } {
   const pieces: Of[] = [];
@@ -41,7 +40,6 @@ export function unbrokenPieces<Of extends LogPiece>(
     const piece = servers.map((server) => pieceWith(server, to)).find((each) => each !== undefined);
     if (piece === undefined) break;
     pieces.push(piece.to === to ? piece : { ...piece, to });
-    // Zxids are consecutive within an epoch. What came before the counter 1 has to be found on the disks.
     zxid = counterOf(piece.from) > 1 ? piece.from - 1 : endOfPreviousEpoch(piece.from, servers);
   }
   return { pieces: pieces.reverse(), after: zxid };
@@ -78,7 +76,7 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog {
 }
 
 /** The empty tree for a complete log. Otherwise that of the oldest snapshot which the log continues. */
-export function startingTree(
+function startingTree(
   disks: readonly ServerDisk[],
   after: Zxid | undefined,
   isLogged: (zxid: Zxid) => boolean,
@@ -94,7 +92,7 @@ export function startingTree(
  * Applies a record to the tree of a snapshot, which is fuzzy: it may have effects of later transactions.
  * Returns true if the record's digest shows that the tree is exact from now on.
  */
-export function becomesExact(tree: ZnodeTree, { transaction, digest }: LoggedTransaction): boolean {
+function becomesExact(tree: ZnodeTree, { transaction, digest }: LoggedTransaction): boolean {
   tree.applyWithoutResponse(transaction.header, transaction.body);
   if (digest?.version !== digestVersion || Number(digest.value) !== tree.digest) return false;
   // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
@@ -135,4 +133,108 @@ function endOfPreviousEpoch(first: Zxid, servers: readonly LogOutline<LogPiece>[
   // the counter 0 is the last choice: it names no transaction, so the walk back would stop there.
   const snapshotZxids = witnesses.flatMap(({ snapshotBetween }) => snapshotBetween ?? []);
   return snapshotZxids.find((zxid) => counterOf(zxid) > 0) ?? snapshotZxids[0];
+}
+
+/** Records of one file. `before` counts the transactions of the log that precede them. */
+interface FilePiece extends LogPiece {
+  readonly path: string;
+  before: number;
+}
+
+/**
+ * A `committedLog` that stays in its files. It holds only the transactions that were read last, and the tree
+ * before them.
+ */
+export class LogStream {
+  /** How many transactions have been read. */
+  position = 0;
+  readonly #pieces: readonly FilePiece[];
+  readonly #records: Generator<LoggedTransaction, undefined>;
+  readonly #tree: ZnodeTree | undefined;
+  #isExact: boolean;
+  readonly #held: LoggedTransaction["transaction"][] = [];
+
+  /** All logs of the `disks` must be skimmed. `readLog` decodes a file's records one by one. */
+  constructor(disks: readonly ServerDisk[], readLog: (path: string) => Iterable<LoggedTransaction>) {
+    const outlines = disks.map(({ skimmed = [], snapshots: all }) => {
+      const snapshots = all.filter(({ invalid }) => invalid === undefined);
+      const pieces = skimmed.flatMap(({ path, runs }) =>
+        runs.map(({ from, to }) => ({ from, to, path, before: 0 })),
+      );
+      return {
+        pieces: pieces.sort((a, b) => a.to - b.to),
+        snapshots,
+        purgedTo: purgedUpTo(skimmed, snapshots),
+      };
+    });
+    const { pieces, after } = unbrokenPieces(outlines);
+    let count = 0;
+    for (const piece of pieces) {
+      piece.before = count;
+      count += piece.to - piece.from + 1;
+    }
+    this.#pieces = pieces;
+    this.#records = recordsOf(pieces, readLog);
+    this.#tree = startingTree(disks, after, (zxid) => this.positionOf(zxid) !== undefined);
+    this.#isExact = after === initialZxid;
+  }
+
+  get isEmpty(): boolean {
+    return this.#pieces.length === 0;
+  }
+
+  /** What it holds. That changes with the next call of `readUpTo` or `keep`. */
+  get current(): CommittedLog {
+    return { transactions: this.#held, tree: this.#isExact ? this.#tree : undefined };
+  }
+
+  /** The number of transactions up to this one; undefined if the log lacks it. */
+  positionOf(zxid: Zxid): number | undefined {
+    const piece = searchFirst(this.#pieces, ({ to }) => to >= zxid);
+    return piece === undefined || zxid < piece.from ? undefined : piece.before + zxid - piece.from + 1;
+  }
+
+  /** It holds at most twice `count` transactions afterwards, and drops none of the last `count`. */
+  readUpTo(position: number, count: number): void {
+    for (; this.position < position; this.position++) {
+      const { value: record } = this.#records.next();
+      if (record === undefined) return;
+      const tree = this.#tree;
+      if (!this.#isExact && tree !== undefined && record.transaction.header.zxid > tree.lastProcessedZxid)
+        this.#isExact = becomesExact(tree, record);
+      if (this.#held.push(record.transaction) >= 2 * count) this.keep(count);
+    }
+  }
+
+  /** Applies all but the last `count` transactions to the tree, and drops them. */
+  keep(count: number): void {
+    const { tree } = this.current;
+    for (const { header, body } of this.#held.splice(0, this.#held.length - count))
+      if (tree !== undefined && header.zxid > tree.lastProcessedZxid) tree.applyWithoutResponse(header, body);
+  }
+
+  close(): void {
+    this.#records.return(undefined);
+  }
+}
+
+/** Ends early if a file no longer has a record that it had when it was skimmed. */
+function* recordsOf(
+  pieces: readonly FilePiece[],
+  readLog: (path: string) => Iterable<LoggedTransaction>,
+): Generator<LoggedTransaction, undefined> {
+  let at = 0;
+  let wanted = pieces[0]?.from;
+  while (wanted !== undefined) {
+    const first: Zxid = wanted;
+    const { path } = pieces[at]!;
+    for (const record of readLog(path)) {
+      const { zxid } = record.transaction.header;
+      if (zxid !== wanted) continue;
+      yield record;
+      wanted = zxid < pieces[at]!.to ? zxid + 1 : pieces[++at]?.from;
+      if (pieces[at]?.path !== path) break;
+    }
+    if (wanted === first) return;
+  }
 }

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { ServerDisk } from "../../../model/index.ts";
-import { parseConfiguration } from "./configuration.ts";
-import { indexEnsemble } from "./ensemble.ts";
+import { indexEnsemble, parseConfiguration } from "./ensemble.ts";
 import { indexServerLog } from "./server-log.ts";
 import { s1, s2, s3, snap, txn, zx } from "./testing/rows.ts";
 

@@ -36,7 +36,6 @@ export const logChecks = {
 
 export type LogCheck = keyof typeof logChecks;
 
-/** The property that each kind of finding breaks. */
 export const checkOfKind: { readonly [kind in DiskFindingKind]: LogCheck } = {
   "unread-log": "logs-readable",
   "ignored-file": "logs-readable",
@@ -82,14 +81,12 @@ export type DiskFinding = RuleReport & {
   readonly offset?: number;
 };
 
-/** A record with the file that contains it. */
 export interface LoggedRecord {
   readonly zxid: Zxid;
   readonly record: LoggedTransaction;
   readonly file: LogFile;
 }
 
-/** A record of a log as the details of a finding name it. */
 export function referToRecord({ record, file }: Pick<LoggedRecord, "record" | "file">): RecordReference {
   const { header, body } = record.transaction;
   const { zxid, session, cxid } = header;
@@ -110,7 +107,6 @@ function subjectOf(body: TransactionBody): RecordReference["subject"] {
   return "path" in body ? body.path : undefined;
 }
 
-/** The fields of a finding that is about one record. */
 export function recordLocation(
   server: string,
   { zxid, file, record }: LoggedRecord,
@@ -118,12 +114,9 @@ export function recordLocation(
   return { server, zxid, file: file.path, offset: record.offset };
 }
 
-/** How many findings a verdict's sentence lists. */
 const shownMax = 4;
 
-/** What one check has compared. */
 export interface CheckSummary {
-  /** The sentence for the case that nothing is wrong. */
   readonly detailIfHolds: string;
   readonly coverage: CheckCoverage;
   readonly counts: { readonly [name: string]: number };
@@ -131,7 +124,6 @@ export interface CheckSummary {
   readonly isVacuous?: boolean;
 }
 
-/** Builds one check's verdict from the findings of all checks. */
 export function buildVerdict(
   name: LogCheck,
   allFindings: readonly DiskFinding[],
@@ -174,18 +166,8 @@ function describeFindings(findings: readonly DiskFinding[], max: number): string
 }
 
 function asFinding(finding: DiskFinding): Finding {
-  const {
-    kind,
-    severity,
-    server,
-    otherServer = server,
-    witnesses,
-    details,
-    zxid,
-    to,
-    file,
-    offset,
-  } = finding;
+  const { kind, severity, server, witnesses, details, zxid, to, file, offset } = finding;
+  const otherServer = finding.otherServer ?? server;
   return omitUndefined({
     kind,
     severity,

@@ -33,7 +33,6 @@ const bodyTypes: { readonly [f: string]: readonly string[] } = {
 };
 const writes: ReadonlySet<string> = new Set(Object.keys(bodyTypes));
 
-/** A write of the history with its transaction, if one was found. */
 export interface JoinedWrite {
   readonly operation: Operation;
   readonly zxid: Zxid | undefined;
@@ -83,7 +82,6 @@ function join(
   return { operation, zxid, entry: findRecord(servers, zxid) };
 }
 
-/** The record with the write's session and xid. Of several, the one with the response's zxid is preferred. */
 function findByRequest(
   operation: Operation,
   requests: ReadonlyMap<string, LoggedRecord[]>,
@@ -96,17 +94,12 @@ function findByRequest(
   return matchingRecords.find(({ zxid }) => zxid === completion.zxid) ?? matchingRecords[0];
 }
 
-/** Sessions are hex numbers; leading zeros and capitals are ignored. */
 function normalSession(session: string | undefined): string | undefined {
   if (session === undefined) return undefined;
   const isHex = /^0x[0-9a-f]{1,16}$/i.test(session);
   return isHex ? `0x${BigInt(session).toString(16)}` : session;
 }
 
-/**
- * True if the record can be the operation's result: its kind, path and data match the request, or it is an
- * error.
- */
 function matchesRequest(operation: Operation, record: LoggedTransaction): boolean {
   const { body } = record.transaction;
   // The record of a refused write has neither a path nor data, so it fits any request.
@@ -126,7 +119,6 @@ function matchesRequest(operation: Operation, record: LoggedTransaction): boolea
   return !("data" in body) || body.data === data;
 }
 
-/** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */
 export function isResponseOf(operation: Operation, entry: LoggedRecord): boolean {
   const { completion } = operation;
   const { header, body } = entry.record.transaction;

@@ -220,10 +220,8 @@ function asFinding({ kind, zxid, details, operation, missingOn }: WriteViolation
   });
 }
 
-/** What the logs say about a write whose client got no response. */
 type Fate = "happened" | "refused" | "neverLogged" | "unresolved";
 
-/** How many resolutions the verdict lists. */
 const resolvedMax = 1_000;
 
 /** Never violated. It reports what happened to the unanswered writes. */

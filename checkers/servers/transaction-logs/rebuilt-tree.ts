@@ -1,18 +1,15 @@
 import { digestVersion, type SnapshotFile, ZnodeTree, type Zxid, epochOf } from "../../../model/index.ts";
 import { afterAllZxids, initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
 import type { DiskFinding, LoggedRecord } from "./findings.ts";
-import { fuzzyEnds, lastShown } from "./fuzzy-range.ts";
-import { reachedZxid, type ServerLog } from "./server-log.ts";
+import { type ServerLog, fuzzyEnds, lastShown, reachedZxid } from "./server-log.ts";
 import { stateDifferences } from "./tree-difference.ts";
 
-/** The znodes that result from a server's log and snapshots. */
 export interface RebuiltTree {
   readonly server: ServerLog;
   /** The tree after the newest transaction; undefined if the beginning is missing. */
   readonly tree: ZnodeTree | undefined;
   /** Digests of the tree at the requested zxids. */
   readonly digests: ReadonlyMap<Zxid, number>;
-  /** How many digests that the leader logged were compared. */
   readonly comparedDigestCount: number;
   /** The zxids of the records whose digest is that of the tree. */
   readonly confirmedZxids: readonly Zxid[];
@@ -39,7 +36,6 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
 
   // The snapshots and the records are merged by zxid. The set keeps the snapshots in ascending order.
   const pendingSnapshots = new Set(server.snapshots.filter(({ unread }) => unread === undefined));
-  // The highest zxid that has been applied so far.
   let highestApplied = initialZxid;
   const addSnapshotsBefore = (next: Zxid): void => {
     for (const snapshot of pendingSnapshots) {
@@ -70,17 +66,14 @@ export function rebuild(server: ServerLog, digestZxids: ReadonlySet<Zxid>): Rebu
  * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree
  * takes over, as it did on the server.
  *
- * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later
- * ones. Applying those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other
- * snapshot must have the log's tree at the end of its fuzzy range, even if a later one is right: a server
- * could have started from it.
+ * Such a tree is trusted once a digest agrees. Every other snapshot must have the log's tree at the end of
+ * its fuzzy range, even if a later one is right: a server could have started from it.
  *
  *     log         1 2 3 4 5 . . . . 10 11
  *     snapshots       A           B
  *
- * A begins at 3, and may show effects of 4 and 5: that is its *fuzzy range*. Both are applied to A's tree
- * too, which must then equal the log's. B begins at 9, which the log lacks, so the replay continues with B's
- * tree.
+ * A begins at 3, and shows effects of 4 and 5. Both are applied to A's tree too, which must then equal the
+ * log's. B begins at 9, which the log lacks, so the replay continues with B's tree.
  */
 class Rebuilder {
   readonly #server: ServerLog;
@@ -136,10 +129,6 @@ class Rebuilder {
     this.#snapshotCheck.apply(entry, this.#tree);
   }
 
-  /**
-   * Compares the tree with the digest in the record that was applied last, up to the first definite mismatch.
-   * Gives up a tree that is too large for an exact digest.
-   */
   compareDigest(entry: LoggedRecord): void {
     const { digest } = entry.record;
     if (this.#tree === undefined || digest?.version !== digestVersion || this.#digestCheck.hasFailed) return;
@@ -208,7 +197,6 @@ class SnapshotCheck {
   forgivenCount = 0;
   skippedCount = 0;
   readonly #server: ServerLog;
-  /** Where the fuzzy range of each snapshot ends. */
   readonly fuzzyEnds: ReadonlyMap<SnapshotFile, Zxid>;
   /** The trees of the snapshots whose fuzzy ranges are being applied. */
   readonly #unfinished = new Map<SnapshotFile, ZnodeTree>();

@@ -3,7 +3,6 @@ import { firstAtLeast } from "../../support/ascending.ts";
 import { afterAllZxids, initialZxid, newestOf } from "../../support/zxids.ts";
 import type { LoggedRecord } from "./findings.ts";
 
-/** The records of a server's log, by zxid. */
 interface RecordIndex {
   /** The first entry of each zxid. */
   readonly byZxid: ReadonlyMap<Zxid, LoggedRecord>;
@@ -14,11 +13,9 @@ interface RecordIndex {
   readonly zxids: readonly Zxid[];
   /** The newest readable record; `initialZxid` if there is none. */
   readonly last: Zxid;
-  /** The newest record of each epoch. */
   readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
 }
 
-/** One server's disk, indexed. */
 export interface ServerLog extends RecordIndex {
   readonly name: string;
   readonly disk: ServerDisk;
@@ -56,7 +53,6 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
   return { name: disk.name, disk, entries, ...indexRecords(entries), snapshots, purgedTo, hasDataFolder };
 }
 
-/** Where the decoded logs begin: `initialZxid` if all logs were decoded, `afterAllZxids` if none was. */
 function firstDecodedZxid({ skimmed, logs }: ServerDisk): Zxid {
   if (skimmed === undefined) return initialZxid;
   return logs[0]?.firstZxid ?? afterAllZxids;
@@ -105,12 +101,10 @@ export function purgedUpTo(
   return beginsWithSnapshot ? initialZxid : firstLogged;
 }
 
-/** The record with this zxid on the first server that has one. */
 export function findRecord(servers: readonly ServerLog[], zxid: Zxid): LoggedRecord | undefined {
   return servers.find(({ byZxid }) => byZxid.has(zxid))?.byZxid.get(zxid);
 }
 
-/** The zxid of the newest snapshot; `initialZxid` if there is none. */
 export function newestSnapshotZxid(server: ServerLog): Zxid {
   return server.snapshots.at(-1)?.zxid ?? initialZxid;
 }
@@ -120,7 +114,6 @@ export function reachedZxid(server: ServerLog): Zxid {
   return Math.max(server.last, newestSnapshotZxid(server));
 }
 
-/** Why a transaction is not in a server's log. */
 export type AbsenceFromLog =
   /** The server has not reached it, or a snapshot may hold it. */
   | "legal"
@@ -154,7 +147,6 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   return isTooShortForSnapshot ? "lost" : "unknown";
 }
 
-/** The server's newest record before that zxid; `initialZxid` if there is none. */
 function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
   return zxids[firstAtLeast(zxids, zxid) - 1] ?? initialZxid;
 }
@@ -165,7 +157,6 @@ function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
  */
 const sentByDiffMax = 500;
 
-/** True if `zxid` may be in a log file that could not be read. */
 function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
   return server.disk.logs.some(({ end, firstZxid }, index, logs) => {
     const next = logs[index + 1]?.firstZxid ?? afterAllZxids;
@@ -180,11 +171,50 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
  * nothing can have been replaced.
  */
 export function lastReplacedZxidOf(server: ServerLog): Zxid {
-  // A server names its own snapshot after a transaction that it has logged. Any other one counts as received.
   const receivedSnapshots = server.snapshots.filter(({ zxid }) => !server.byZxid.has(zxid));
   // A purge may have deleted a received snapshot, which can have been anywhere before the oldest one.
   const [oldest] = server.snapshots;
   const mayBePurged = oldest !== undefined && server.snapshots.length >= keptSnapshotsMin;
   const boundaries = mayBePurged ? [oldest, ...receivedSnapshots] : receivedSnapshots;
   return newestOf(boundaries.map(({ zxid }) => lastLoggedBefore(server, zxid)));
+}
+
+/** The newest transaction that a snapshot shows. It can also hold a part of the next one. */
+export function lastShown({ zxid, newestZxid, digest }: SnapshotFile): Zxid {
+  return Math.max(zxid, newestZxid, digest?.zxid ?? initialZxid);
+}
+
+/**
+ * How many transactions we allow a server to apply after the last one that has left a zxid in its snapshot.
+ */
+const unseenMax = 1000;
+
+/**
+ * For each snapshot, the zxid of the last record in its fuzzy range; `afterAllZxids` if the log ends earlier.
+ *
+ * A tree that came from the leader was fuzzy before it was written, and can still be so in the next
+ * snapshots. So no range ends before that of an earlier snapshot.
+ */
+export function fuzzyEnds(server: ServerLog): ReadonlyMap<SnapshotFile, Zxid> {
+  const ends = new Map<SnapshotFile, Zxid>();
+  let end = initialZxid;
+  for (const snapshot of server.snapshots) {
+    end = Math.max(end, ownFuzzyEnd(snapshot, server));
+    ends.set(snapshot, end);
+  }
+  return ends;
+}
+
+/**
+ * Deletions and changes of ACLs leave no zxid in a snapshot, so only its digest (3.6 and later) tells when it
+ * was finished. If that moment is unknown, the range gets `unseenMax` more records.
+ */
+function ownFuzzyEnd(snapshot: SnapshotFile, { zxids, byZxid }: ServerLog): Zxid {
+  const showsNoTransaction = snapshot.newestZxid === initialZxid;
+  const isOwnSnapshot = byZxid.has(snapshot.zxid);
+  const isEndKnown = showsNoTransaction || (isOwnSnapshot && snapshot.digest !== undefined);
+
+  const firstUnshownIndex = firstAtLeast(zxids, lastShown(snapshot) + 1);
+  const endIndex = isEndKnown ? firstUnshownIndex : firstUnshownIndex + unseenMax;
+  return zxids[endIndex] ?? afterAllZxids;
 }

@@ -1,6 +1,13 @@
 import { type LogFile, type Zxid, epochOf } from "../../../model/index.ts";
-import { type DiskFinding, type LoggedRecord, recordLocation, referToRecord } from "./findings.ts";
+import {
+  type DiskFinding,
+  type LoggedRecord,
+  checkOfKind,
+  recordLocation,
+  referToRecord,
+} from "./findings.ts";
 import { type ServerLog, classifyAbsence, newestSnapshotZxid, reachedZxid } from "./server-log.ts";
+import { withRemarks } from "../../verdicts/sentences/index.ts";
 
 // Checks that need the disk of one server only.
 
@@ -127,33 +134,22 @@ export function checkZxidOrder(server: ServerLog, lastReplacedZxid: Zxid): DiskF
     copies = [];
 
     if (highest === undefined || entry.zxid > highest.zxid) highest = entry;
-    else if (first === entry) findings.push(reportOutOfOrder(name, entry, highest));
-    else findings.push(reportConflict(name, entry, first, lastReplacedZxid));
+    else if (first === entry) {
+      const details = { server: name, record: referToRecord(entry), behind: referToRecord(highest) };
+      findings.push({
+        kind: "logged-out-of-order",
+        severity: "violation",
+        ...recordLocation(name, entry),
+        details,
+      });
+    } else {
+      const isReplaced = entry.zxid <= lastReplacedZxid;
+      const severity = isReplaced ? "warning" : "violation";
+      const details = { server: name, first: referToRecord(first), record: referToRecord(entry), isReplaced };
+      findings.push({ kind: "zxid-logged-differently", severity, ...recordLocation(name, entry), details });
+    }
   }
   return [...findings, ...reportRepeated(server, copies)];
-}
-
-/** A zxid that is logged for the first time, but behind a higher one. */
-function reportOutOfOrder(
-  server: ServerLog["name"],
-  entry: LoggedRecord,
-  highest: LoggedRecord,
-): DiskFinding {
-  const details = { server, record: referToRecord(entry), behind: referToRecord(highest) };
-  return { kind: "logged-out-of-order", severity: "violation", ...recordLocation(server, entry), details };
-}
-
-/** A zxid that is logged again, with another content. */
-function reportConflict(
-  server: ServerLog["name"],
-  entry: LoggedRecord,
-  first: LoggedRecord,
-  lastReplacedZxid: Zxid,
-): DiskFinding {
-  const isReplaced = entry.zxid <= lastReplacedZxid;
-  const severity = isReplaced ? "warning" : "violation";
-  const details = { server, first: referToRecord(first), record: referToRecord(entry), isReplaced };
-  return { kind: "zxid-logged-differently", severity, ...recordLocation(server, entry), details };
 }
 
 /**
@@ -177,4 +173,61 @@ function reportRepeated(server: ServerLog, copies: readonly LoggedRecord[]): Dis
     wentBack,
   };
   return [{ kind: "logged-twice", severity, ...recordLocation(server.name, first), to: last.zxid, details }];
+}
+
+/** A fault that can leave incomplete files on a server. */
+export interface DiskIncident {
+  readonly server: string;
+  /** A file that begins after this zxid was written when the fault was over. */
+  readonly upTo: Zxid;
+  /** False if only the process ended. That tears at most the log and the snapshot that it was writing. */
+  readonly losesWrites: boolean;
+}
+
+/** Each of the server's `corruptions` has damaged one log on purpose. */
+export function excuseCorruptions(findings: readonly DiskFinding[], corruptions: number): DiskFinding[] {
+  const files = new Set(findings.filter(({ severity }) => severity !== "warning").map(({ file }) => file));
+  const excused = [...files].slice(0, corruptions);
+  return findings.map((finding) =>
+    excused.includes(finding.file) ? { ...finding, severity: "warning" } : finding,
+  );
+}
+
+/** A run knows its faults. So damage that a server can live with still needs one of them as its cause. */
+export function requireIncidents(
+  findings: readonly DiskFinding[],
+  servers: readonly ServerLog[],
+  incidents: readonly DiskIncident[],
+): DiskFinding[] {
+  const files = new Set(servers.flatMap((server) => unexplainedFiles(server, incidents)));
+  const isUnexplained = ({ kind, file = "" }: DiskFinding): boolean => {
+    // A zxid is only used again if servers have forgotten its epoch.
+    if (checkOfKind[kind] === "same-transaction") return !incidents.some(({ losesWrites }) => losesWrites);
+    return checkOfKind[kind] === "logs-readable" && files.has(file);
+  };
+  return findings.map((finding) =>
+    finding.severity === "warning" && isUnexplained(finding)
+      ? { ...withRemarks(finding, { doubt: "unseen-crash" }), severity: "undecided" }
+      : finding,
+  );
+}
+
+function unexplainedFiles({ name, disk }: ServerLog, incidents: readonly DiskIncident[]): string[] {
+  // A run copies the disks of running servers, so the newest log and snapshot may be unfinished.
+  const snapshots = disk.snapshots.slice(0, -1).filter(({ invalid }) => invalid !== undefined);
+  const logs = [...(disk.skimmed ?? []), ...disk.logs]
+    .filter(({ end }, at, all) => at < all.length - 1 && (end.kind !== "clean" || end.salvaged !== undefined))
+    .map(({ path, firstZxid }) => ({ path, zxid: firstZxid }));
+
+  const unexplained: string[] = [];
+  for (const files of [snapshots, logs]) {
+    const unused = incidents.filter(({ server }) => server === name).sort((a, b) => a.upTo - b.upTo);
+    for (const { path, zxid } of files) {
+      if (unused.some(({ upTo, losesWrites }) => losesWrites && zxid <= upTo)) continue;
+      const crash = unused.findIndex(({ upTo }) => zxid <= upTo);
+      if (crash === -1) unexplained.push(path);
+      else unused.splice(crash, 1);
+    }
+  }
+  return unexplained;
 }

@@ -13,11 +13,6 @@ import { afterAllZxids, firstInEpochOf, initialZxid } from "../../support/zxids.
 import type { DiskFinding } from "./findings.ts";
 import type { ServerLog } from "./server-log.ts";
 
-/*
- * On a large disk, the older logs are only *skimmed*: their records are not decoded. What remains of such a
- * log are its *runs*, ranges of consecutive zxids, each with a checksum of the headers.
- */
-
 /** A log as the zxids in it. */
 export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
 
@@ -44,7 +39,6 @@ export function countOfRecords(disk: ServerDisk): number {
   return countIn(runsOf(disk));
 }
 
-/** The number of records of which only the header was read. */
 export function countOfSkimmedRecords({ skimmed = [] }: ServerDisk): number {
   return countIn(skimmed);
 }
@@ -63,25 +57,13 @@ export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFin
   return [...large.flatMap((disk) => [...findDamage(disk), ...findHoles(disk)]), ...differingBlocks(large)];
 }
 
-function findDamage({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
-  return skimmed.flatMap(({ path, end }) => {
+function findDamage({ name: server, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
+  return skimmed.flatMap(({ path: file, end }): DiskFinding[] => {
     if (end.kind === "clean") return [];
-    return [
-      {
-        kind: `${end.kind}-log` as const,
-        severity: end.kind === "unread" ? "undecided" : "warning",
-        server: name,
-        file: path,
-        details: {
-          case: "skimmed-end",
-          server: name,
-          file: path,
-          end: end.kind,
-          offset: end.offset,
-          reason: end.reason,
-        },
-      },
-    ];
+    const { kind, offset, reason } = end;
+    const severity = kind === "unread" ? "undecided" : "warning";
+    const details = { case: "skimmed-end", server, file, end: kind, offset, reason } as const;
+    return [{ kind: `${kind}-log`, severity, server, file, details }];
   });
 }
 
@@ -130,7 +112,6 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const findings: DiskFinding[] = [];
   for (const { name, skimmed = [] } of disks) {
     for (const { start, sum } of completeBlocks(skimmed)) {
-      // The first server to have a block becomes the reference, and so trivially agrees with itself.
       const other = getOrCreate(firstByStart, start, () => ({ name, sum }));
       if (other.sum === sum) continue;
       findings.push({

@@ -7,7 +7,6 @@ interface NamedTree {
   readonly tree: ZnodeTree;
 }
 
-/** A difference that clients see immediately, if there is one; otherwise the first. */
 export function mostVisibleDifference(one: NamedTree, other: NamedTree): TreeDifference | undefined {
   const differences = [...treeDifferences(one, other)];
   return differences.find(isClientVisible) ?? differences[0];
@@ -25,7 +24,6 @@ const differencesMax = 100;
  */
 export function stateDifferences(actual: NamedTree, expected: NamedTree): readonly TreeDifference[] {
   const ofZnodes = [...treeDifferences(actual, expected)].filter(
-    // Only a difference of sessions has no path, and there are none here. The default satisfies the type.
     ({ path = "/" }) => isReachable(actual.tree, path) || isReachable(expected.tree, path),
   );
   const differences = [
@@ -38,7 +36,6 @@ export function stateDifferences(actual: NamedTree, expected: NamedTree): readon
   return [...visible, ...otherDifferences].slice(0, differencesMax);
 }
 
-/** Compares only the znodes for which the expected tree has an ACL. */
 function* aclDifferences(actual: NamedTree, expected: NamedTree): Generator<TreeDifference> {
   for (const [path, node] of actual.tree.entries()) {
     const expectedNode = expected.tree.node(path);
@@ -48,7 +45,6 @@ function* aclDifferences(actual: NamedTree, expected: NamedTree): Generator<Tree
   }
 }
 
-/** A value is null if that tree lacks the session. */
 function* sessionDifferences(actual: NamedTree, expected: NamedTree): Generator<TreeDifference> {
   const actualSessions = actual.tree.sessions;
   const expectedSessions = expected.tree.sessions;
@@ -89,7 +85,6 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
   }
 }
 
-/** Compares the znode's existence, then its data, then the fields of its Stat. */
 function znodeDifference(one: NamedTree, other: NamedTree, path: string): TreeDifference | undefined {
   const a = one.tree.node(path);
   const b = other.tree.node(path);

@@ -43,7 +43,6 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
   return [{ kind: "digest-unexplained", severity, ...recordLocation(server.name, mismatch), details }];
 }
 
-/** True if this server has logged the same digest, and its rebuilt tree had that digest there. */
 function confirmsDigest({ server, confirmedZxids }: RebuiltTree, { zxid, record }: LoggedRecord): boolean {
   const hasSameDigest = server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value;
   return hasSameDigest && confirmedZxids.includes(zxid);
@@ -128,7 +127,6 @@ interface StoredDigest {
   readonly digest: TreeDigest;
 }
 
-/** Compares a digest with the first of these logs that has one for the same zxid. */
 function compareDigest(
   { server, file, zxid, digest }: StoredDigest,
   logs: readonly ServerLog[],
