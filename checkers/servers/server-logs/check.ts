@@ -44,7 +44,6 @@ const common = {
   meaning: "Servers log no error that a fault does not explain.",
 };
 
-/** The number of errors that a sentence quotes. */
 const quotedMax = 3;
 
 type Symptom = Pick<Complaint, "kind" | "severity" | "quote">;
@@ -129,8 +128,6 @@ function findingsIn(
     ];
   });
 
-  // A server complains when it logs a zxid twice. If the disks show that this did no harm, it is only a
-  // warning.
   const complaints = log.complaints.map((complaint): Complaint =>
     isHarmlessRepeat(complaint, log, disks) ? { ...complaint, severity: "warning" } : complaint,
   );

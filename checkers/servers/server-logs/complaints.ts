@@ -1,11 +1,16 @@
 import type { LogFindingKind, Severity, Zxid } from "../../../model/index.ts";
 import { complaintsMax } from "../../verdicts/sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
-import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
-import { OvertakenCommit } from "./overtaken-commit.ts";
-import type { LogPattern } from "./patterns.ts";
-import { preventsStart, signatures } from "./signatures.ts";
-import { SnapshotWarnings, digestMismatch, mismatchedZxid, receivedSnapshot } from "./snapshot-warnings.ts";
+import {
+  type Cause,
+  SnapshotWarnings,
+  digestMismatch,
+  mismatchedZxid,
+  ordinaryCause,
+  receivedSnapshot,
+  routineCauses,
+} from "./ordinary.ts";
+import { type LogPattern, OvertakenCommit, preventsStart, signatures } from "./signatures.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
 
 /** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
@@ -132,7 +137,6 @@ export class Complaints {
     return this.#complaints.all;
   }
 
-  /** Errors that are not complaints, by their cause. */
   get ordinary(): ReadonlyMap<Cause, number> {
     return this.#ordinary;
   }
@@ -204,7 +208,6 @@ export class Complaints {
     else this.#recordError(message, entry);
   }
 
-  /** Records the text as the first matching pattern says. Returns false if none matches. */
   #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
     const match = this.#patterns.find(({ pattern }) => pattern.test(text));
     if (match === undefined) return false;
@@ -222,7 +225,6 @@ export class Complaints {
     return true;
   }
 
-  /** Records the text as a symptom. Returns false if it has the signature of none. */
   #tryRecordSymptom(text: string, entry: LogEntry): boolean {
     const match = signatures.find(({ pattern }) => pattern.test(text));
     if (match === undefined) return false;
@@ -246,7 +248,6 @@ export class Complaints {
     return true;
   }
 
-  /** Counts an error as ordinary if its cause allows that, and otherwise as a complaint. */
   #recordError(text: string, entry: LogEntry): void {
     const cause = this.#causeOf(text);
     this.#hasDiskFailed ||= cause === "disk";
@@ -344,7 +345,6 @@ class ComplaintTable {
     this.#byKey.delete(key);
   }
 
-  /** If the text warns about a repeated zxid or a wrong digest, adds its zxid to the complaint. */
   noteZxid(key: string, text: string): void {
     const zxid = repeatedZxid.exec(text)?.groups?.["zxid"] ?? mismatchedZxid(text);
     const complaint = this.#byKey.get(key);
@@ -422,7 +422,6 @@ export function withoutNumbers(text: string): string {
   return shortened(text).replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N");
 }
 
-/** On one line, and of a bounded length. */
 export function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, " ").trim();
   return line.length <= textCharactersMax ? line : `${line.slice(0, textCharactersMax)}…`;

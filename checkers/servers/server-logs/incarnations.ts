@@ -4,8 +4,7 @@
  */
 import { type Zxid, counterOf, epochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
-import { hexIn } from "./hex-in.ts";
-import { type LogEntry, textOfException } from "./log-entries.ts";
+import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
 import type { ServerEvent } from "./server-events.ts";
 
 /** Something that the log shows. Its time is in ms since 1970. */
@@ -66,7 +65,6 @@ export function stateOf({ start, terms, end }: Incarnation): LoggedState {
   return start === undefined ? "unknown" : "starts";
 }
 
-/** Reads the entries of one log, in order. */
 export class IncarnationReader {
   readonly incarnations: Incarnation[] = [{ terms: [] }];
   /** The myid. */
@@ -88,7 +86,6 @@ export class IncarnationReader {
     return this.current.terms.at(-1) ?? this.#beginTerm();
   }
 
-  /** `events` are those that were recognized in this entry. */
   read(entry: LogEntry, events: readonly ServerEvent[]): void {
     const { message, timeMs } = entry;
     const isStart = signsOfStart.test(message);

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { parseEntryHead } from "./layouts.ts";
+import { parseEntryHead, unwrap } from "./layouts.ts";
 import { LogEntries, type LogEntry, textOfException } from "./log-entries.ts";
-import { unwrap } from "./unwrap.ts";
 
 function entriesIn(...lines: readonly string[]): readonly LogEntry[] {
   const found: LogEntry[] = [];

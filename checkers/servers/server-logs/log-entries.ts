@@ -1,5 +1,4 @@
-import { type EntryHead, type LogLevel, parseEntryHead } from "./layouts.ts";
-import { unwrap } from "./unwrap.ts";
+import { type EntryHead, type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
 
 /** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {
@@ -67,9 +66,7 @@ export class LogEntries {
   hasEntries = false;
   #line = 0;
   #timeMs: number | undefined;
-  /**
-   * The entries that may still grow: the newest one, preceded by any stack trace that it has interrupted.
-   */
+  /** The entries that may still grow: the newest one, preceded by any stack trace that it has interrupted. */
   readonly #drafts: Draft[] = [];
 
   constructor(take: (entry: LogEntry) => void) {
@@ -78,7 +75,6 @@ export class LogEntries {
 
   write(text: string): void {
     this.#line++;
-    // `unwrap` removes what a container runtime or a log collector has added. One line may hold several.
     for (const whole of unwrap(text).lines) {
       const line = whole.slice(0, charactersMax);
       const head = parseEntryHead(line);
@@ -88,9 +84,6 @@ export class LogEntries {
     }
   }
 
-  /**
-   * Emits all open entries. The caller does so at the end of the log, and this class whenever none can grow.
-   */
   end(): void {
     for (const { entry } of this.#drafts.splice(0)) this.#onEntry(entry);
   }
@@ -131,7 +124,6 @@ export function textOfException({ firstLine, frames, causes }: LoggedException):
   return [`${firstLine}${where}`, ...causes.map((cause) => `caused by ${cause}`)].join("; ");
 }
 
-/** An entry whose lines are still being read. */
 class Draft {
   readonly entry: LogEntry;
   readonly #exceptions: Exception[] = [];
@@ -141,7 +133,6 @@ class Draft {
     this.entry = { ...first, exceptions: this.#exceptions };
   }
 
-  /** Takes a line that belongs to an exception of this entry. False for any other. */
   tryAppend(line: string): boolean {
     const what = exceptionLine.exec(line)?.[1];
     if (what !== undefined) {
@@ -186,4 +177,10 @@ class Exception implements LoggedException {
     const limit = line.includes("ZKDatabase.loadDataBase(") ? framesMax + 1 : framesMax;
     if (this.frames.length < limit) this.frames.push(`${className}.${method}`);
   }
+}
+
+/** The hexadecimal number in the pattern's first group; undefined if the text has none. */
+export function hexIn(text: string, pattern: RegExp): number | undefined {
+  const digits = pattern.exec(text)?.[1];
+  return digits === undefined ? undefined : Number.parseInt(digits, 16);
 }

@@ -1,26 +1,17 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
-import { EmbeddedEvents } from "./embedded-events.ts";
-import { LateAppends } from "./late-appends.ts";
+import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { withHead } from "./layouts.ts";
-import { LogEntries, type LogEntry } from "./log-entries.ts";
+import { LogEntries } from "./log-entries.ts";
 import { type Incarnation, IncarnationReader, stateOf } from "./incarnations.ts";
-import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
-import type { LogPattern } from "./patterns.ts";
-import { DiffsFromFiles } from "./diffs-from-files.ts";
-import { RefusedSessions } from "./refused-sessions.ts";
-import { RelayedSessions } from "./relayed-sessions.ts";
-import type { ServerEvent } from "./server-events.ts";
-import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
-import { TruncatedProposals } from "./truncated-proposals.ts";
-import { UnfinishedSyncs } from "./unfinished-syncs.ts";
+import type { LogPattern } from "./signatures.ts";
+import type { LoggedTrigger } from "./triggers.ts";
 import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
-import { ZookeeperEvents } from "./zookeeper-events.ts";
 import type { Tolerated } from "../../verdicts/tolerances.ts";
+import { createTriggerDetectors } from "./detectors.ts";
 
-/** What the log of one server shows. */
 export interface ReadServerLog {
   readonly server: string;
   /** Releases that it ran, such as "3.9.5", as far as the log shows. */
@@ -39,13 +30,11 @@ export interface ReadServerLog {
   readonly maxBufferBytes?: number | undefined;
   /** The keys of `milestones` that it shows. Absent for embedded servers. */
   readonly milestones?: readonly string[];
-  /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
   readonly tolerated?: Tolerated;
 }
 
 export interface ServerLogOptions {
-  /** How verdicts name the server. */
   readonly server: string;
   /** "zookeeper" by default: releases 3.4 to 3.9, in any of the layouts in `layouts.ts`. */
   readonly kind?: "embedded" | "zookeeper";
@@ -122,21 +111,14 @@ async function readEmbeddedLines(
   return { server, releases: [], events: notes.events, complaints: [], ordinary: new Map() };
 }
 
-/** A state machine that finds the triggers of some known defects in the entries of one log. */
-interface TriggerDetector {
-  readonly triggers: readonly LoggedTrigger[];
-  /** Gets each entry in order, with the events that were recognized in it, and may add to `triggers`. */
-  read(entry: LogEntry, events: readonly ServerEvent[]): void;
-}
-
-function createTriggerDetectors(): readonly TriggerDetector[] {
-  return [
-    new TermTriggers(),
-    new TruncatedProposals(),
-    new LateAppends(),
-    new RelayedSessions(),
-    new RefusedSessions(),
-    new DiffsFromFiles(),
-    new UnfinishedSyncs(),
-  ];
-}
+/**
+ * Things that happen only with certain settings and faults, and the messages that show them. They decide no
+ * verdict.
+ */
+export const milestones: ReadonlyMap<string, RegExp> = new Map([
+  ["a purge", /^Removing file: /],
+  ["an upgrade of a local session", /^Upgrading session 0x/],
+  ["a start from a snapshot with data", /^Reading snapshot \S+\/snapshot\.[1-9a-f]/],
+  ["a DIFF from the leader's log files", /^Use txnlog and committedLog/],
+  ["a server in read-only mode", /^Read-only server started/],
+]);

@@ -1,8 +1,7 @@
 import { type TriggerKind, type Zxid, epochOf, makeZxid } from "../../../model/index.ts";
 import { afterAllZxids } from "../../support/zxids.ts";
 import { responseWithoutStat } from "./complaints.ts";
-import { hexIn } from "./hex-in.ts";
-import { type LogEntry, textOfException } from "./log-entries.ts";
+import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
 import { ordinaryCause } from "./ordinary.ts";
 
@@ -32,15 +31,12 @@ const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadca
  * `triggerKinds` in model/defects says what each kind means. A crash leaves no line, so it is recognized at
  * the next start, by what was still in progress.
  *
- * A *term* lasts from one election to the next. A follower's term logs these steps:
+ * A follower's term logs these steps:
  *
  *     looks for a leader --> DIFF, TRUNC or SNAP --> "Set the current epoch" --> UPTODATE
- *
- * This class recognizes these steps, and reports the triggers that one step shows. Each trigger that spans
- * several steps has a tracker of its own: `UnwrittenEpoch`, `ReceivedDiffs` and `DeletedLogs`.
  */
 export class TermTriggers {
-  readonly #triggers: LoggedTrigger[] = [];
+  readonly triggers: LoggedTrigger[] = [];
   #previousEvent: ServerEvent["kind"] | "none" = "none";
   /** The DIFF, TRUNC or SNAP in progress. UPTODATE, an election or a start ends it. */
   #sync: ServerEvent | undefined;
@@ -50,16 +46,13 @@ export class TermTriggers {
   readonly #refusals = new OpenTriggers();
   /** Lasts until the next synchronization, which sends these transactions again. */
   readonly #droppedDiffs = new OpenTriggers();
-  readonly #unwrittenEpoch = new UnwrittenEpoch();
+  /** True from the beginning of a synchronization until the server has written the new epoch. */
+  #isEpochUnwritten = false;
+  readonly #crashesBeforeEpoch = new OpenTriggers();
   readonly #diffs = new ReceivedDiffs();
   readonly #deletedLogs = new DeletedLogs();
   readonly #diskErrors = new TermDiskErrors();
 
-  get triggers(): readonly LoggedTrigger[] {
-    return this.#triggers;
-  }
-
-  /** `events` are those that this entry reports. */
   read(entry: LogEntry, events: readonly ServerEvent[]): void {
     const { message, exceptions, timeMs } = entry;
     for (const event of events) this.#takeEvent(event);
@@ -67,19 +60,21 @@ export class TermTriggers {
     for (const exception of exceptions) this.#takeException(textOfException(exception), entry);
 
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
-      this.#triggers.push({ kind: "optimized-watch-manager", timeMs });
+      this.triggers.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
-    if (hasJoined.test(message) || message.startsWith("Set the current epoch to "))
-      this.#unwrittenEpoch.noteWritten(timeMs);
+    if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) {
+      this.#isEpochUnwritten = false;
+      this.#crashesBeforeEpoch.end(timeMs);
+    }
   }
 
   #takeException(text: string, entry: LogEntry): void {
     const { timeMs } = entry;
     const diskErrors = this.#diskErrors.read(text, entry, { isSynchronizing: this.#sync !== undefined });
-    for (const kind of diskErrors) this.#triggers.push({ kind, timeMs });
+    for (const kind of diskErrors) this.triggers.push({ kind, timeMs });
     if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
     if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#takeRefusal(timeMs);
-    if (responseWithoutStat.test(text)) this.#triggers.push({ kind: "commit-failed", timeMs });
+    if (responseWithoutStat.test(text)) this.triggers.push({ kind: "commit-failed", timeMs });
   }
 
   #takeLogFile(message: string, timeMs: number | undefined): void {
@@ -94,7 +89,7 @@ export class TermTriggers {
     // has just started has no open log, so it may safely delete an empty one.
     const isLogOpen = this.#previousEvent !== "starts" && this.#diskErrors.hasFailedInNewLog;
     if (deletedZxid !== undefined && isLogOpen)
-      this.#triggers.push(this.#deletedLogs.begin(deletedZxid, timeMs));
+      this.triggers.push(this.#deletedLogs.begin(deletedZxid, timeMs));
   }
 
   #takeEvent(event: ServerEvent): void {
@@ -106,13 +101,13 @@ export class TermTriggers {
       case "looks for a leader":
         // The first election of a process ends no term.
         if (this.#previousEvent !== "none" && this.#previousEvent !== "starts")
-          this.#triggers.push({ kind: "term-ended", timeMs });
+          this.triggers.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
         this.#diskErrors.endTerm();
         break;
       case "leads":
         this.#refusals.end(timeMs);
-        this.#triggers.push(...this.#diffs.endByLeading(timeMs));
+        this.triggers.push(...this.#diffs.endByLeading(timeMs));
         break;
       case "DIFF":
       case "TRUNC":
@@ -127,11 +122,12 @@ export class TermTriggers {
   /** Reports what the previous process has left unfinished. */
   #takeStart(timeMs: number | undefined): void {
     if (this.#previousEvent !== "none") {
-      this.#triggers.push({ kind: "restart", timeMs });
+      this.triggers.push({ kind: "restart", timeMs });
       this.#deletedLogs.leaveRangeOpen();
     }
-    this.#triggers.push(...this.#unwrittenEpoch.takeStart(timeMs));
-    this.#triggers.push(...this.#diffs.endByStart(timeMs));
+    if (this.#isEpochUnwritten)
+      this.triggers.push(this.#crashesBeforeEpoch.begin("crash-before-epoch", timeMs));
+    this.triggers.push(...this.#diffs.endByStart(timeMs));
     this.#sync = undefined;
   }
 
@@ -141,16 +137,16 @@ export class TermTriggers {
     this.#refusals.end(timeMs);
     this.#droppedDiffs.end(timeMs === undefined ? undefined : timeMs + clockErrorMs);
     this.#sync = event;
-    this.#unwrittenEpoch.noteSync();
+    this.#isEpochUnwritten = true;
     this.#diffs.noteSync(event);
     if (kind === "SNAP") {
       this.#lastSnap = zxids;
-      this.#triggers.push({ kind: "snap", timeMs });
+      this.triggers.push({ kind: "snap", timeMs });
     }
     // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
     if (kind === "TRUNC" && zxids !== undefined && this.#lastSnap !== undefined) {
       const { after, to } = this.#lastSnap;
-      if (after < zxids.to && zxids.to < to) this.#triggers.push({ kind: "trunc-into-snap", timeMs });
+      if (after < zxids.to && zxids.to < to) this.triggers.push({ kind: "trunc-into-snap", timeMs });
     }
   }
 
@@ -161,16 +157,16 @@ export class TermTriggers {
   #takeInterruption(timeMs: number | undefined): void {
     if (this.#sync === undefined) return;
     const { kind, zxids } = this.#sync;
-    if (kind === "SNAP") this.#triggers.push({ kind: "snap-interrupted", timeMs, zxids });
-    if (kind === "DIFF") this.#triggers.push(this.#droppedDiffs.begin("diff-interrupted", timeMs, zxids));
-    this.#triggers.push({ kind: "sync-interrupted", timeMs });
+    if (kind === "SNAP") this.triggers.push({ kind: "snap-interrupted", timeMs, zxids });
+    if (kind === "DIFF") this.triggers.push(this.#droppedDiffs.begin("diff-interrupted", timeMs, zxids));
+    this.triggers.push({ kind: "sync-interrupted", timeMs });
   }
 
   /** The server refuses its leader in every election. All these refusals are one trigger. */
   #takeRefusal(timeMs: number | undefined): void {
     const kind = "newer-epoch-accepted";
-    const isOngoing = this.#triggers.some((other) => other.kind === kind && other.untilMs === undefined);
-    if (!isOngoing) this.#triggers.push(this.#refusals.begin(kind, timeMs));
+    const isOngoing = this.triggers.some((other) => other.kind === kind && other.untilMs === undefined);
+    if (!isOngoing) this.triggers.push(this.#refusals.begin(kind, timeMs));
   }
 }
 
@@ -186,28 +182,6 @@ class OpenTriggers {
 
   end(untilMs: number | undefined): void {
     for (const trigger of this.#open.splice(0)) trigger.untilMs = untilMs;
-  }
-}
-
-/**
- * Finds each start after a synchronization has begun, and before the server has written the new epoch. The
- * triggers of these starts last until it does write an epoch.
- */
-class UnwrittenEpoch {
-  #isUnwritten = false;
-  readonly #crashes = new OpenTriggers();
-
-  noteSync(): void {
-    this.#isUnwritten = true;
-  }
-
-  noteWritten(timeMs: number | undefined): void {
-    this.#isUnwritten = false;
-    this.#crashes.end(timeMs);
-  }
-
-  takeStart(timeMs: number | undefined): readonly LoggedTrigger[] {
-    return this.#isUnwritten ? [this.#crashes.begin("crash-before-epoch", timeMs)] : [];
   }
 }
 
@@ -283,11 +257,10 @@ const headerMsMax = 5000;
 
 /**
  * Classifies a server's disk errors by what it was writing, because each known defect needs its own kind. A
- * full disk fails many times, so each kind is reported once in a term, from one election to the next.
+ * full disk fails many times, so each kind is reported once in a term.
  */
 class TermDiskErrors {
   readonly #reportedKinds = new Set<TriggerKind>();
-  /** When the server last created a transaction log, if that is known. */
   #newLogMs: number | undefined;
 
   get hasFailedInNewLog(): boolean {

@@ -1,0 +1,285 @@
+import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
+import { type Zxid, counterOf, epochOf, makeZxid } from "../../../model/index.ts";
+import { type LogEntry, hexIn } from "./log-entries.ts";
+import type { ServerEvent, ZxidRange } from "./server-events.ts";
+import { afterAllZxids } from "../../support/zxids.ts";
+
+/** A state machine that finds the triggers of some known defects in the entries of one log. */
+interface TriggerDetector {
+  readonly triggers: readonly LoggedTrigger[];
+  /** Gets each entry in order, with the events that were recognized in it, and may add to `triggers`. */
+  read(entry: LogEntry, events: readonly ServerEvent[]): void;
+}
+
+export function createTriggerDetectors(): readonly TriggerDetector[] {
+  return [
+    new TermTriggers(),
+    new TruncatedProposals(),
+    new LateAppends(),
+    new RelayedSessions(),
+    new RefusedSessions(),
+    new DiffsFromFiles(),
+    new UnfinishedSyncs(),
+  ];
+}
+
+/**
+ * Finds a TRUNC that ends after the epoch was set, and before UPTODATE. Say a log ends at 9, the server
+ * truncates it to 5, and the leader has committed 7. Then 8 and 9 are *open proposals*, which the follower
+ * logs again only after UPTODATE.
+ */
+class TruncatedProposals {
+  readonly triggers: LoggedTrigger[] = [];
+  /** What the current TRUNC has removed, and no snapshot has stored again. */
+  #removed: ZxidRange | undefined;
+  #awaitsUpToDate = false;
+
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+    // Every event, such as a start or an election, ends the current synchronization.
+    for (const { kind, zxids } of events) {
+      if (this.#awaitsUpToDate)
+        this.triggers.push({ kind: "open-proposals-truncated", timeMs, zxids: this.#removed });
+      this.#awaitsUpToDate = false;
+      // The range of a TRUNC runs backwards.
+      this.#removed = kind === "TRUNC" && zxids ? { after: zxids.to, to: zxids.after } : undefined;
+    }
+    if (this.#removed === undefined) return;
+
+    const { after, to } = this.#removed;
+    const snapshot = hexIn(message, /^Snapshotting: 0x([0-9a-f]+)/);
+    if (snapshot !== undefined) this.#removed = { after: Math.max(after, snapshot), to };
+    // They can only be open proposals of this leader if they are of its own epoch.
+    if (message === `Set the current epoch to ${epochOf(to)}`) this.#awaitsUpToDate = true;
+    if (message.startsWith("Learner received UPTODATE")) this.#awaitsUpToDate = false;
+  }
+}
+
+/** An observer votes with the smallest Java long, 0x8000000000000000, and not with its zxid. */
+const voteOfObserver = 2 ** 63;
+
+/**
+ * Finds a server whose log has grown beyond its vote, because the log thread (SyncRequestProcessor) of an
+ * earlier term was never stopped:
+ *
+ *     Configuring CommitProcessor with ...   a term begins, with a log thread
+ *     New election. ... proposed zxid=0x5    no "SyncRequestProcessor exited!" came before this vote
+ *     Current zxid 6 is <= 7                 the new leader sends 6, but the old thread has logged 6 and 7
+ */
+class LateAppends {
+  readonly triggers: LoggedTrigger[] = [];
+  #hasLogThread = false;
+  /** The server's last vote, if the log thread of an earlier term still ran then. */
+  #vote: { readonly timeMs: number | undefined; zxid: Zxid } | undefined;
+
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+    if (message.startsWith("Configuring CommitProcessor with")) this.#hasLogThread = true;
+    if (message === "SyncRequestProcessor exited!" || events.some(({ kind }) => kind === "starts"))
+      this.#hasLogThread = false;
+
+    const zxid = hexIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
+    if (zxid !== undefined) this.#vote = this.#hasLogThread ? { timeMs, zxid } : undefined;
+    const vote = this.#vote;
+    if (vote === undefined) return;
+
+    // The first proposal of an observer's DIFF follows the observer's own zxid.
+    const firstProposal = hexIn(message, /^Got zxid 0x([0-9a-f]+) expected 0x1$/);
+    if (firstProposal !== undefined && vote.zxid === voteOfObserver) vote.zxid = firstProposal - 1;
+
+    // If the transaction after the vote is in the log already, the old thread has appended it since.
+    const [, repeated, logEnd] = /^Current zxid (\d+) is <= (\d+)/.exec(message) ?? [];
+    if (Number(repeated) !== vote.zxid + 1) return;
+    const zxids = { after: vote.zxid, to: Number(logEnd) };
+    this.triggers.push({ kind: "append-after-term", timeMs: vote.timeMs, zxids });
+  }
+}
+
+/** How long the master may take to pass the session on to the leader. */
+const relayMsMax = 5000;
+
+/**
+ * Finds the sessions that an observer revalidates through its master. To the leader, they then belong to that
+ * master.
+ */
+class RelayedSessions {
+  readonly triggers: LoggedTrigger[] = [];
+  #master: number | undefined;
+
+  read({ message, timeMs }: LogEntry): void {
+    const [, id] = /^Observing new leader sid=(\d+)/.exec(message) ?? [];
+    if (id !== undefined) this.#master = Number(id);
+    if (message === "LOOKING") this.#master = undefined;
+    const [, session] = /^Revalidating client: (0x[0-9a-f]+)/.exec(message) ?? [];
+    if (session === undefined || this.#master === undefined || timeMs === undefined) return;
+    this.triggers.push({
+      kind: "session-relayed",
+      timeMs,
+      untilMs: timeMs + relayMsMax,
+      session,
+      learner: this.#master,
+    });
+  }
+}
+
+/**
+ * Finds the sessions that a server has refused as expired. Most of them have expired indeed. So each trigger
+ * has the zxids of all later epochs, and counts only if the disks show that one of those opened the session.
+ */
+class RefusedSessions {
+  readonly triggers: LoggedTrigger[] = [];
+  /** The epoch of the current term, if the log names it. The followers of older releases do not log it. */
+  #epoch: number | undefined;
+
+  read({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+    for (const { kind, epoch } of events) {
+      if (kind === "starts" || kind === "looks for a leader") this.#epoch = undefined;
+      if (kind === "leads") this.#epoch = epoch;
+    }
+    const [, followedEpoch] = /^Set the current epoch to (\d+)/.exec(message) ?? [];
+    if (followedEpoch !== undefined) this.#epoch = Number(followedEpoch);
+
+    const [, session] = /^Invalid session (0x[0-9a-f]+) for client\b/.exec(message) ?? [];
+    if (session === undefined || this.#epoch === undefined) return;
+    const zxids = { after: makeZxid(this.#epoch + 1, 0), to: afterAllZxids };
+    this.triggers.push({ kind: "newer-session-refused", timeMs, session, zxids });
+  }
+}
+
+/**
+ * Finds the synchronizations from log files that span a snapshot which the sender had received. Its files are
+ * wrong in that range. The sender is a leader or an observer master, and logs:
+ *
+ *     Getting a snapshot from leader 0x9                          earlier, when it was a learner itself
+ *     Synchronizing with Learner sid: 2 ... peerLastZxid=0x5
+ *     Use txnlog and committedLog for peer sid: 2                 a trigger for 6 to 9 on server 2
+ *     Detected gap between end of txnlog ...                      if this follows, it is withdrawn
+ */
+class DiffsFromFiles {
+  readonly triggers: LoggedTrigger[] = [];
+  #snapshot: { readonly zxid: Zxid; readonly timeMs: number | undefined } | undefined;
+  /** True if the last synchronization from log files is the last one in `triggers`. */
+  #canWithdrawLast = false;
+  /** The last zxid of each learner, by its myid. */
+  readonly #lastZxids = new Map<string, Zxid>();
+
+  read({ message, timeMs }: LogEntry): void {
+    const zxid = hexIn(message, /^Getting a snapshot from leader 0x([0-9a-f]+)/);
+    if (zxid !== undefined) this.#snapshot = { zxid, timeMs };
+
+    const [, peer, last = ""] =
+      /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
+    if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
+
+    if (message.startsWith("Use txnlog")) this.#takeSyncFromFiles(message);
+    if (message.startsWith("Detected gap between")) this.#takeGap(message);
+  }
+
+  #takeSyncFromFiles(message: string): void {
+    const [, learner] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
+    const trigger = learner === undefined ? undefined : this.#triggerFor(learner);
+    if (trigger !== undefined) this.triggers.push(trigger);
+    this.#canWithdrawLast = trigger !== undefined;
+  }
+
+  /** Undefined unless the learner is known to be behind the snapshot. */
+  #triggerFor(learner: string): LoggedTrigger | undefined {
+    const after = this.#lastZxids.get(learner);
+    const snapshot = this.#snapshot;
+    if (after === undefined || snapshot === undefined || after >= snapshot.zxid) return undefined;
+    const zxids = { after, to: snapshot.zxid };
+    return { kind: "diff-across-snapshot", zxids, timeMs: snapshot.timeMs, learner: Number(learner) };
+  }
+
+  /** The sender found a gap in its files, and sends a snapshot instead. The message names no learner. */
+  #takeGap(message: string): void {
+    if (message.startsWith("Detected gap between end of txnlog") && this.#canWithdrawLast)
+      this.triggers.pop();
+    this.#canWithdrawLast = false;
+  }
+}
+
+const counterMax = 0xffff_ffff;
+/** Until a line says how many transactions are unapplied, they can be all those of the epoch. */
+const wholeEpoch = counterMax;
+
+/** After UPTODATE or a start, a server has applied every transaction in its log. */
+const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
+
+/** A vote whose zxid lacks transactions that its server has logged. */
+interface IncompleteVote {
+  /** The server's myid. */
+  readonly id: string;
+  readonly zxid: Zxid;
+  /** At most this many logged transactions follow `zxid`. */
+  readonly unappliedMax: number;
+  readonly timeMs: number | undefined;
+}
+
+/**
+ * Finds the elections that a follower entered between NEWLEADER and UPTODATE. It has logged transactions by
+ * then that it has not applied, so its vote lacks them. The patterns come from logs of 3.8.7:
+ *
+ *     Learner received NEWLEADER ...
+ *     3 txns have been persisted ...                       logged, but applied only after UPTODATE
+ *     New election. My id = 2, proposed zxid=0x100000005   the incomplete vote
+ *     Notification: ... n.sid:2, ... n.peerEpoch:0x1, ...  shows its epoch: a trigger for 1:6 to 1:8
+ *     FOLLOWING                                            if a start comes first, the trigger is withdrawn
+ */
+class UnfinishedSyncs {
+  readonly triggers: LoggedTrigger[] = [];
+  /** The server has logged at most this many transactions that it has not applied. */
+  #unappliedMax = 0;
+  /** An incomplete vote whose notification has not been logged yet. */
+  #voteWithoutEpoch: IncompleteVote | undefined;
+  /** True while the election of the last trigger lasts. */
+  #canWithdrawLast = false;
+
+  read({ message, timeMs }: LogEntry): void {
+    this.#takeEndOfElection(message);
+    this.#takeSyncProgress(message);
+    this.#takeVote(message, timeMs);
+    if (this.#voteWithoutEpoch !== undefined) this.#takeNotification(message, this.#voteWithoutEpoch);
+  }
+
+  #takeEndOfElection(message: string): void {
+    // A server that dies in that election reads its disk again, and votes with all of it. So the trigger is
+    // withdrawn.
+    const hasRestarted = message.startsWith("Reading configuration from");
+    if (hasRestarted && this.#canWithdrawLast) this.triggers.pop();
+    if (hasRestarted || /^(FOLLOWING|LEADING)$/.test(message)) this.#canWithdrawLast = false;
+  }
+
+  #takeSyncProgress(message: string): void {
+    const [, persisted] = /^(\d+) txns have been persisted/.exec(message) ?? [];
+    if (message.startsWith("Learner received NEWLEADER")) this.#unappliedMax = wholeEpoch;
+    else if (persisted !== undefined) this.#unappliedMax = Number(persisted);
+    else if (caughtUp.test(message)) this.#unappliedMax = 0;
+  }
+
+  #takeVote(message: string, timeMs: number | undefined): void {
+    const [, id, zxid] = /^New election\. My id = +(\d+), proposed zxid=(0x[0-9a-f]+)/.exec(message) ?? [];
+    if (id === undefined) return;
+    const unappliedMax = this.#unappliedMax;
+    this.#voteWithoutEpoch = unappliedMax > 0 ? { id, zxid: Number(zxid), unappliedMax, timeMs } : undefined;
+    this.#unappliedMax = 0;
+  }
+
+  /** A server also sends its vote to itself, and only that notification has the epoch. */
+  #takeNotification(message: string, vote: IncompleteVote): void {
+    // The backreference requires that the sender votes for itself.
+    const [, sender, hexEpoch] =
+      /^Notification: .* n\.sid:(\d+),.* n\.leader:\1,.* n\.peerEpoch:(0x[0-9a-f]{1,5}),/.exec(message) ?? [];
+    if (sender !== vote.id) return;
+    this.#voteWithoutEpoch = undefined;
+    this.#canWithdrawLast = true;
+
+    const epoch = Number(hexEpoch);
+    // If the vote's zxid is of an older epoch, the unapplied transactions can begin with the counter 1.
+    const appliedInEpoch = epochOf(vote.zxid) === epoch ? counterOf(vote.zxid) : 0;
+    const lastLogged = makeZxid(epoch, Math.min(appliedInEpoch + vote.unappliedMax, counterMax));
+    this.triggers.push({
+      kind: "vote-without-logged",
+      zxids: { after: vote.zxid, to: lastLogged },
+      timeMs: vote.timeMs,
+    });
+  }
+}
