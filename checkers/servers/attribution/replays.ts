@@ -4,8 +4,7 @@ import { startOfTime } from "../../support/time-units.ts";
 import type { Facts } from "./facts.ts";
 import type { MetTrigger } from "./met-trigger.ts";
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
-import { AclReplay } from "../restores/acl-replay.ts";
-import { type LoggedChange, changesOf, orphansOf } from "../restores/changes.ts";
+import { AclReplay, type LoggedChange, changesOf, orphansOf } from "../restores/replay.ts";
 import type { TreeDifference } from "../../verdicts/sentences/index.ts";
 
 /** A trigger that the replay of a log over a snapshot may have met, with a test for what it explains. */

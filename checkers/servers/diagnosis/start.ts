@@ -6,8 +6,7 @@ import {
   formatLoggedZxid,
   recordBytesUsualMax,
 } from "../../../model/index.ts";
-import { AclReplay } from "../restores/acl-replay.ts";
-import { changesOf } from "../restores/changes.ts";
+import { AclReplay, changesOf } from "../restores/replay.ts";
 import { type LogRuns, fileName, runsOf } from "../transaction-logs/index.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
 import { isDecodedAfter, transactionsAfter } from "./disk-records.ts";

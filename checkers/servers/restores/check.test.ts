@@ -12,8 +12,7 @@ import { attribute } from "../attribution/index.ts";
 import { predictStart } from "../diagnosis/start.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
 import { disk, record, snapshot } from "../transaction-logs/testing/server-disks.ts";
-import { AclReplay } from "./acl-replay.ts";
-import { changesOf } from "./changes.ts";
+import { AclReplay, changesOf } from "./replay.ts";
 import { checkRestores, planRestores } from "./index.ts";
 
 type Bodies = readonly TransactionBody[];

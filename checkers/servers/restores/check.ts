@@ -23,7 +23,6 @@ export function checkRestores(
   const plans = disks.flatMap(planRestores);
   const findings: Finding[] = [];
   let restored = 0;
-  // A *fuzzy* snapshot shows transactions after its own zxid.
   let fuzzy = 0;
   for (const plan of plans) {
     const result = resultOf(plan);
@@ -80,7 +79,6 @@ function compareRestore(plan: PlannedRestore, result: RestoreResult): readonly F
   );
 }
 
-/** Where a restore failed: at the transaction after the last applied one, or else at the snapshot. */
 function failedZxid({ snapshot, transactions }: PlannedRestore, applied: Zxid): Zxid {
   const hasLoadedSnapshot = applied >= snapshot.zxid;
   if (!hasLoadedSnapshot) return snapshot.zxid;

@@ -6,9 +6,8 @@ import { type ServerLog, indexServerLog, lastShown } from "../transaction-logs/s
 import { initialZxid, isFirstInEpoch } from "../../support/zxids.ts";
 
 /**
- * Plans which records the build must replay over each snapshot. A snapshot is written while transactions are
- * applied, so it shows some after its own zxid: its *fuzzy range*. A snapshot is left out if it is invalid or
- * holds no write, or if its server's log lacks a part of that range. O(records).
+ * Plans which records the build must replay over each snapshot. It leaves out one that is invalid or holds no
+ * write, or whose fuzzy range is not wholly in its server's log. O(records).
  */
 export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
   const server = indexServerLog(disk);
