@@ -11,7 +11,7 @@ import { isPossibleIn } from "../../verdicts/known-issues.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../../verdicts/verdict.ts";
 import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
-import type { MetTrigger } from "./met-trigger.ts";
+import { type MetTrigger, findTriggers } from "./triggers.ts";
 import { restoreTriggers } from "./replays.ts";
 import {
   type Sighting,
@@ -20,16 +20,9 @@ import {
   findSuspects,
   findTriggered,
 } from "./symptoms.ts";
-import { findTriggers } from "./triggers.ts";
 import { ListedEvents } from "../../verdicts/recorded-events.ts";
 import { describeFinding } from "../../verdicts/sentences/index.ts";
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
-
-/*
- * Terms. A *trigger* is a situation in which a known defect strikes, such as a disk error. A *symptom* is
- * a finding that the defect causes directly. A *sighting* is a symptom that follows its trigger. A
- * defect explains only its sightings. A symptom without its trigger only *resembles* the defect.
- */
 
 /**
  * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md).
@@ -68,7 +61,6 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
 /** A symptom that more defects share points to none of them. */
 const suspectsMax = 2;
 
-/** The known defects that a run has met. */
 class Causes {
   readonly #facts: Facts;
   readonly #triggers: readonly MetTrigger[];
@@ -78,7 +70,6 @@ class Causes {
     this.#triggers = [...findTriggers(findings, facts), ...restoreTriggers(findings, facts)];
   }
 
-  /** The ids of the defects of which a finding is a sighting. */
   explain(finding: Finding): readonly string[] {
     if (finding.kind === "user-pattern") return this.#declaredCauses(finding);
     return this.sightingsOf(finding).map(({ defect }) => defect.id);

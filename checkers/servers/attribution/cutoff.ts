@@ -7,7 +7,7 @@ import type { Sighting } from "./symptoms.ts";
 
 /**
  * The first harmful defect of a run. From its trigger on, the servers may have wrong data, so a later finding
- * may be its consequence or a new bug. Nothing tries to tell which: that finding is *not checked*.
+ * may be its consequence or a new bug. Nothing tries to tell which: that finding is not checked.
  */
 export class Cutoff {
   readonly #first: Sighting;

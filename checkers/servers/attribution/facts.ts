@@ -39,15 +39,8 @@ export class Facts {
   readonly #release: string | undefined;
   readonly #repairs: readonly Repair[];
 
-  constructor({
-    events = [],
-    logs = [],
-    zeroMs = 0,
-    disks = [],
-    repairs = [],
-    release,
-    fixed = [],
-  }: CauseEvidence) {
+  constructor(evidence: CauseEvidence) {
+    const { events = [], logs = [], zeroMs = 0, disks = [], repairs = [], release, fixed = [] } = evidence;
     this.events = events;
     this.faults = faultEvents(events);
     this.logs = logs;
@@ -98,7 +91,6 @@ export class Facts {
     return elections.findLast((electionNs) => electionNs <= timeNs) ?? timeNs;
   }
 
-  /** When the server next starts, or looks for a leader, after `timeNs`. */
   next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
     return this.#timesOf(kind, server).find((eventNs) => eventNs > timeNs) ?? endOfTime;
   }
@@ -110,7 +102,6 @@ export class Facts {
     return Math.min(endOfTime, ...times.filter((wipeNs) => wipeNs > timeNs));
   }
 
-  /** When the server logged events of this kind, as far as their times are known. */
   #timesOf(kind: string, server: ServerName): readonly number[] {
     const events = this.#eventsOf(server).filter((event) => event.kind === kind);
     return events.map(({ timeNs }) => timeNs).filter((timeNs) => timeNs !== undefined);

@@ -2,7 +2,7 @@ import type { Finding, PlannedRestore, ServerDisk, Transaction, TriggerKind } fr
 import { planRestores } from "../restores/index.ts";
 import { startOfTime } from "../../support/time-units.ts";
 import type { Facts } from "./facts.ts";
-import type { MetTrigger } from "./met-trigger.ts";
+import type { MetTrigger } from "./triggers.ts";
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import { AclReplay, type LoggedChange, changesOf, orphansOf } from "../restores/replay.ts";
 import type { TreeDifference } from "../../verdicts/sentences/index.ts";
@@ -24,7 +24,6 @@ function isAboutAcl(finding: Finding): boolean {
   return ["acl-missing", "refuses-missing-acl", "restore-failed"].includes(finding.kind);
 }
 
-/** How a restored or stored tree differs from that of the log; undefined for other findings. */
 function differenceIn({ kind, details }: Finding): TreeDifference | undefined {
   const hasOne = kind === "restore-differs" || kind === "snapshot-differs-from-log";
   return hasOne ? (details?.["difference"] as TreeDifference | undefined) : undefined;
@@ -36,16 +35,13 @@ function isInSubtree(path: string, root: string): boolean {
 }
 
 /*
- * In a *restore*, zabcheck has the build load a snapshot and replay the log over it. The snapshot already has
+ * In a restore, zabcheck has the build load a snapshot and replay the log over it. The snapshot already has
  * some of those changes, so they are applied twice. Known defects can then leave three kinds of damage:
  * - orphans (`orphansOf`): the replay creates a parent again, and it loses children that the file had;
  * - ACLs (`AclReplay`): a znode refers to its ACL by an id, and is *harmed* if that ACL goes missing;
  * - stale pzxids: a replayed deletion finds its znode gone, and does not update the parent.
- *
- * A *pattern* is a trigger with a test for the findings that it explains.
  */
 
-/** The triggers about orphans and ACLs, each with a test for the findings that it explains. */
 function restorePatterns({ snapshot, transactions }: PlannedRestore): readonly ReplayPattern[] {
   const acls = snapshot.readAcls?.();
   if (acls === undefined) return [];

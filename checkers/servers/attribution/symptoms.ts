@@ -11,12 +11,11 @@ import { type Finding, blamedServers } from "../../../model/findings/index.ts";
 import { includesChange } from "../../../model/index.ts";
 import { groupBy } from "../../support/collections.ts";
 import type { Facts } from "./facts.ts";
-import { type MetTrigger, isWithin } from "./met-trigger.ts";
+import { type MetTrigger, isWithin } from "./triggers.ts";
 
 /*
- * Matches findings with known defects. A defect has *mechanisms*. Each names a *trigger*, a situation that
- * makes the faulty code run, and the *symptoms*, the kinds of finding that can result. A symptom alone proves
- * little, because an unknown defect could cause the same one. So the suspects are narrowed in three steps:
+ * A symptom alone proves little, because an unknown defect could cause the same one. So the suspects are
+ * narrowed in three steps:
  *
  *     findSuspects    the finding is one of the defect's symptoms
  *     findTriggered   and the run has met the trigger before it
@@ -29,7 +28,6 @@ export interface SuspectedDefect {
   readonly mechanism: DefectMechanism;
 }
 
-/** A finding that is a defect's own symptom, and follows its trigger. */
 export interface Sighting extends SuspectedDefect {
   readonly symptom: Finding;
   /** Undefined if the finding is its own trigger, and no other symptom follows from that. */
@@ -45,7 +43,6 @@ const suspectsByKind = groupBy(
   ({ kind }) => kind,
 );
 
-/** The defects that have this finding among their symptoms, in any release. */
 export function findSuspects({ kind }: Finding): readonly SuspectedDefect[] {
   return suspectsByKind.get(kind) ?? [];
 }
@@ -67,9 +64,7 @@ export function findTriggered(
   });
 }
 
-/**
- * Like `findTriggered`, for the defects of the server's release. Only the most specific trigger counts.
- */
+/** Like `findTriggered`, for the defects of the server's release. Only the most specific trigger counts. */
 export function findSightings(
   symptom: Finding,
   triggers: readonly MetTrigger[],
@@ -136,8 +131,6 @@ function canHarmBlamedServers(trigger: MetTrigger, finding: Finding, facts: Fact
   // The server's acknowledgements counted for a quorum, although nothing reached its disk.
   if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
     return blamedServers(blame).includes(server);
-  // The *witnesses* are the other servers whose disks prove the finding, such as those that have a lost
-  // write.
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
 
   const harmedServer = trigger.learner ?? server;

@@ -6,8 +6,36 @@ import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../../support/time-units.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import { Facts } from "./facts.ts";
-import { type MetTrigger, isWithin, sameMomentNs } from "./met-trigger.ts";
 import { parseSessionEvent, refusalIn } from "../../../model/sequential/znodes/index.ts";
+
+/** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
+export interface MetTrigger {
+  readonly kind: TriggerKind;
+  readonly server: ServerName;
+  /** `startOfTime` if the server's clock cannot be trusted, so that it may precede any finding. */
+  readonly timeNs: number;
+  /** From then on, it can cause no new symptom. */
+  readonly untilNs?: number | undefined;
+  /** It explains only findings about these transactions. */
+  readonly zxids?: ZxidRange | undefined;
+  /** It explains only findings about this session. */
+  readonly session?: string | undefined;
+  /** True if it was met in our own restore of a snapshot, which does no harm to a server. */
+  readonly isInCopy?: true;
+  /** Limits its symptoms, for example to some znodes. */
+  readonly concerns?: (finding: Finding) => boolean;
+  /** The learner to which the server sent wrong data. The symptom shows there. */
+  readonly learner?: ServerName | undefined;
+}
+
+/** How far a line of a server's log and its effect on a client may be apart. */
+const sameMomentNs = 1e9;
+
+/** True unless the finding names transactions outside of the range. */
+export function isWithin({ zxid, lastZxid }: Finding, range: ZxidRange | undefined): boolean {
+  if (range === undefined || zxid === undefined) return true;
+  return range.after < zxid && (lastZxid ?? zxid) <= range.to;
+}
 
 /*
  * Collects triggers from the servers' logs, the faults, the disks and other findings.
@@ -19,7 +47,7 @@ import { parseSessionEvent, refusalIn } from "../../../model/sequential/znodes/i
 /** Every trigger that the evidence shows. O(events) for each disk error. */
 export function findTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   const loggedTriggers = facts.logs.flatMap((log) => [
-    ...triggersInLog(log, facts),
+    ...(log.triggers ?? []).flatMap((trigger) => resolveTrigger(trigger, log.server, facts)),
     ...powerCuts(log.server, facts),
   ]);
   return [
@@ -28,10 +56,6 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
     ...movedSessions(facts),
     ...triggersInFindings(findings, facts),
   ];
-}
-
-function triggersInLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
-  return triggers.flatMap((trigger) => resolveTrigger(trigger, server, facts));
 }
 
 type TriggerInLog = NonNullable<ReadServerLog["triggers"]>[number];
@@ -68,7 +92,9 @@ function resolveTrigger(trigger: TriggerInLog, server: ServerName, facts: Facts)
       return [{ kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids }];
     case "session-relayed":
       // A leader can distinguish its own clients from those of its observers, so it is not affected.
-      return asLogged.filter(({ learner }) => learner === undefined || !isLeadingAt(learner, timeNs, facts));
+      return asLogged.filter(
+        ({ learner }) => learner === undefined || facts.leadsFrom(learner, timeNs) !== timeNs,
+      );
     case "newer-session-refused":
       return [refusedSession(met, trigger, facts)];
     default:
@@ -114,10 +140,6 @@ function forgetsOnly({ after, to }: ZxidRange, { kind, details }: Finding): bool
   if (kind !== "history-changed") return false;
   const reported = makeZxid(...(details as DetailsOf<"history-changed">).zxid);
   return after <= reported && reported < to;
-}
-
-function isLeadingAt(server: ServerName, timeNs: number, facts: Facts): boolean {
-  return facts.leadsFrom(server, timeNs) === timeNs;
 }
 
 /** How far a server's log and what its clients see may be apart. */
@@ -226,7 +248,6 @@ function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
   });
 }
 
-/** True if a disk has the session's createSession, with a zxid in this range. */
 function isOpenedWithin(session: string, { after, to }: ZxidRange, { disks }: Facts): boolean {
   const records = disks.flatMap(({ logs }) => logs).flatMap((log) => log.records);
   return records
