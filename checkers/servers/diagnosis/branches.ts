@@ -19,8 +19,7 @@ import {
   newestOf,
   standaloneEpoch,
 } from "../../support/zxids.ts";
-import { isDecodedAfter } from "./disk-records.ts";
-import { newestOnDisk } from "./server.ts";
+import { isDecodedAfter, newestOnDisk } from "./server.ts";
 
 /*
  * A server that receives a snapshot from its leader keeps its older files. So a disk can still show a history
@@ -96,7 +95,6 @@ function validSnapshots({ snapshots }: ServerDisk): readonly SnapshotFile[] {
   return snapshots.filter(({ invalid, unread }) => invalid === undefined && unread === undefined);
 }
 
-/** A server's own snapshot has the zxid of a record in its log, so any other one came from a leader. */
 function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
   const loggedRanges = runsOf(disk).flatMap((log) => log.runs);
   const isLogged = (zxid: Zxid): boolean => loggedRanges.some(({ from, to }) => from <= zxid && zxid <= to);
@@ -218,7 +216,6 @@ function collectTimes(
   return { times, hasConflict };
 }
 
-/** The zxids in the Stats of a tree, each with its time. */
 function* timesIn(tree: ZnodeTree | undefined): Generator<{ readonly zxid: Zxid; readonly timeMs: number }> {
   for (const [path, { czxid, ctime, mzxid, mtime }] of tree?.entries() ?? []) {
     if (czxid > initialZxid) yield { zxid: czxid, timeMs: ctime };
@@ -243,7 +240,6 @@ function hasWrongDigest(
   return last?.digest?.version === digestVersion && Number(last.digest.value) !== tree.digest;
 }
 
-/** True if every record of every log was decoded, and no file is malformed. */
 function isLogComplete(disk: ServerDisk): boolean {
   if (disk.skimmed !== undefined || disk.malformedFiles !== undefined) return false;
   return !disk.logs.some(hidesRecords);

@@ -1,23 +1,17 @@
-import { epochOf } from "../../../model/index.ts";
-import { names } from "../names-of.ts";
+import { type Finding, epochOf } from "../../../model/index.ts";
+import { names, namesOf } from "../names-of.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import { type Branch, replacedBranches } from "./branches.ts";
 import { type DiskReplica, Replicas } from "./replicas.ts";
+import { describeFinding } from "../../verdicts/sentences/index.ts";
+import { type Verdict, outcomeOfSeverity, violatedWith } from "../../verdicts/verdict.ts";
+import { sumTolerated } from "../../verdicts/tolerances.ts";
 
 /*
  * Finds writes that one disk has and that other servers have lost. A server that is merely behind is normal,
  * and so is one that has dropped an uncommitted write. Each rule here therefore needs more than a difference.
  *
- * A *branch* is one history on a disk: the current one, or an older one that a leader's snapshot has
- * replaced. In all functions, `ownBranch` has the writes, and `other` is suspected of lacking them.
- * `replicas.lineage(ownBranch, other)` compares the two:
- *
- *     ownBranch:  1:1 create /a    1:2 create /b
- *     other:      1:1 create /a                     2:1 create /c
- *
- * Their `commonZxid` is 1:1. /b is in `unmatchedPaths`, because `other` is not known to have its last change.
- * It is also in `skipped` if there is proof that `other` continued without that change. That is a loss if 1:2
- * was committed. `hasConflict` means that one zxid names two different transactions.
+ * In all functions, `ownBranch` has the writes, and `other` is suspected of lacking them (see lineage.ts).
  */
 
 /** The gravest comes first. The disks only suggest the last two, so their findings are undecided. */
@@ -53,7 +47,6 @@ export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
   return divergences.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
-/** For each kind of divergence, the servers that lack a part of a branch in that way. */
 type LackingServers = { readonly [Kind in DiskDivergence["kind"]]?: readonly DiskReplica[] };
 
 function checkCurrentBranch(ownBranch: Branch, replicas: Replicas): readonly DiskDivergence[] {
@@ -212,4 +205,58 @@ function isUnrelated(other: Branch, ownBranch: Branch, replicas: Replicas): bool
   const { commonZxid, unmatchedPaths } = replicas.lineage(ownBranch, other);
   if (commonZxid > initialZxid) return false;
   return unmatchedPaths.length > 0 && other.newestZxid >= ownBranch.newestZxid;
+}
+
+/** The verdict on what `findDivergences` found. `servers` also counts those whose disks were not given. */
+export function checkOneHistory(
+  divergences: readonly DiskDivergence[],
+  replicas: Replicas,
+  servers: number,
+): Verdict {
+  const examined = replicas.all.filter(({ branch }) => branch.tree !== undefined).length;
+  const findings = divergences.map(asFinding);
+  const common = {
+    name: "one-history",
+    meaning: "All disks have one history, and every quorum has its writes.",
+    findings,
+    coverage: { examined, skipped: servers - examined },
+  };
+
+  const [first] = findings;
+  if (first?.severity === "violation") return { ...common, ...violatedWith(describeFinding(first)) };
+  if (first !== undefined)
+    return { ...common, verdict: outcomeOfSeverity[first.severity], detail: describeFinding(first) };
+
+  if (examined < 2)
+    return { ...common, verdict: "holds", vacuous: true, detail: "there are no two trees to compare" };
+  const detail = `the znodes of ${examined} servers fit one history${describeTails(replicas)}`;
+  const ahead = replicas.all.filter(({ branch }) =>
+    replicas.isQuorum(replicas.all.filter((other) => !replicas.contains(other.branch, branch))),
+  );
+  const tolerated = { "disks ahead of a quorum": ahead.length };
+  return { ...common, verdict: "holds", detail, ...sumTolerated([{ tolerated }]) };
+}
+
+/**
+ * Writes that the next leader lacks are no finding unless they were committed, but nobody should overlook
+ * them.
+ */
+function describeTails(replicas: Replicas): string {
+  // The replicas are sorted by their votes, so the first one would win an election.
+  const leader = replicas.all[0]!;
+  const otherReplicas = replicas.all.filter(({ branch }) => !replicas.contains(leader.branch, branch));
+  return otherReplicas.length === 0
+    ? ""
+    : `; ${leader.name} may lack the last writes of ${namesOf(otherReplicas)}, which may never have been committed`;
+}
+
+function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }: DiskDivergence): Finding {
+  const file = isReplaced ? files.at(-1) : undefined;
+  return {
+    kind,
+    severity: kind === "unrelated-disks" || kind === "writes-dropped" ? "undecided" : "violation",
+    blame: { all: lacking },
+    events: [],
+    details: { holder, file, lacking, znode: example, count: example === undefined ? 0 : znodes.length },
+  };
 }

@@ -1,36 +1,32 @@
 import type { Finding, ServerDisk } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
-import { maxBy } from "../../support/collections.ts";
 import { type RepairStep, describeRepairStep } from "../../verdicts/sentences/repairs.ts";
 import { type ReadServerLog, analyzeServerLogs, preventsStart } from "../server-logs/index.ts";
 import { checkTransactionLogs, type TransactionLogOptions } from "../transaction-logs/index.ts";
 import { type Verdict, storedVerdict } from "../../verdicts/verdict.ts";
-import { initialZxid } from "../../support/zxids.ts";
-import { type DiskDivergence, findDivergences } from "./divergences.ts";
+import { type DiskDivergence, checkOneHistory, findDivergences } from "./divergences.ts";
 import { checkNothingForgotten } from "./loss.ts";
 import { checkOneEnsemble } from "./members.ts";
-import { nextRelease } from "./next-release.ts";
-import { checkOneHistory } from "./one-history.ts";
-import { type ServerOverview, overviewOf } from "./overview.ts";
-import { planRepair } from "./repair.ts";
-import { Replicas } from "./replicas.ts";
 import {
   type ExaminedServer,
   type GivenServer,
   type TimedServer,
   isServing,
   newestOnDisk,
+  nextRelease,
 } from "./server.ts";
+import { type ServerOverview, differingZnodes, overviewOf } from "./overview.ts";
+import { planRepair } from "./repair.ts";
+import { Replicas } from "./replicas.ts";
 import { checkServes } from "./service.ts";
 import { checkStarts, remediesFor } from "./start-check.ts";
 import { predictStart } from "./start.ts";
 import { summaryOf } from "./summary.ts";
 import { type TimelineEntry, entriesOf, timelineOf } from "./timeline.ts";
-import { differingZnodes } from "./tree-at-start.ts";
 import { type EnsembleWarning, checkWarnings, warningsOf } from "./warnings.ts";
 import { sumTolerated } from "../../verdicts/tolerances.ts";
 
-export { nextRelease } from "./next-release.ts";
+export { nextRelease } from "./server.ts";
 export type { ServerOverview } from "./overview.ts";
 export type { TimelineEntry } from "./timeline.ts";
 export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
@@ -104,13 +100,12 @@ export function diagnose(givenServers: readonly GivenServer[], options: Diagnosi
     remedies: needsRemedies ? remediesFor(servers) : [],
     steps: steps.map((step) => ({ ...step, text: describeRepairStep(step) })),
     checks,
-    differences: isWrong ? differencesFromNewest(servers) : [],
+    differences: isWrong ? differingZnodes(servers) : [],
     warnings,
     timeline: entriesOf(servers),
   };
 }
 
-/** Predicts whether a server starts, from its own files. */
 function examineServer(
   server: TimedServer,
   allServers: readonly TimedServer[],
@@ -145,7 +140,6 @@ function withFailedRestore(server: ExaminedServer, findings: readonly Finding[])
   return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failedFinding.zxid!, reason } };
 }
 
-/** The servers, and the results that both the checks and the rest of a diagnosis need. */
 interface Examination {
   readonly servers: readonly ExaminedServer[];
   readonly disks: readonly ServerDisk[];
@@ -199,11 +193,4 @@ function unreadFiles(reasons: readonly string[]): Verdict {
     detail: reasons.join("; "),
     coverage: { examined: 0, skipped: reasons.length },
   };
-}
-
-/** Compares the znodes of the other servers with those of the newest server that can start. */
-function differencesFromNewest(servers: readonly ExaminedServer[]): readonly string[] {
-  const startingServers = servers.filter(({ start }) => start?.starts === "yes");
-  const reference = maxBy(startingServers, ({ newestZxid }) => newestZxid ?? initialZxid);
-  return reference === undefined ? [] : differingZnodes(servers, reference);
 }

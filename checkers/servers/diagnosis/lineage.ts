@@ -6,8 +6,7 @@ import type { Branch } from "./branches.ts";
 import { isWrittenByServer } from "../transaction-logs/index.ts";
 
 /*
- * Before `diagnose` advises to wipe a disk, it must know that another disk has everything on it. A *branch*
- * is the history on one disk: a tree of znodes, and what its files still show of the transactions. Logs get
+ * Before `diagnose` advises to wipe a disk, it must know that another disk has everything on it. Logs get
  * purged, so two branches are compared by their trees.
  *
  *                                   +-- 1:3 create /b                      own
@@ -123,7 +122,6 @@ function lastInEpoch({ times, newestZxid }: Branch, epoch: number): Zxid {
   return newestOf([...times.keys()].filter((zxid) => epochOf(zxid) === epoch));
 }
 
-/** The znodes that clients have written, without the ephemeral ones. */
 function persistentPaths(tree: ZnodeTree): readonly string[] {
   const paths: string[] = [];
   for (const [path, { mzxid, ephemeralOwner }] of tree.entries()) {

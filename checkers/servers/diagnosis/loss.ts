@@ -8,8 +8,7 @@ import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
 import type { Term } from "../server-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
-import { hasOnlyMyid } from "./missing-files.ts";
-import { type ExaminedServer, lastLoggedZxid } from "./server.ts";
+import { type ExaminedServer, hasOnlyMyid, lastLoggedZxid } from "./server.ts";
 import { shortStartsOf } from "./timeline.ts";
 import { undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 
@@ -23,7 +22,6 @@ const kind = "history-rewound";
 /** A follower may apply a commit before its leader does, but not for longer than the usual syncLimit. */
 const leaderLagMsMax = 10_000;
 
-/** `voters` is the number of voters, if it is known. */
 export function checkNothingForgotten(
   servers: readonly ExaminedServer[],
   voters: number | undefined,

@@ -24,10 +24,11 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     leaders.some((other) => one !== other && leadTogether([one, other])),
   );
   const newest = maxBy(configured, ({ version }) => version);
+  const splitBrain = violationOn(rivals, { kind: "split-brain", details: { servers: names(rivals) } });
   const problems = [
     ...findDuplicateIds(numbered),
     ...findStandaloneServers(servers),
-    ...findSplitBrain(rivals),
+    ...(rivals.length > 0 ? [splitBrain] : []),
     ...findDifferentVoters(configured),
   ];
 
@@ -71,11 +72,6 @@ function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedSe
   return epochOf(newestZxid) === standaloneEpoch && disk?.currentEpoch === undefined;
 }
 
-function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {
-  if (leaders.length === 0) return [];
-  return [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })];
-}
-
 function leadTogether(leaders: readonly ExaminedServer[]): boolean {
   // A saved status has no time. Statuses count as simultaneous, but cannot be compared with a log.
   const knownByStatus = leaders.filter(({ status }) => status?.role !== undefined);
@@ -103,7 +99,6 @@ function findDifferentVoters(servers: readonly ConfiguredServer[]): readonly Fin
   // A server with an older version has only missed a reconfiguration, so its voters may differ.
   const newestVersion = newestOf(servers.map(({ version }) => version));
   const current = servers.filter(({ version }) => version === newestVersion);
-  // `key` lists a configuration's voters as text, so servers with the same voters fall into one group.
   const byVoters = groupBy(current, ({ key }) => key);
   if (byVoters.size <= 1) return [];
   const groups = [...byVoters].map(([voters, group]) => ({ servers: names(group), voters }));

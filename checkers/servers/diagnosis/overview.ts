@@ -1,7 +1,10 @@
-import { hexZxid } from "../../../model/index.ts";
-import { reasonOf } from "../../verdicts/sentences/index.ts";
-import { type ExaminedServer, lastLoggedZxid } from "./server.ts";
-import { treeAtStart } from "./tree-at-start.ts";
+import { ZnodeTree, hexZxid } from "../../../model/index.ts";
+import { describeTreeDifference, reasonOf } from "../../verdicts/sentences/index.ts";
+import { type ExaminedServer, isDecodedAfter, lastLoggedZxid, transactionsAfter } from "./server.ts";
+import { namesOf } from "../names-of.ts";
+import { treeDifferences } from "../transaction-logs/index.ts";
+import { initialZxid } from "../../support/zxids.ts";
+import { maxBy } from "../../support/collections.ts";
 
 /** One row of the table of servers. What was not given is undefined. */
 export interface ServerOverview {
@@ -58,4 +61,44 @@ function startColumnsOf(server: ExaminedServer): Pick<ServerOverview, "starts" |
   if (now.state === "has failed")
     return { starts: "unknown", reason: "its data can be loaded, but it ended with an error" };
   return { starts: "yes", reason: undefined };
+}
+
+/** The tree with which a server starts; undefined if it does not start, or if its files are too large. */
+function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
+  if (disk === undefined || start?.starts !== "yes") return undefined;
+  const snapshotZxid = start.snapshot?.zxid ?? initialZxid;
+  if (!isDecodedAfter(disk, snapshotZxid)) return undefined;
+  const tree = start.snapshot === undefined ? new ZnodeTree() : start.snapshot.readTree?.();
+  if (tree === undefined) return undefined;
+
+  for (const { header, body } of transactionsAfter(disk, snapshotZxid))
+    tree.applyWithoutResponse(header, body);
+  return tree;
+}
+
+const shownMax = 5;
+
+/** How the znodes of each server differ from those of the newest, in sentences. */
+export function differingZnodes(servers: readonly ExaminedServer[]): readonly string[] {
+  const starting = servers.filter(({ start }) => start?.starts === "yes");
+  const newestServer = maxBy(starting, ({ newestZxid }) => newestZxid ?? initialZxid);
+  if (newestServer === undefined) return [];
+  const tree = treeAtStart(newestServer);
+  if (tree === undefined) return [];
+  return servers.flatMap((server) => {
+    const other = server === newestServer ? undefined : treeAtStart(server);
+    if (other === undefined) return [];
+    const differences = [
+      ...treeDifferences({ name: newestServer.name, tree }, { name: server.name, tree: other }),
+    ];
+
+    // Differences in metadata are spelled out only if there are no others.
+    const inContent = differences.filter(({ field }) => field === "missing" || field === "data");
+    const shownDifferences = (inContent.length > 0 ? inContent : differences).slice(0, shownMax);
+    const sentences = shownDifferences.map((difference) => describeTreeDifference(difference));
+    const omitted = differences.length - shownDifferences.length;
+    if (omitted > 0)
+      sentences.push(`${omitted} more znodes differ between ${namesOf([newestServer, server])}`);
+    return sentences;
+  });
 }

@@ -1,7 +1,6 @@
 import { type ServerDisk, type Zxid, counterOf, epochOf } from "../../../model/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 
-/** A reason why a server refuses to start. */
 export interface RefusalKind {
   /** What a server logs for it, unless only its disk tells it from another kind. */
   readonly logPattern?: RegExp;

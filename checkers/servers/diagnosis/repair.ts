@@ -4,7 +4,7 @@ import { names } from "../names-of.ts";
 import type { MissingFiles, RepairStep } from "../../verdicts/sentences/repairs.ts";
 import { initialZxid } from "../../support/zxids.ts";
 import type { DiskDivergence } from "./divergences.ts";
-import { hasOnlyMyid } from "./missing-files.ts";
+import { hasOnlyMyid } from "./server.ts";
 import type { RefusalName } from "./refusals.ts";
 import { type DiskReplica, type Replicas, byVote } from "./replicas.ts";
 
@@ -17,10 +17,9 @@ import { type DiskReplica, type Replicas, byVote } from "./replicas.ts";
  *     one disk, the *source*, provably has everything  `resynchronize` the broken servers from it
  *     no disk has everything                           `salvage`: keep the disks, and `extract` znodes
  *
- * A *branch* is the history on one disk. A *loss* is znodes that one disk has, or had, and others lack.
+ * A *loss* is znodes that one disk has, or had, and others lack.
  */
 
-/** What the checks have found. */
 export interface RepairEvidence {
   readonly divergences: readonly DiskDivergence[];
   readonly violations: readonly Finding[];
@@ -94,7 +93,7 @@ function filesNeededFor(
 }
 
 /**
- * Looks for a *source*, whose disk has everything. The *targets* are the servers that must give up their
+ * Looks for a source. The *targets* are the servers that must give up their
  * disks and copy its data. Without a source, no disk is touched.
  */
 function chooseRepair(

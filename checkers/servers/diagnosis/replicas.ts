@@ -5,8 +5,7 @@ import { configuredVoters } from "../transaction-logs/index.ts";
 import { initialZxid, standaloneEpoch } from "../../support/zxids.ts";
 import { type Branch, currentBranch } from "./branches.ts";
 import { type Lineage, compareBranches } from "./lineage.ts";
-import { hasOnlyMyid, missingFilesOf } from "./missing-files.ts";
-import type { ExaminedServer } from "./server.ts";
+import { type ExaminedServer, hasOnlyMyid, missingFilesOf } from "./server.ts";
 
 /** A server whose whole disk was given. */
 export interface DiskReplica extends ExaminedServer {
@@ -27,7 +26,6 @@ export class Replicas {
   readonly quorum: number;
   /** The files that the operator has not given, and that a repair needs. */
   readonly missing: readonly MissingFiles[];
-  /** The cached results of `lineage`. */
   readonly #lineages = new WeakMap<Branch, Map<Branch, Lineage>>();
 
   /** `voters` are their names; by default the newest configuration on the disks decides. */

@@ -1,9 +1,18 @@
-import type { ServerDisk, Zxid } from "../../../model/index.ts";
+import {
+  type ServerDisk,
+  type SnapshotFile,
+  type Transaction,
+  type Zxid,
+  counterOf,
+  defaultRelease,
+  makeZxid,
+} from "../../../model/index.ts";
 import { omitUndefined } from "../../support/collections.ts";
 import type { Incarnation, LoggedState, ReadServerLog, Term } from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
-import { newestOf } from "../../support/zxids.ts";
+import { initialZxid, newestOf } from "../../support/zxids.ts";
 import type { StartOutlook } from "./start-outlook.ts";
+import type { MissingFiles } from "../../verdicts/sentences/repairs.ts";
 
 /** A saved response to `srvr`, `stat`, `mntr` or `conf`. */
 export interface SavedStatus {
@@ -122,4 +131,100 @@ function fieldIn(text: string, names: readonly string[]): string | undefined {
 function numberIn(text: string, names: readonly string[]): number | undefined {
   const field = fieldIn(text, names);
   return field === undefined ? undefined : Number(field);
+}
+
+/** The transactions that a server reads from its logs, as far as they were decoded, in the logs' order. */
+export function transactionsAfter({ logs }: ServerDisk, zxid: Zxid): readonly Transaction[] {
+  return logs
+    .flatMap(({ records }) => records)
+    .map(({ transaction }) => transaction)
+    .filter(({ header }) => header.zxid > zxid);
+}
+
+/** False if later transactions are in the older logs of a large disk, of which only the zxids were read. */
+export function isDecodedAfter({ skimmed = [] }: ServerDisk, zxid: Zxid): boolean {
+  return skimmed.every(({ runs }) => runs.every(({ to }) => to <= zxid));
+}
+
+export function nextRelease(
+  server: GivenServer,
+  allServers: readonly GivenServer[],
+  asked: string | undefined,
+): string {
+  const releaseOfAnyServer = allServers.map(lastReleaseOf).find((release) => release !== undefined);
+  return asked ?? lastReleaseOf(server) ?? releaseOfAnyServer ?? likelyRelease(allServers);
+}
+
+function lastReleaseOf({ status, log }: GivenServer): string | undefined {
+  return status?.release ?? log?.releases.at(-1);
+}
+
+/** Guesses from the disks alone. It matters whether they are from 3.4, which starts without a snapshot. */
+function likelyRelease(allServers: readonly GivenServer[]): string {
+  const disks = allServers.flatMap(({ disk }) => disk ?? []);
+  const snapshots = disks.flatMap((disk) => disk.snapshots);
+  const hasOnlyOldSnapshots = snapshots.length > 0 && snapshots.every(hasOldFormat);
+  return hasOnlyOldSnapshots && !disks.some(logsDigests) ? "3.4.14" : defaultRelease;
+}
+
+/** Releases after 3.4 write snapshot.0 at their first start, and add the configuration or a digest. */
+function hasOldFormat({ zxid, invalid, digest, configuration }: SnapshotFile): boolean {
+  if (invalid !== undefined || zxid === initialZxid) return false;
+  return digest === undefined && configuration === undefined;
+}
+
+/** Servers log digests since 3.6. */
+function logsDigests({ logs }: ServerDisk): boolean {
+  return logs.some(({ records }) => records[0]?.digest !== undefined);
+}
+
+/*
+ * A file that the operator forgot to collect looks like one that the server has lost. These functions tell
+ * the two apart. A server's `status` is its saved response to `srvr` or `mntr`.
+ */
+
+/** The folder of a server that seems to have been left out; undefined if its whole disk was given. */
+export function missingFilesOf(server: ExaminedServer): MissingFiles | undefined {
+  const { name, disk, start } = server;
+  // A prediction is also unknown if it depends on a setting of the server. More files would not help then.
+  const lacksFilesToPredictStart = start?.starts === "unknown" && start.needsSetting !== true;
+  if (disk === undefined || lacksFilesToPredictStart) return { part: "dataDir", server: name };
+
+  const hasLogs = disk.logs.length > 0 || disk.skimmed !== undefined;
+  return hasLogs || seemsToHaveNoLog(server, disk) ? undefined : { part: "dataLogDir", server: name };
+}
+
+/**
+ * No transaction log was given. Either the server has none, or they are in a separate `dataLogDir` that the
+ * operator forgot. We assume the second, unless there is a sign of the first.
+ */
+function seemsToHaveNoLog(
+  { status, newestZxid = initialZxid, hasEmptyFolder }: ExaminedServer,
+  disk: ServerDisk,
+): boolean {
+  if (status?.zxid !== undefined) {
+    // The given files have all that the server reported, so it needs no log.
+    if (status.zxid === newestZxid) return true;
+    // A leader that began empty, and has written nothing.
+    if (newestZxid === initialZxid && status.zxid === makeZxid(1, 0)) return true;
+    // A later transaction must be in a log. A zxid with the counter 0 only begins an epoch, and is in none.
+    if (status.zxid > newestZxid && counterOf(status.zxid) > 0) return false;
+  }
+
+  // Without a `dataLogDir`, the logs would be beside the snapshots, so they cannot have been left out. And an
+  // empty folder among the given ones is taken to be the `dataLogDir`.
+  const settings = (disk.configurations ?? []).join("\n");
+  const configuresOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
+  return hasEmptyFolder === true || configuresOneFolder;
+}
+
+/**
+ * True if the file myid is all that the server has, so that it starts empty. A repair can rely on that: if
+ * there are logs that were only left out, the server refuses to start, and loses nothing.
+ */
+export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
+  // A server that has reported a zxid has data, even if none were given.
+  if (disk?.id === undefined || status?.zxid !== undefined) return false;
+  const hasData = runsOf(disk).length > 0 || disk.snapshots.length > 0;
+  return !hasData && disk.currentEpoch === undefined && disk.acceptedEpoch === undefined;
 }

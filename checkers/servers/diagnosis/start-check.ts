@@ -1,11 +1,10 @@
 import type { Finding } from "../../../model/index.ts";
 import { namesOf } from "../names-of.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
-import { refusalKinds, remedyFor } from "./refusals.ts";
+import { type RefusalKind, refusalKinds, remedyFor } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 
-/** Reports the servers for which `predictStart` has found that they do not start, or may not. */
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap((server) => startProblemOf(server) ?? []);
   const starting = servers.filter(({ start }) => start?.starts === "yes");
@@ -63,9 +62,7 @@ function adviceFor({ start, now, disk }: ExaminedServer): string | undefined {
   return refusal && describeRemedy(refusal);
 }
 
-type Refusal = (typeof refusalKinds)[keyof typeof refusalKinds];
-
-function describeRemedy(refusal: Refusal, disk?: ExaminedServer["disk"]): string {
+function describeRemedy(refusal: RefusalKind, disk?: ExaminedServer["disk"]): string {
   const causes = refusal.causes === undefined ? "" : ` Possible causes: ${refusal.causes}.`;
   return `${remedyFor(refusal, disk)}.${causes}`;
 }

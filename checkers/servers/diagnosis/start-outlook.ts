@@ -1,7 +1,6 @@
 import { type SnapshotFile, type Zxid, includesChange } from "../../../model/index.ts";
 import type { RefusalName } from "./refusals.ts";
 
-/** Whether a server starts from its disk. */
 export type StartOutlook =
   | { readonly starts: "yes"; readonly zxid: Zxid; readonly snapshot: SnapshotFile | undefined }
   | {
@@ -64,7 +63,6 @@ const firstReleases: Record<StartBehavior, readonly string[]> = {
   replaysLikeAclReplay: ["3.8.5", "3.9.4"],
 };
 
-/** True if a starting server of this release behaves in this way. */
 export function hasStartBehavior(release: string, behavior: StartBehavior): boolean {
   return includesChange(release, firstReleases[behavior]);
 }

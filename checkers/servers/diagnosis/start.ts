@@ -9,7 +9,7 @@ import {
 import { AclReplay, changesOf } from "../restores/replay.ts";
 import { type LogRuns, fileName, runsOf } from "../transaction-logs/index.ts";
 import { initialZxid, newestOf } from "../../support/zxids.ts";
-import { isDecodedAfter, transactionsAfter } from "./disk-records.ts";
+import { isDecodedAfter, transactionsAfter } from "./server.ts";
 import {
   type StartConditions,
   type StartOutlook,
@@ -99,7 +99,6 @@ function hasDataFolder(disk: ServerDisk): boolean {
   return files.some((file) => file !== undefined) || checkNumberFile(disk, "currentEpoch") !== undefined;
 }
 
-/** The problem with the file of this name, if it is malformed or could not be read. */
 function checkNumberFile(
   disk: ServerDisk,
   name: "myid" | "currentEpoch" | "acceptedEpoch",
@@ -138,7 +137,6 @@ function memberIdsIn(settings: string): ReadonlySet<number> {
   return new Set(lines.map(([, id]) => Number(id)));
 }
 
-/** The newest snapshot that the release can load, if there is any. */
 function chooseSnapshot({ snapshots }: ServerDisk, release: string): SnapshotFile | undefined {
   const readsLastPart = hasStartBehavior(release, "readsLastPartOfSnapshot");
   return snapshots.findLast(({ isSkipped, invalid, invalidLastPart }) => {
@@ -212,17 +210,8 @@ function checkEpochs(disk: ServerDisk, zxid: Zxid, release: string): StartProble
 }
 
 /*
- * Predicts whether a server can read its transaction logs when it starts. A server loads a snapshot, and then
- * *replays* the transactions that were logged after it (FileTxnIterator). Three things can stop it:
- *
- * - An *oversized* record, which is longer than the setting jute.maxbuffer allows.
- * - A *hole*: zxids are missing within an epoch. Only some releases check that.
- * - A log that ends badly. A *torn* end was not written completely, and a *damaged* one has wrong bytes.
- *
- * The prediction needs no transactions, only each log's *runs*, which are ranges of consecutive zxids. A log
- * with the zxids 1, 2, 3, 7 and 8 has the runs 1-3 and 7-8, with a hole between them.
- *
- * Each `check...` function returns the problem that it finds, or undefined if there is none.
+ * Three things can stop the replay after the snapshot (FileTxnIterator): a record that is longer than
+ * jute.maxbuffer allows, a hole within an epoch, and a log that ends badly.
  */
 
 /** All logs in their order. A malformed file with the name of a log counts as damaged at its first byte. */
@@ -278,7 +267,6 @@ function checkReplay(
   return undefined;
 }
 
-/** The longest record that the server reads. */
 function recordBytesMax(logs: readonly LogRuns[], maxBufferBytes: number | undefined): number {
   // ZooKeeper's decoder accepts jute.maxbuffer plus a margin, and by default the margin is as large again.
   if (maxBufferBytes !== undefined) return 2 * maxBufferBytes;
@@ -311,7 +299,6 @@ function checkLogEnd(
 ): StartProblem | undefined {
   if (end.kind === "clean") return undefined;
   const { offset, reason } = end;
-  // We could not read this log to its end, so we cannot tell what the server would find there.
   if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
   const badLog = { starts: "no", kind: "bad-log", file, offset, reason } as const;
   if (end.kind === "damaged") return badLog;

@@ -34,7 +34,6 @@ const checksByImportance = [
 /** The findings of these checks may be long past, so the summary first says who serves now. */
 const aboutThePast = ["nothing-forgotten", "warnings", "server-logs"];
 
-/** The width of the terminal. */
 const columnsMax = 100;
 
 /**
@@ -135,7 +134,6 @@ function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): stri
   if (verdict === "known-defect") return "A server showed a known defect: ";
   if (verdict === "unknown") return prefixOfDoubt(name);
 
-  // The check is violated.
   if (name === "serves") return isAboutAll ? "No server serves; " : "";
   const missing = counts?.["missing"] ?? 0;
   if (missing === 0) return "";

@@ -118,7 +118,6 @@ export function shortStartsOf({ incarnations }: TimedServer): readonly Incarnati
   });
 }
 
-/** Something that a server has logged. */
 export interface TimelineEntry {
   /** In ms since 1970. */
   readonly timeMs: number;

@@ -10,7 +10,6 @@ export function violationOn(servers: readonly { readonly name: string }[], repor
   return { ...report, severity: "violation", blame, events: [] };
 }
 
-/** A finding about these servers that proves no violation. */
 export function undecidedOn(servers: readonly string[], report: RuleReport): Finding {
   return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
 }
@@ -40,7 +39,6 @@ export function verdictFromFindings(result: CheckResult): Verdict {
     : { ...common, verdict: "holds", detail: detailIfHolds };
 }
 
-/** This many of the servers were examined. */
 export function serverCoverage(examined: number, servers: readonly unknown[]): CheckCoverage {
   return { examined, skipped: servers.length - examined };
 }

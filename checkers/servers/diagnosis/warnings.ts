@@ -4,12 +4,6 @@ import type { Verdict } from "../../verdicts/verdict.ts";
 import type { TimedServer } from "./server.ts";
 import { undecidedOn, verdictFromFindings } from "./verdicts.ts";
 
-/*
- * Ranks the warnings in the servers' logs for an operator. A *template* is a message without the parts that
- * vary, and a *group* has one server's warnings with one template. An *outage* is a moment at which a server
- * stopped serving. The later a group's kind is in `warningKinds`, the higher it ranks.
- */
-
 /** The warnings of all servers that have the same template and root exception. Times are in ms since 1970. */
 export interface EnsembleWarning {
   readonly servers: readonly string[];
@@ -77,7 +71,6 @@ export function explanationFor(
     const explainsFailureToJoin = state === "joins" && group.isOfQuorum;
     const gravity = warningKinds.indexOf(group.kind);
     const isOwn = group.server === server.name;
-    // The most important criterion comes first. Each later one only breaks ties.
     return [
       group.isSinceStart,
       explainsExit,
@@ -125,7 +118,6 @@ export function warningsOf(servers: readonly TimedServer[]): readonly EnsembleWa
 
 /** Merges the groups of one template. `starts` counts the starts of servers in all logs. */
 function mergeGroups(groups: readonly ServerWarnings[], starts: number): EnsembleWarning {
-  // The groups have the same template, so the first one stands for all in its kind and its quote.
   const first = groups[0]!;
   const times = groups.flatMap(({ firstMs, lastMs }) => [firstMs, lastMs]).filter((ms) => ms !== undefined);
   times.sort((a, b) => a - b);
