@@ -20,10 +20,15 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
   const numbered = servers.filter(({ id }) => id !== undefined);
   const leaders = servers.filter((server) => roleOf(server) === "leader");
   const configured = servers.flatMap((server) => newestConfiguration(server) ?? []);
+  const rivals = leaders.filter((one) =>
+    leaders.some((other) => one !== other && leadTogether([one, other])),
+  );
+  const newest = maxBy(configured, ({ version }) => version);
+  const splitBrain = violationOn(rivals, { kind: "split-brain", details: { servers: names(rivals) } });
   const problems = [
     ...findDuplicateIds(numbered),
     ...findStandaloneServers(servers),
-    ...findSplitBrain(leaders),
+    ...(rivals.length > 0 ? [splitBrain] : []),
     ...findDifferentVoters(configured),
   ];
 
@@ -35,6 +40,12 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     meaning: "The servers have different ids, the same members, and one leader.",
     findings: problems,
     coverage: serverCoverage(examined, servers),
+    tolerated: {
+      "second leaders": leaders.length - Math.max(1, rivals.length),
+      "older configurations": configured.filter(
+        ({ version, key }) => version !== newest!.version && key !== newest!.key,
+      ).length,
+    },
     detailIfHolds: `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
   });
 }
@@ -59,11 +70,6 @@ function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedSe
   // An empty disk has the epoch 0 too, and a broken one may only have lost its epoch file.
   if (start?.starts !== "yes" || newestZxid === initialZxid) return false;
   return epochOf(newestZxid) === standaloneEpoch && disk?.currentEpoch === undefined;
-}
-
-function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {
-  if (leaders.length <= 1 || !leadTogether(leaders)) return [];
-  return [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })];
 }
 
 function leadTogether(leaders: readonly ExaminedServer[]): boolean {
@@ -93,7 +99,6 @@ function findDifferentVoters(servers: readonly ConfiguredServer[]): readonly Fin
   // A server with an older version has only missed a reconfiguration, so its voters may differ.
   const newestVersion = newestOf(servers.map(({ version }) => version));
   const current = servers.filter(({ version }) => version === newestVersion);
-  // `key` lists a configuration's voters as text, so servers with the same voters fall into one group.
   const byVoters = groupBy(current, ({ key }) => key);
   if (byVoters.size <= 1) return [];
   const groups = [...byVoters].map(([voters, group]) => ({ servers: names(group), voters }));

@@ -2,6 +2,7 @@ import type { Finding } from "../../../model/index.ts";
 import { names } from "../names-of.ts";
 import { type RuleReport, describeFinding } from "../../verdicts/sentences/index.ts";
 import { type CheckCoverage, type Verdict, violatedWith } from "../../verdicts/verdict.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 
 /** A violation for which one of these servers is to blame. */
 export function violationOn(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
@@ -9,7 +10,6 @@ export function violationOn(servers: readonly { readonly name: string }[], repor
   return { ...report, severity: "violation", blame, events: [] };
 }
 
-/** A finding about these servers that proves no violation. */
 export function undecidedOn(servers: readonly string[], report: RuleReport): Finding {
   return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
 }
@@ -19,6 +19,7 @@ interface CheckResult {
   readonly meaning: string;
   readonly findings: readonly Finding[];
   readonly coverage: CheckCoverage;
+  readonly tolerated?: Tolerated;
   readonly detailIfHolds: string;
 }
 
@@ -26,14 +27,9 @@ interface CheckResult {
  * The verdict is unknown if all findings are undecided, and violated if there is any other. Without findings
  * it holds, vacuously if nothing could be examined.
  */
-export function verdictFromFindings({
-  name,
-  meaning,
-  findings,
-  coverage,
-  detailIfHolds,
-}: CheckResult): Verdict {
-  const common = { name, meaning, findings, coverage };
+export function verdictFromFindings(result: CheckResult): Verdict {
+  const { name, meaning, findings, coverage, detailIfHolds } = result;
+  const common = { name, meaning, findings, coverage, ...sumTolerated([result]) };
   const problems = findings.filter(({ severity }) => severity !== "undecided");
   if (problems.length > 0) return { ...common, ...violatedWith(problems.map(describeFinding).join("; ")) };
   if (findings.length > 0)
@@ -43,7 +39,6 @@ export function verdictFromFindings({
     : { ...common, verdict: "holds", detail: detailIfHolds };
 }
 
-/** This many of the servers were examined. */
 export function serverCoverage(examined: number, servers: readonly unknown[]): CheckCoverage {
   return { examined, skipped: servers.length - examined };
 }

@@ -4,8 +4,7 @@
  */
 import { type Zxid, counterOf, epochOf } from "../../../model/index.ts";
 import { initialZxid } from "../../support/zxids.ts";
-import { hexIn } from "./hex-in.ts";
-import { type LogEntry, textOfException } from "./log-entries.ts";
+import { type LogEntry, hexIn, textOfException } from "./log-entries.ts";
 import type { ServerEvent } from "./server-events.ts";
 
 /** Something that the log shows. Its time is in ms since 1970. */
@@ -36,6 +35,8 @@ export interface Term {
   ownZxid?: Zxid;
   baseZxid?: Zxid | undefined;
   hasFoundLeader?: true;
+  /** Since 3.6, a server logs each phase of its term. */
+  logsPhases?: true;
   /** When a quorum had acknowledged it as the leader. */
   established?: Moment;
   service?: Moment;
@@ -64,7 +65,6 @@ export function stateOf({ start, terms, end }: Incarnation): LoggedState {
   return start === undefined ? "unknown" : "starts";
 }
 
-/** Reads the entries of one log, in order. */
 export class IncarnationReader {
   readonly incarnations: Incarnation[] = [{ terms: [] }];
   /** The myid. */
@@ -86,7 +86,6 @@ export class IncarnationReader {
     return this.current.terms.at(-1) ?? this.#beginTerm();
   }
 
-  /** `events` are those that were recognized in this entry. */
   read(entry: LogEntry, events: readonly ServerEvent[]): void {
     const { message, timeMs } = entry;
     const isStart = signsOfStart.test(message);
@@ -224,6 +223,7 @@ export class IncarnationReader {
       /^(?:Peer state changed: (?=\w)|(?=[A-Z]+$))(\w+)/.exec(message)?.[1]!.toLowerCase() ?? "",
     );
     if (role !== undefined) this.#term.role = role;
+    if (role !== undefined && message.startsWith("Peer state changed")) this.#term.logsPhases = true;
     const [, epoch] = /^Set the current epoch to (\d+)/.exec(message) ?? [];
     if (epoch !== undefined && !this.#term.established) this.#term.epoch = Number(epoch);
 

@@ -11,11 +11,13 @@ import {
 import { omitUndefined } from "../../support/collections.ts";
 import {
   type RecordReference,
-  describeExample,
-  describeBriefly,
   type RuleReport,
+  describeBriefly,
+  describeExample,
+  describeFinding,
 } from "../../verdicts/sentences/index.ts";
 import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../../verdicts/verdict.ts";
+import { type Tolerated, sumTolerated } from "../../verdicts/tolerances.ts";
 
 /** The properties in the order in which they are reported, each with its guarantee. */
 export const logChecks = {
@@ -34,7 +36,6 @@ export const logChecks = {
 
 export type LogCheck = keyof typeof logChecks;
 
-/** The property that each kind of finding breaks. */
 export const checkOfKind: { readonly [kind in DiskFindingKind]: LogCheck } = {
   "unread-log": "logs-readable",
   "ignored-file": "logs-readable",
@@ -80,14 +81,12 @@ export type DiskFinding = RuleReport & {
   readonly offset?: number;
 };
 
-/** A record with the file that contains it. */
 export interface LoggedRecord {
   readonly zxid: Zxid;
   readonly record: LoggedTransaction;
   readonly file: LogFile;
 }
 
-/** A record of a log as the details of a finding name it. */
 export function referToRecord({ record, file }: Pick<LoggedRecord, "record" | "file">): RecordReference {
   const { header, body } = record.transaction;
   const { zxid, session, cxid } = header;
@@ -108,7 +107,6 @@ function subjectOf(body: TransactionBody): RecordReference["subject"] {
   return "path" in body ? body.path : undefined;
 }
 
-/** The fields of a finding that is about one record. */
 export function recordLocation(
   server: string,
   { zxid, file, record }: LoggedRecord,
@@ -116,19 +114,16 @@ export function recordLocation(
   return { server, zxid, file: file.path, offset: record.offset };
 }
 
-/** How many findings a verdict's sentence lists. */
 const shownMax = 4;
 
-/** What one check has compared. */
 export interface CheckSummary {
-  /** The sentence for the case that nothing is wrong. */
   readonly detailIfHolds: string;
   readonly coverage: CheckCoverage;
   readonly counts: { readonly [name: string]: number };
+  readonly tolerated?: Tolerated;
   readonly isVacuous?: boolean;
 }
 
-/** Builds one check's verdict from the findings of all checks. */
 export function buildVerdict(
   name: LogCheck,
   allFindings: readonly DiskFinding[],
@@ -157,29 +152,22 @@ export function buildVerdict(
     ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
     findings: severities.flatMap(withSeverity).map(asFinding),
     coverage,
+    ...sumTolerated([compared]),
     ...(outcome === "violated" ? { violation: { summary, events: [], isInDetail: true } } : {}),
     counts: { ...counts, violations: withSeverity("violation").length, warnings: warnings.length },
   };
 }
 
 function describeFindings(findings: readonly DiskFinding[], max: number): string {
+  const describe = (finding: DiskFinding): string =>
+    "doubt" in finding.details ? describeFinding(finding) : describeBriefly(finding);
   const more = findings.length > max ? ` (and ${findings.length - max} more)` : "";
-  return `${findings.slice(0, max).map(describeBriefly).join("; ")}${more}`;
+  return `${findings.slice(0, max).map(describe).join("; ")}${more}`;
 }
 
 function asFinding(finding: DiskFinding): Finding {
-  const {
-    kind,
-    severity,
-    server,
-    otherServer = server,
-    witnesses,
-    details,
-    zxid,
-    to,
-    file,
-    offset,
-  } = finding;
+  const { kind, severity, server, witnesses, details, zxid, to, file, offset } = finding;
+  const otherServer = finding.otherServer ?? server;
   return omitUndefined({
     kind,
     severity,
