@@ -55,13 +55,11 @@ const table: readonly Row[] = [
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
   row("wire-protocol", ["wire"], checkWireProtocol),
-  row("availability", ["steadyWrites"], (events, { steadyWrites: { voters, electionMs, untilNs } }) =>
+  row("availability", ["steadyWrites"], (events, { steadyWrites }) =>
     checkAvailability(events, {
-      voters,
-      electionMs,
-      boundMs: electionMs + busyMachineMs,
+      ...steadyWrites,
+      boundMs: steadyWrites.electionMs + busyMachineMs,
       restartMs,
-      untilNs,
     }),
   ),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),

@@ -62,6 +62,7 @@ export interface EvidenceKinds {
   /** A client tried to write through each server all the time. */
   readonly steadyWrites: {
     readonly voters: readonly ServerName[];
+    readonly servers: readonly ServerName[];
     readonly electionMs: number;
     readonly untilNs: number;
   };
@@ -222,7 +223,8 @@ function steadyWrites({
   const directsClients = scriptedClientsIn(schedule) > 0;
   if (directsPrograms || directsClients) return undefined;
   if (build === undefined) return undefined;
-  return { voters: cluster.voters, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
+  const { voters, servers } = cluster;
+  return { voters, servers, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
 }
 
 function neverEnded({ error }: RunManifest): Missing {

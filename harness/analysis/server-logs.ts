@@ -68,3 +68,10 @@ function canCause({ kind, servers }: FaultSpan, server: ServerName, cause: Cause
   // A reconfiguration affects every server.
   return (kind === "reconfig" || servers.includes(server)) && leadsTo[kind]?.includes(cause) === true;
 }
+
+/**
+ * What some fault of a history can cause. It is for logs whose servers and clocks the history does not know.
+ */
+export function causesOfFaults(events: readonly Event[]): ReadonlySet<Cause> {
+  return new Set(faultSpans(events).flatMap(({ kind }) => leadsTo[kind] ?? []));
+}

@@ -46,11 +46,9 @@ const below: { readonly [moduleName: string]: readonly string[] } = {
 test.each(Object.entries(below))("%s/ sees only the doors of the modules below it", (moduleName, seen) => {
   const others = Object.keys(below).filter((other) => other !== moduleName);
   const doors = (other: string): string[] =>
-    ["index.ts", "thing.ts", "part/index.ts", "part/inner/index.ts"].map(
-      (file) => `../../../${other}/${file}`,
-    );
+    ["index.ts", "thing.ts", "part/index.ts", "part/inner/index.ts"].map((file) => `../../${other}/${file}`);
   const inside = (other: string): string[] =>
-    ["public.ts", "part/thing.ts", "part/inner/thing.ts"].map((file) => `../../../${other}/${file}`);
+    ["public.ts", "part/thing.ts", "part/inner/thing.ts"].map((file) => `../../${other}/${file}`);
   const own = ["./sibling.ts", "../other-part/thing.ts"];
   expect(
     refused(moduleName, [...own, ...others.flatMap((other) => [...doors(other), ...inside(other)])]),
@@ -79,7 +77,7 @@ test("a run does not know that nightly runs exist", () => {
 
 test("no file may import itself through others, not even for a type", () => {
   const circle = (own: string, other: string): string =>
-    `import type { ${other} } from "../${other.toLowerCase()}.ts";\nexport type ${own} = { readonly next?: ${other} };\n`;
+    `import type { ${other} } from "./${other.toLowerCase()}.ts";\nexport type ${own} = { readonly next?: ${other} };\n`;
   const lines = lint({ "results/one.ts": circle("One", "Two"), "results/two.ts": circle("Two", "One") });
   expect(lines.filter((line) => line.includes("cycle"))).toHaveLength(2);
 });

@@ -39,7 +39,7 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
 }
 
 /** Adds the worst answer's staleness to a violation. */
-export function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
+function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
   if (verdict.verdict === "holds") return verdict;
   return {
     ...verdict,

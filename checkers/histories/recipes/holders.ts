@@ -133,7 +133,7 @@ export interface Overlap {
   readonly doubt?: BrokenGuarantee["doubt"];
 }
 
-export function endIndex({ end }: { readonly end?: Event | undefined }): number {
+function endIndex({ end }: { readonly end?: Event | undefined }): number {
   return end?.index ?? Infinity;
 }
 

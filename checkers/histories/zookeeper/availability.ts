@@ -8,6 +8,8 @@ import { nsPerMs } from "../../support/time-units.ts";
 
 export interface AvailabilityOptions {
   readonly voters: readonly ServerName[];
+  /** These have steady writers, even if the history shows none of their writes. */
+  readonly servers?: readonly ServerName[];
   /** A longer wait is suspicious. */
   readonly electionMs: number;
   /** The longest time for which a server may leave all writes unanswered. */
@@ -24,7 +26,7 @@ export interface AvailabilityOptions {
  */
 export function checkAvailability(
   events: readonly Event[],
-  { voters, electionMs, boundMs, restartMs, untilNs }: AvailabilityOptions,
+  { voters, servers = [], electionMs, boundMs, restartMs, untilNs }: AvailabilityOptions,
 ): Verdict {
   const guarantee = new GuaranteeCheck(
     "availability",
@@ -32,7 +34,7 @@ export function checkAvailability(
   );
   /** By the fault's id: the servers that it affects. */
   const activeFaults = new Map<number, readonly ServerName[]>();
-  /** For each server that has answered: its last response, or the last change of the faults since. */
+  /** For each server: its last response, or the last change of the faults since. */
   const waitsSince = new Map<ServerName, Event>();
   const endWait = (server: ServerName, now: Event): void => {
     const last = waitsSince.get(server);
@@ -44,7 +46,7 @@ export function checkAvailability(
       return;
     }
     guarantee.checked();
-    const allowedMs = last.f === "setData" ? boundMs : boundMs + restartMs;
+    const allowedMs = last.f === "setData" && last.server === server ? boundMs : boundMs + restartMs;
     if (waitedMs > allowedMs)
       guarantee.broken({
         kind: "unavailable",
@@ -71,7 +73,11 @@ export function checkAvailability(
       endAllWaits(event);
       if (change.fault !== undefined) activeFaults.set(change.id, serversOf(change.fault));
       if (change.action === "undone" || change.action === "skipped") activeFaults.delete(change.id);
-    } else if (type === "ok" && f === "setData" && server !== undefined) endWait(server, event);
+    } else if (type === "ok" && f === "setData" && server !== undefined) {
+      const isFirst = waitsSince.size === 0;
+      endWait(server, event);
+      if (isFirst) for (const other of servers) waitsSince.set(other, event);
+    }
   }
   return guarantee.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
 }

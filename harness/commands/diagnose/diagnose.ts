@@ -8,6 +8,7 @@ import { InputError } from "../../../model/errors.ts";
 import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { causeEvidenceIn } from "../../analysis/evidence.ts";
+import { causesOfFaults } from "../../analysis/server-logs.ts";
 import { damagedOnPurpose } from "../../analysis/analyze-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts";
 import { tryCleanup } from "../../terminal/cleanup.ts";
@@ -159,14 +160,13 @@ async function diagnoseFiles(
 ): Promise<{ readonly diagnosis: Diagnosis; readonly files: GivenFiles }> {
   const patterns = flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
   const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
-  // Some errors in a server's log are expected after a fault. They are excused only if the history records
-  // that faults were injected.
   const hasFaults = faultEvents(history ?? []).length > 0;
+  const causes = causesOfFaults(history ?? []);
   const files = await gather([...inputs, ...(flags.serverLog ?? [])], {
     scratch,
     progress,
     patterns,
-    explains: () => hasFaults,
+    explains: (cause) => causes.has(cause),
   });
   refuseUnused(files, flags, givenOptions);
 

@@ -152,7 +152,7 @@ class NewestReplyIndex {
 }
 
 /** The newest zxid that replies had shown at each moment. */
-export class NewestReplies {
+class NewestReplies {
   readonly writes: NewestReplyIndex = new NewestReplyIndex();
   readonly reads: NewestReplyIndex = new NewestReplyIndex();
 

@@ -28,9 +28,10 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
     ...checkSessionPasswords(events),
     ...checkReadOnlyMode(events),
   ],
-  availability: ({ events }, { fields: { voters = "s1,s2,s3" } }) => [
+  availability: ({ events }, { fields: { voters = "s1,s2,s3", servers } }) => [
     checkAvailability(events, {
       voters: String(voters).split(","),
+      servers: servers === undefined ? [] : String(servers).split(","),
       electionMs: 50,
       boundMs: 100,
       restartMs: 200,
