@@ -128,7 +128,10 @@ function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
   expect(lines.filter(({ length }) => length > columnsMax)).toEqual([]);
   // A counterexample shows all its steps, however many they are.
-  const others = lines.filter((line) => !/^ +\d+\. /.test(line));
+  const others = lines
+    .join("\n")
+    .replaceAll(/^( +)\d+\. .*\n(?:\1 {3,}\S.*\n)*/gm, "")
+    .split("\n");
   expect(others.length, output).toBeLessThanOrEqual(linesMax);
 }
 
