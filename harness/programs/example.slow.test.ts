@@ -86,3 +86,23 @@ test("a program that has said that it lost the lock is still asked to release it
   rmSync(folder, { recursive: true });
   expect(printed).toMatch(/^holds +WhoWaitsHolds /m);
 });
+
+test.each(["membership", "double-barrier"])(
+  "in %s, a new copy is not asked to leave for a dead one",
+  async (workload) => {
+    const program = `
+    require("node:readline").createInterface(process.stdin).on("line", (line) => {
+      const { id, op } = JSON.parse(line);
+      if (op === "leave") return console.log("asked to leave");
+      console.log(JSON.stringify({ id, ok: true, value: [] }));
+      if (op === "join" || op === "enter") process.exit(0);
+    });`;
+    const folder = mkdtempSync(join(tmpdir(), "zabcheck-copies-"));
+    writeFileSync(join(folder, "dies.cjs"), program);
+    const flags = ["--clients", "1", "--time", "3s", "--seed", "1", "--faults", "none"];
+    const printed = await runOf(`${process.execPath} ${join(folder, "dies.cjs")}`, workload, ...flags);
+    rmSync(folder, { recursive: true });
+    expect(printed).toMatch(/^\w+ +exits /m);
+    expect(printed).not.toContain("asked to leave");
+  },
+);

@@ -47,7 +47,8 @@ export const membershipTask: ProgramTask = {
 
     // The entry comes first, because the join may end only in `settle`. If it fails, the restart voids it.
     const name = client.uniqueName();
-    group.set(client, { name, client, copy: client.copy });
+    const { copy } = client;
+    group.set(client, { name, client, copy });
     const joining = await awaitChange(client, client.perform("join", name));
     if (joining !== "done") return;
 
@@ -55,7 +56,8 @@ export const membershipTask: ProgramTask = {
     // A client that is a member when the run stops remains one, so that the last lists are not all empty.
     if (context.stopping) return;
     group.delete(client);
-    await awaitChange(client, client.perform("leave", name));
+    // A new copy knows nothing of the member that its predecessor was.
+    if (client.copy === copy) await awaitChange(client, client.perform("leave", name));
   },
   // While clients settle, `stopping` is false again. It becomes true when the time for that is up.
   async settle(client, { context }) {
