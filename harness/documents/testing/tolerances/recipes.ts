@@ -6,7 +6,7 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
     checks: "OneLeader Exclusion mutual-exclusion guard-readers",
     reason: "A client cannot know at once that its session has expired.",
     bound:
-      "The history must show that end before the overlap. A claim must end when its client is told, or within 1.25 timeouts for a program, unless that fences with the lower token. Without sessions: no takeover within a quarter of a timeout.",
+      "The history must show that the session ended before the overlap. Our clients must step down when they learn of it. A program gets 1.25 timeouts, unless it relies on fencing and has the lower token. In a system without sessions, nobody may take over in the first quarter of a timeout.",
     tests: [
       "checkers/histories/recipes/session-ends.test.ts",
       "lead2 second5 resign1",
