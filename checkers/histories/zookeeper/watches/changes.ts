@@ -5,10 +5,12 @@ import { getOrCreate } from "../../../support/collections.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
 import { configPath } from "../history/server-managed.ts";
 import type { Step } from "../history/steps.ts";
-import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { DatedChanges } from "../walk/dated-changes.ts";
+import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { DatedChange } from "../walk/dated-changes.ts";
+import type { Gaps } from "../walk/gaps.ts";
 import type { KnownTree } from "../walk/known-tree.ts";
 import type { Known } from "../walk/servers.ts";
+import type { Timeline } from "../walk/timeline.ts";
 import type { ZnodeChange, KnownAcl } from "../walk/znode.ts";
 
 /** A server has one WatchManager for data, and one for children. */
@@ -101,6 +103,15 @@ export function catchUp(
   };
 }
 
+/** A closeSession does not say which znodes it has deleted, but the events with its zxid do. */
+function deletionsByCloses(events: readonly WatchStep[], gaps: Gaps): Iterable<DatedChange> {
+  const deletions = new Map<string, DatedChange>();
+  for (const { type, path, zxid, index } of events)
+    if (type === "NodeDeleted" && gaps.around(zxid)?.session !== undefined)
+      deletions.set(`${zxid} ${path}`, { type: "deleted", path, zxid, shownAt: index });
+  return deletions.values();
+}
+
 /** What the walk has found out about the znodes that watches cover. */
 export class WatchedChanges {
   /** For each one-shot watch of each setWatches that the walk has met. */
@@ -134,7 +145,7 @@ export class WatchedChanges {
   };
 
   /** Call it once, after the walk. */
-  collect(tree: KnownTree, datedChanges: DatedChanges): void {
+  collect(tree: KnownTree, { datedChanges, gaps }: Timeline, events: readonly WatchStep[]): void {
     for (const path of this.#paths) tree.find(path);
     for (const { path, changes } of tree.watched()) {
       this.#byPath.set(path, changes!);
@@ -157,11 +168,10 @@ export class WatchedChanges {
           acl: undefined,
         });
     };
-    for (const ofTransaction of datedChanges.values()) {
-      for (const { type, path, zxid, shownAt } of ofTransaction.values()) {
-        addShown(type, path, zxid, shownAt);
-        if (type === "created" || type === "deleted") addShown("children", parentPath(path), zxid, shownAt);
-      }
+    const dated = [...datedChanges.values()].flatMap((changes) => [...changes.values()]);
+    for (const { type, path, zxid, shownAt } of [...dated, ...deletionsByCloses(events, gaps)]) {
+      addShown(type, path, zxid, shownAt);
+      if (type === "created" || type === "deleted") addShown("children", parentPath(path), zxid, shownAt);
     }
   }
 

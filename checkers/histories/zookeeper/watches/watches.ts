@@ -36,7 +36,7 @@ export function checkWatches(
     "watches",
     "A watch reports every change once, in order, and before its client can read the change.",
   );
-  changes.collect(walk.tree, walk.timeline.datedChanges);
+  changes.collect(walk.tree, walk.timeline, history.watches);
   const shared = { changes, servers, events, guarantee, hasOneClock };
   const sessionDoubt = findDoubt(history);
   // Only the first transaction of an ensemble rules out older watches. An older znode makes them likely.
@@ -99,12 +99,22 @@ interface Arrival {
 
 const hiddenByAcl = "an ACL may hide them";
 
+/** The changes of one queue need one event each. A change without a queue uses up no event. */
+function queueOf(watch: HeldWatch, change: ZnodeChange, mayBeHidden: boolean): string | undefined {
+  const queue = `${watch.manager} ${watch.mode} ${watch.path.length} ${change.path}`;
+  if (watch.mode === "one-shot") return mayBeHidden ? undefined : queue;
+  // A change that the history only suggests may be one that was matched already.
+  if (change.status !== "made") return undefined;
+  // A hidden change must not take the event of a visible one, so it competes only within its multi.
+  return mayBeHidden ? `${change.upTo} ${change.type} ${queue}` : queue;
+}
+
 /** A watch that surely exists must report a change that has surely happened, before any later message. */
 class OwedEvents {
   readonly #context: WatchContext;
   /** By path, in order. */
   readonly #arrivals = new Map<string, Arrival[]>();
-  /** By the kind of a watch and a path: how many of the path's events such watches have passed. */
+  /** By `queueOf`: how many of the path's events the changes of that queue have passed. */
   readonly #passed = new Map<string, number>();
   readonly #logins: readonly Step[];
   readonly #caughtUp = new Set<WatchStep>();
@@ -183,13 +193,12 @@ class OwedEvents {
     const isVisible = ({ acl }: ZnodeChange): boolean =>
       this.#mayRead(acl, watch) || (meetsFirstAcl && this.#mayRead(acl?.first, watch));
     const doubtful = mayHide ? triggers.filter((trigger) => !isVisible(trigger)) : [];
-    // A change that the history only suggests may be one that was matched already, so it uses up no event.
-    const usesEvent = doubtful.length === 0 && (change.status === "made" || watch.mode === "one-shot");
-    if (triggers.length === 0 || this.#findEvent(watch, triggers, dueAt, usesEvent)) return;
+    const queue = queueOf(watch, change, doubtful.length > 0);
+    if (triggers.length === 0 || this.#findEvent(watch, triggers, dueAt, queue)) return;
     const key = `${change.type} ${change.upTo} ${change.path}`;
     if (this.#missed.has(key)) return;
     this.#missed.add(key);
-    if (doubtful.every(({ acl }) => this.#mayRead(acl?.presumed, watch)))
+    if (doubtful.every(({ acl }) => this.#presumablyReads(acl, watch)))
       this.#report(watch, change, dueAt, doubtful.length > 0);
     else if (doubtful.some(({ acl }) => servers.permit(acl?.options, permission.read, watch.step) !== false))
       guarantee.notChecked(hiddenByAcl);
@@ -216,23 +225,32 @@ class OwedEvents {
     return triggers;
   }
 
-  #findEvent(watch: HeldWatch, triggers: readonly ZnodeChange[], dueAt: number, usesEvent: boolean): boolean {
+  #findEvent(watch: HeldWatch, triggers: readonly ZnodeChange[], dueAt: number, queue?: string): boolean {
     const { path } = triggers[0]!;
     const arrivals = this.#arrivals.get(path) ?? [];
-    const key = `${watch.manager} ${watch.mode} ${watch.path.length} ${path}`;
     const after = triggers.reduce((least, trigger) => Math.min(least, trigger.after), Infinity);
     const first = searchIndex(
       arrivals,
       ({ upTo, event }) => upTo > after && event.index > watch.step.invokedAt,
     );
-    for (let at = Math.max(first, usesEvent ? (this.#passed.get(key) ?? 0) : 0); at < arrivals.length; at++) {
+    const passed = queue === undefined ? 0 : (this.#passed.get(queue) ?? 0);
+    for (let at = Math.max(first, passed); at < arrivals.length; at++) {
       const { event, upTo } = arrivals[at]!;
       if (event.index > dueAt) break;
       const reports = (trigger: ZnodeChange): boolean =>
         trigger.type === changeByEvent[event.type] && trigger.after < upTo && event.zxid <= trigger.upTo;
       if (!triggers.some(reports)) continue;
-      if (usesEvent) this.#passed.set(key, at + 1);
+      if (queue !== undefined) this.#passed.set(queue, at + 1);
       return true;
+    }
+    return false;
+  }
+
+  /** True if the client could read before the gaps, and nothing shows that they have changed the ACL. */
+  #presumablyReads(acl: KnownAcl | undefined, watch: HeldWatch): boolean {
+    for (let before = acl?.presumed; before !== undefined; before = before.presumed) {
+      if (this.#mayRead(before, watch)) return true;
+      if (before.options !== undefined) break;
     }
     return false;
   }

@@ -16,14 +16,18 @@ const elections = [
   ...["/py/lock", "/lock", "/leader"].map((election) => ({ election })),
 ];
 
-/** The violations in a partial history, as sentences. */
-export function violationsIn(events: readonly Event[], logs?: string): readonly string[] {
+function verdictsOn(events: readonly Event[], logs?: string): readonly Verdict[] {
   const flags = logs === undefined ? {} : { logs: [logs] };
   const steps = readEvents(events);
-  return sentences([
+  return [
     ...checkPartialHistory({ hasOneClock: true, steps, events }, flags).verdicts,
     ...elections.flatMap((each) => checkElection(steps, { ...each, clockErrorMs: 0 })),
-  ]);
+  ];
+}
+
+/** The violations in a partial history, as sentences. */
+export function violationsIn(events: readonly Event[], logs?: string): readonly string[] {
+  return sentences(verdictsOn(events, logs));
 }
 
 const sentences = (verdicts: readonly Verdict[]): readonly string[] =>
@@ -206,7 +210,10 @@ function plantings(
   });
 }
 
-/** How many of at most `count` planted faults are found. */
+/**
+ * How many of at most `count` planted faults are found. Without logs, an unseen transaction may have set an
+ * ACL that hides an event. So there a missed event also counts if it is reported as undecided.
+ */
 export function foundOf(
   events: readonly Event[],
   fault: PlantedFault,
@@ -215,8 +222,17 @@ export function foundOf(
 ): { readonly found: number; readonly planted: number } {
   const all = plantings(events, fault, logs !== undefined);
   const tried = all.filter((_, at) => at % Math.ceil(all.length / count) === 0);
+  const missedBefore = countMissedEvents(verdictsOn(events, logs));
+  const showsFault = (verdicts: readonly Verdict[]): boolean =>
+    sentences(verdicts).length > 0 ||
+    (fault === "missed event" && logs === undefined && countMissedEvents(verdicts) > missedBefore);
   return {
-    found: tried.filter((plant) => violationsIn(plant(), logs).length > 0).length,
+    found: tried.filter((plant) => showsFault(verdictsOn(plant(), logs))).length,
     planted: tried.length,
   };
+}
+
+function countMissedEvents(verdicts: readonly Verdict[]): number {
+  const all = verdicts.flatMap(({ findings = [] }) => findings);
+  return all.filter(({ kind }) => kind === "missed-watch-event").length;
 }
