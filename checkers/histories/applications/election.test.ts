@@ -126,6 +126,14 @@ test("a split ensemble and a stranger's write have one finding each", () => {
   expect(writes?.findings).toMatchObject([{ kind: "unguarded-write", session: "0x2", path: "/l" }]);
 });
 
+test.each([
+  [1, "holds"],
+  [2, "violated"],
+])("if client 1 has the lock, a guarded setACL by client %i is %s", (client, expected) => {
+  const [, writes] = evaluate(`${take(1)}; ${write(1)}; c${client} setACL /s acl=open`, { guards: ["/s"] });
+  expect(writes).toMatchObject({ verdict: expected, coverage: { examined: 2 } });
+});
+
 test("the verdicts count what they forgive", () => {
   expect(evaluate(`${stolen}; c1 ping`)[0]?.tolerated).toEqual({ "reads in flight at a takeover": 1 });
   const [, writes] = evaluate(`c1 create /s/a; ${take(1)}; ${write(1)}; ${write(2)} -> lost`, {

@@ -8,6 +8,7 @@ import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts
 import {
   type ElectionOptions,
   type GuardedWrite,
+  guardableWritesOf,
   type OwnerDeletion,
   type Ownership,
   type SeenCandidacy,
@@ -171,7 +172,7 @@ function checkGuardedWrites(
     }
   }
   const unanswered = history.open
-    .flatMap(writesOf)
+    .flatMap(guardableWritesOf)
     .filter(({ path }) => !isWithin(path, election) && guards.some((root) => isWithin(path, root)));
   guarantee.notChecked("they were not answered", unanswered.length);
 

@@ -139,8 +139,13 @@ function* candidateChanges(step: Step, election: string): Generator<QueueEffect>
     yield { zxid, phase: "delete", apply: (queue) => queue.onSessionEnd(session) };
 }
 
+/** What only the owner may do below a guard. A new ACL can lock the owner out. */
+export function guardableWritesOf(step: Step): readonly { readonly op: string; readonly path: string }[] {
+  return step.op === "setACL" ? [step] : writesOf(step);
+}
+
 function* guardedWrites(step: Step, { election, guards = [] }: ElectionOptions): Generator<QueueEffect> {
-  for (const { op, path } of writesOf(step)) {
+  for (const { op, path } of guardableWritesOf(step)) {
     const isGuarded = guards.some((root) => isWithin(path, root));
     // The election may lie below a guarded znode. Everybody may still create and delete candidates.
     if (!isGuarded || isCandidate(path, election)) continue;
