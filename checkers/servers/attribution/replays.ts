@@ -127,3 +127,22 @@ export function restoreTriggers(findings: readonly Finding[], { disks }: Facts):
       ),
   );
 }
+
+/**
+ * The servers whose own start must fail as our restore of their newest snapshot did. Each start since a
+ * server's last record has replayed these same files, so earlier errors stay unexplained.
+ */
+export function failedStartTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
+  const kind = "acl-replaced-in-replay";
+  return facts.disks.flatMap((disk): MetTrigger[] => {
+    const newest = disk.snapshots.findLast(({ invalid }) => invalid === undefined);
+    const failure = findings.find((each) => each.kind === "restore-failed" && each.file === newest?.path);
+    if (failure === undefined) return [];
+    const plans = planRestores(disk).filter(({ snapshot }) => snapshot === newest);
+    const isKnown = plans.flatMap(restorePatterns).some((each) => each.kind === kind && each.fits(failure));
+    const lastRecord = disk.logs.findLast(({ records }) => records.length > 0)?.records.at(-1);
+    const timeNs = facts.clock(disk.name, lastRecord?.transaction.header.timeMs);
+    if (!isKnown || timeNs === undefined) return [];
+    return [{ kind, server: disk.name, timeNs, concerns: (finding) => !isReplayFinding(finding) }];
+  });
+}

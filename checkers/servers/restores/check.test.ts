@@ -10,6 +10,7 @@ import {
 } from "../../../model/index.ts";
 import { attribute } from "../attribution/index.ts";
 import { predictStart } from "../diagnosis/start.ts";
+import { analyzeServerLogs, readServerLines } from "../server-logs/index.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
 import { disk, record, snapshot } from "../transaction-logs/testing/server-disks.ts";
 import { AclReplay, changesOf } from "./replay.ts";
@@ -127,6 +128,25 @@ test("only the transaction that needs a replaced ACL may fail", () => {
     starts: "no",
     failsAt: 4,
   });
+});
+
+test.each([
+  ["after its last record", "ZOOKEEPER-4689", {}],
+  ["before its last record", "new", { earlyMs: 1 }],
+  ["whose restore fails elsewhere", "new", { applied: 2 }],
+  ["with a newer snapshot", "new", { hasNewer: true }],
+])("a missing ACL in the log of a server %s is %s", async (_, expected, changes) => {
+  const { earlyMs, applied, hasNewer } = { earlyMs: 0, applied: 3, hasNewer: false, ...changes };
+  const bodies = [create("/a", 1), create("/b", 2, aclOf("b")), write("/b"), write("/a"), setAcl("/a", "a")];
+  const broken = fuzzy(1, bodies, { "/b": 2, "/a": 3 });
+  const disks = [hasNewer ? diskOf(bodies, broken, fuzzy(5, bodies)) : diskOf(bodies, broken)];
+  const time = new Date(logOf(bodies).at(-1)!.transaction.header.timeMs - earlyMs).toISOString();
+  const logs = [
+    (await readServerLines([`${time} ERROR X - ACL not available for long 3`], { server: "s1" }))!,
+  ];
+  const verdicts = [analyzeServerLogs(logs), checkRestores(disks, () => ({ exception: "", applied }))];
+  const [logged] = attribute(verdicts, { disks, logs, release: "3.9.6" });
+  expect(logged!.findings!.map((finding) => finding.causes?.join() ?? "new")).toEqual([expected]);
 });
 
 test.each([
