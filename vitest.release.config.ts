@@ -21,6 +21,7 @@ const parts: readonly (readonly [name: string, pattern: string])[] = [
   ["exploration", slow("checkers/models/exploration")],
   ["linearizability", all("checkers/histories/linearizability")],
   ["recipes", all("checkers/histories/recipes")],
+  ["watches", all("checkers/histories/zookeeper/watches")],
   ["checkers", all("checkers")],
   ["clusters-large", large("clusters")],
   ["clusters", slow("clusters")],
