@@ -52,6 +52,7 @@ export type ServerTolerance =
   | "replaced conflicts"
   | "gaps before a purge"
   | "fuzzy snapshots"
+  | "plain warnings"
   | "routine errors"
   | "errors after faults"
   | "accompanying errors"
@@ -65,6 +66,7 @@ export type ServerTolerance =
   | "older configurations"
   | "disks ahead of a quorum"
   | "clients ahead of a leader"
+  | "tails dropped in a run"
   | "replaced disks"
   | "usual warnings";
 

@@ -28,13 +28,15 @@ export function checkNothingForgotten(
   isOfRun: boolean,
 ): Verdict {
   const claims = servers.flatMap(({ name, terms }) => terms.flatMap((term) => claimsOf(name, term)));
+  const tails = servers.flatMap((server) => findDroppedTails(server, servers));
+  // Injected faults keep proposals open for long, and a follower that returns then drops them rightly.
+  const suspiciousTails = tails.filter(({ severity }) => !isOfRun || severity === "violation");
   const all = [
     ...findMissingNow(servers, claims, voters),
     ...servers.flatMap(findShortLeaders),
     ...findRepeatedEpochs(servers),
     ...servers.flatMap((server) => findLostCommits(server, claims)),
-    // Injected faults keep proposals open for long, and a follower that returns then drops them rightly.
-    ...(isOfRun ? [] : servers.flatMap((server) => findDroppedTails(server, servers))),
+    ...suspiciousTails,
   ].map(doubtIfUntimed);
   // One loss breaks several of these invariants, on several servers.
   const clearest = all.find(({ severity }) => severity === "violation") ?? all[0];
@@ -43,6 +45,7 @@ export function checkNothingForgotten(
     .filter((term) => isInCharge(term) && term.refusal);
   const tolerated = {
     "clients ahead of a leader": refusingLeaders.length,
+    "tails dropped in a run": tails.length - suspiciousTails.length,
     "replaced disks": sumBy(servers, (server) => shortStartsOf(server).length),
   };
   return verdictFromFindings({

@@ -116,11 +116,13 @@ function whyNotServing(timed: TimedServer, all: readonly TimedServer[]): Finding
   ) {
     const report = { kind, details: { ...details, case: "gone", state, sinceMs } } as const;
     // If nobody answers, the command may have failed. A server that answers may have been asked too early.
+    // An observer may have returned through a follower, of which the leader logs nothing.
     const isProven =
       state === "is silent"
         ? all.some((each) => each.status?.role !== undefined)
         : state === "is left behind" &&
           status?.role === undefined &&
+          now.role !== "observer" &&
           all.some((each) => isServing(each) && each.now.role === "leader");
     return isProven ? violationOn([timed], report) : undecidedOn([server], report);
   }

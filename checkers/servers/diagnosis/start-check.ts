@@ -3,18 +3,27 @@ import { namesOf } from "../names-of.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type RefusalKind, refusalKinds, remedyFor } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
+import { canReplayAcls } from "./start.ts";
 import { serverCoverage, undecidedOn, verdictFromFindings, violationOn } from "./verdicts.ts";
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap((server) => startProblemOf(server) ?? []);
   const starting = servers.filter(({ start }) => start?.starts === "yes");
-  return verdictFromFindings({
+  const inPart = servers.filter(skipsAcls).length;
+  const verdict = verdictFromFindings({
     name: "starts",
     meaning: "Every server can start from its disk.",
     findings: problems,
     coverage: serverCoverage(starting.length + problems.length, servers),
     detailIfHolds: `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
   });
+  return inPart === 0 ? verdict : { ...verdict, counts: { "without a replay of ACLs": inPart } };
+}
+
+function skipsAcls({ start, disk, release }: ExaminedServer): boolean {
+  return (
+    start?.starts === "yes" && start.snapshot !== undefined && !canReplayAcls(disk!, start.snapshot, release)
+  );
 }
 
 function startProblemOf({ name, start, release }: ExaminedServer): Finding | undefined {

@@ -167,16 +167,20 @@ function checkStartWithoutSnapshot(
   return needsSnapshot ? refuseStart("no-snapshot", { file: newestFile?.path, reason }) : undefined;
 }
 
+/** `AclReplay` imitates only some releases, and needs the table and every replayed transaction. */
+export function canReplayAcls(disk: ServerDisk, { zxid, readAcls }: SnapshotFile, release: string): boolean {
+  return (
+    hasStartBehavior(release, "replaysLikeAclReplay") && readAcls !== undefined && isDecodedAfter(disk, zxid)
+  );
+}
+
 /** The replay fails if a transaction needs an ACL that is missing from the snapshot's table of ACLs. */
 function checkAcls(
   disk: ServerDisk,
   snapshot: SnapshotFile | undefined,
   release: string,
 ): StartProblem | undefined {
-  // `AclReplay` imitates only some releases, and needs every replayed transaction. Otherwise we report
-  // nothing.
-  if (!hasStartBehavior(release, "replaysLikeAclReplay")) return undefined;
-  if (snapshot === undefined || !isDecodedAfter(disk, snapshot.zxid)) return undefined;
+  if (snapshot === undefined || !canReplayAcls(disk, snapshot, release)) return undefined;
   const acls = snapshot.readAcls?.();
   if (acls === undefined) return undefined;
 

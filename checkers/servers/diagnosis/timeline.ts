@@ -75,9 +75,7 @@ function seenByLeader({ id, now, status, log, terms }: TimedServer, leader: Time
   // A server that has joined since was only copied before the election.
   if (connection !== undefined && connection.end === undefined)
     return isBehind && now.role === "leader" ? { ...now, role: "follower" } : now;
-  // An observer may be connected to a follower.
-  if (isBehind && now.role !== "observer")
-    return { ...now, state: "is left behind", sinceMs: leader.now.sinceMs };
+  if (isBehind) return { ...now, state: "is left behind", sinceMs: leader.now.sinceMs };
   if (connection === undefined || status?.role !== undefined) return now;
   // It may have returned after the leader's log was copied. Two clocks alone cannot show that.
   const leftMs = connection.end?.timeMs;

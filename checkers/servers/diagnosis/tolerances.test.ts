@@ -69,3 +69,42 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
   const [first] = checks.flatMap(({ findings = [] }) => findings);
   expect(first?.kind ?? sumTolerated(checks).tolerated).toEqual(expected);
 });
+
+test.each([
+  ["3.9.4", undefined],
+  ["3.9.3", { "without a replay of ACLs": 1 }],
+])("the prediction of a start on %s counts %j", async (release, expected) => {
+  const snapshot = { ...snap(0, []), readAcls: () => ({ table: new Map(), idByPath: new Map() }) };
+  const { checks } = await diagnosed([{ disk: s1([], { snapshots: [snapshot] }) }], { release });
+  expect(checks.find(({ name }) => name === "starts")!.counts).toEqual(expected);
+});
+
+test.each([
+  [2, "holds"],
+  [1, "unknown"],
+])("with a leader in epoch 2, an observer in epoch %i gives %s", async (epoch, expected) => {
+  const observer = logOf(
+    "LOOKING",
+    "OBSERVING",
+    `Getting a diff from the leader 0x${epoch}00000000`,
+    "Peer state changed: observing - broadcast",
+  );
+  const disk = { ...s1([]), currentEpoch: { path: "currentEpoch", epoch } };
+  const { checks } = await diagnosed([
+    { status: { role: "leader", zxid: 2 * 2 ** 32 } },
+    { ...observer, disk },
+  ]);
+  expect(checks.find(({ name }) => name === "serves")!.verdict).toBe(expected);
+});
+
+test.each([
+  ["a tail from before any service", "x", { verdict: "holds", tolerated: { "tails dropped in a run": 1 } }],
+  ["a tail from an earlier service", serves, { verdict: "violated" }],
+])("in a run, an empty leader drops %s", async (_, before, expected) => {
+  const establishes = "Have quorum of supporters, sids: 1; starting up with zxid: 0x200000000";
+  const leader = logOf("x", "LOOKING", "New election. proposed zxid=0x0", establishes, leads);
+  const snapshot = "Getting a snapshot from leader 0x200000000";
+  const follower = logOf(before, "LOOKING", "New election. proposed zxid=0x100000005", snapshot, serves);
+  const { checks } = await diagnosed([leader, follower], { hasFaults: true });
+  expect(checks.find(({ name }) => name === "nothing-forgotten")).toMatchObject(expected);
+});

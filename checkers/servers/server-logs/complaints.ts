@@ -200,7 +200,9 @@ export class Complaints {
     const { message } = entry;
     if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#recordError(message, entry);
-    if (!isError(entry) || entry.exceptions.length > 0) return;
+    if (entry.exceptions.length > 0) return;
+    if (entry.level === "WARN") this.tolerated.add("plain warnings");
+    if (!isError(entry)) return;
 
     // The messages with an ordinary cause are known to come without an exception.
     if (announcement.test(message) && ordinaryCause(message) === undefined) this.#announcements.push(entry);

@@ -65,6 +65,15 @@ test.for<readonly [string, Tolerated | string, ...string[]]>([
   expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
 });
 
+test.each([
+  ["a warning alone", ["WARN X - x"], { verdict: "holds", tolerated: { "plain warnings": 1 } }],
+  ["a warning with an exception", ["WARN X - x", "java.lang.Error"], { verdict: "unknown" }],
+  ["a warning with a signature", [`WARN X - ${repeat}`], { findings: [{ kind: "zxid-order-warning" }] }],
+])("%s", async (_, [first, ...rest], expected) => {
+  const log = await readServerLines([`00:00:00 ${first}`, ...rest], { server: "s1" });
+  expect(analyzeServerLogs([log!])).toMatchObject(expected);
+});
+
 test("by default, no fault explains an error", async () => {
   const log = await readServerLines(["00:00:00 ERROR X - Input/output error"], { server: "s1" });
   expect(log?.complaints).toHaveLength(1);

@@ -87,6 +87,11 @@ test.for<readonly [string, Tolerated | string, readonly ServerDisk[], Transactio
     [s1([digested(a, 12)], { snapshots: [snap(11, [a, txn(13, creation("/b"))])] })],
   ],
   [
+    "a wrong SNAP that ends with the log",
+    "digest-unexplained",
+    [s1([digested(a, 12)], { snapshots: [snap(11, [a, txn(12, creation("/b"))])] })],
+  ],
+  [
     "a SNAP with another ACL",
     "trees-differ",
     [s1([guarded("::1")], { snapshots: [] }), s2([], { snapshots: [snap(11, [guarded("::2")])] })],

@@ -63,7 +63,8 @@ export function isWrittenByServer(path: string): boolean {
 }
 
 /**
- * True if the lists of children lead from the root to this path. A damaged tree can hold other znodes, too.
+ * True if the lists of children lead from the root to this path. A server serializes only such znodes, so
+ * any other comes from our own replay.
  */
 function isReachable(tree: ZnodeTree, path: string): boolean {
   if (path === "/") return true;

@@ -36,8 +36,14 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "digests",
     reason: "A server applies transactions while it writes or sends a snapshot.",
     bound:
-      "The tree must be right one record after the last that the snapshot shows. It gets 1,000 more if it came from a leader, or has no digest.",
+      "The tree must be right one record after the last that the snapshot shows. It gets 1,000 more if it came from a leader, or has no digest. A log that ends before the snapshot does is not compared with it.",
     tests: [disks, "a SNAP that is right after 1,001 records", "a SNAP that is right after 1,002 records"],
+  },
+  "plain warnings": {
+    checks: "server-logs",
+    reason: "A correct server warns of each lost connection and each slow disk.",
+    bound: "WARN lines without an exception or a known signature. Outside of runs, `warnings` judges them.",
+    tests: [logs, "a warning alone", "a warning with an exception"],
   },
   "routine errors": {
     checks: "server-logs",
@@ -126,6 +132,12 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
       "A follower can apply a commit before its leader, and a deposed leader meets clients of its successor.",
     bound: "10 s within one epoch.",
     tests: [diagnosis, "a client is ahead for 10 s", "a client is ahead for 11 s"],
+  },
+  "tails dropped in a run": {
+    checks: "nothing-forgotten",
+    reason: "Faults keep proposals open, and no text log says whether they were committed.",
+    bound: "Only in a run, and not for an empty leader that was elected after the follower had served.",
+    tests: [diagnosis, "a tail from before any service", "a tail from an earlier service"],
   },
   "replaced disks": {
     checks: "nothing-forgotten",
