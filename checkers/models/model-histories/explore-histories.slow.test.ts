@@ -112,7 +112,8 @@ describe("what is covered", () => {
   );
 
   largeTest("is what random walks visit, so finding nothing gives unknown", async () => {
-    const options: ExplorationOptions = { mode: "simulation", walksMax: 300, seed: 1 };
+    // About one walk in 1,000 has a stale read, so nearly every seed finds one.
+    const options: ExplorationOptions = { mode: "simulation", walksMax: 10_000, seed: 1 };
     const exploration = await exploreHistories(modelOf({ reads: 4 }, "stale-read"), options);
     expect(exploration.coverage).toBe("walks");
     expect(said(exploration)).toMatchObject({ ReadsLinearizable: "violated", WritesLinearizable: "unknown" });
