@@ -5,7 +5,6 @@ import { compareMany, neverBlames, neverBlamesLosses } from "../testing/watches-
 /** 300,000 random histories, in parts, so that the test shows its progress. */
 test.each(Array.from({ length: 10 }, (_, part) => part))(
   "agrees with trying every possibility, in 30,000 histories, part %i",
-  { timeout: 1_200_000 },
   () => {
     expect(compareMany(plan, 30_000).size).toBeGreaterThan(10);
   },
@@ -15,6 +14,6 @@ test("blames nobody if ephemeral nodes may disappear at any time, in 50,000 hist
   expect(neverBlames(50_000)).toBeGreaterThan(5000);
 });
 
-test("blames nobody if any responses are lost, in 100,000 histories", { timeout: 600_000 }, () => {
+test("blames nobody if any responses are lost, in 100,000 histories", () => {
   expect(neverBlamesLosses(100_000)).toBeGreaterThan(20_000);
 });
