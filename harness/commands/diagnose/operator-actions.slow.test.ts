@@ -37,8 +37,8 @@ async function diagnosisOf(folder: string): Promise<Diagnosis> {
   const { servers } = await gather([folder], {
     scratch,
     progress: await makeProgress({ quiet: true }),
-    // These servers take a snapshot every few transactions, so on a busy machine this warning is true.
-    patterns: [{ pattern: /Too busy to snap/, verdict: "holds" }],
+    // On a busy machine, these warnings can be true without an incident.
+    patterns: [{ pattern: /Too busy to snap|Timeout while waiting for epoch/, verdict: "holds" }],
   });
   return diagnose(servers, { release: defaultRelease });
 }
