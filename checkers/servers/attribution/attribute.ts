@@ -12,7 +12,7 @@ import { type Verdict, type Violation, outcomeOfSeverity } from "../../verdicts/
 import { Cutoff } from "./cutoff.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
 import { type MetTrigger, findTriggers } from "./triggers.ts";
-import { failedStartTriggers, restoreTriggers } from "./replays.ts";
+import { restoreTriggers } from "./replays.ts";
 import {
   type Sighting,
   type SuspectedDefect,
@@ -67,9 +67,7 @@ class Causes {
 
   constructor(findings: readonly Finding[], facts: Facts) {
     this.#facts = facts;
-    this.#triggers = [findTriggers, restoreTriggers, failedStartTriggers].flatMap((find) =>
-      find(findings, facts),
-    );
+    this.#triggers = [...findTriggers(findings, facts), ...restoreTriggers(findings, facts)];
   }
 
   explain(finding: Finding): readonly string[] {

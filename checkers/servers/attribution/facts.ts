@@ -1,5 +1,5 @@
 import { type Event, faultEvents } from "../../../model/history/index.ts";
-import type { Repair, ServerDisk, ServerName } from "../../../model/index.ts";
+import type { Repair, ServerDisk, ServerName, Zxid } from "../../../model/index.ts";
 import type { ReadServerLog } from "../server-logs/index.ts";
 import { type LogClock, logClock } from "../server-logs/log-clock.ts";
 import { endOfTime } from "../../support/time-units.ts";
@@ -93,6 +93,11 @@ export class Facts {
 
   next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
     return this.#timesOf(kind, server).find((eventNs) => eventNs > timeNs) ?? endOfTime;
+  }
+
+  /** When the server first read the snapshot with this zxid; undefined if its log does not say. */
+  firstLoad(server: ServerName, zxid: Zxid): number | undefined {
+    return this.clock(server, this.logs.find((log) => log.server === server)?.loadedSnapshots?.get(zxid));
   }
 
   /** When the server next gets an empty disk. It then fetches everything from its leader. */

@@ -109,40 +109,28 @@ function stalePzxidPatterns({ snapshot }: PlannedRestore, { logs }: ServerDisk):
   ];
 }
 
-/** The triggers in the restores. Each explains only findings about its own snapshot, whatever their time. */
-export function restoreTriggers(findings: readonly Finding[], { disks }: Facts): readonly MetTrigger[] {
+/**
+ * The triggers in the restores. Each explains only findings about its own snapshot. If the server has loaded
+ * that snapshot too, it has lost the same znodes or ACLs from then on.
+ */
+export function restoreTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   const files = new Set(findings.filter(({ severity }) => severity !== "warning").map(({ file }) => file));
   if (files.size === 0) return [];
-  return disks.flatMap((disk) =>
+  return facts.disks.flatMap((disk) =>
     planRestores(disk)
       .filter(({ snapshot }) => files.has(snapshot.path))
-      .flatMap((plan) =>
-        [...restorePatterns(plan), ...stalePzxidPatterns(plan, disk)].map(({ kind, fits }): MetTrigger => ({
-          kind,
-          server: disk.name,
-          timeNs: startOfTime,
-          isInCopy: true,
-          concerns: (finding) => finding.file === plan.snapshot.path && fits(finding),
-        })),
-      ),
+      .flatMap((plan) => {
+        const loadedNs = facts.firstLoad(disk.name, plan.snapshot.zxid);
+        return [
+          ...restorePatterns(plan).map((pattern) => asTrigger(pattern, plan, loadedNs)),
+          ...stalePzxidPatterns(plan, disk).map((pattern) => asTrigger(pattern, plan)),
+        ];
+      }),
   );
 }
 
-/**
- * The servers whose own start must fail as our restore of their newest snapshot did. Each start since a
- * server's last record has replayed these same files, so earlier errors stay unexplained.
- */
-export function failedStartTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
-  const kind = "acl-replaced-in-replay";
-  return facts.disks.flatMap((disk): MetTrigger[] => {
-    const newest = disk.snapshots.findLast(({ invalid }) => invalid === undefined);
-    const failure = findings.find((each) => each.kind === "restore-failed" && each.file === newest?.path);
-    if (failure === undefined) return [];
-    const plans = planRestores(disk).filter(({ snapshot }) => snapshot === newest);
-    const isKnown = plans.flatMap(restorePatterns).some((each) => each.kind === kind && each.fits(failure));
-    const lastRecord = disk.logs.findLast(({ records }) => records.length > 0)?.records.at(-1);
-    const timeNs = facts.clock(disk.name, lastRecord?.transaction.header.timeMs);
-    if (!isKnown || timeNs === undefined) return [];
-    return [{ kind, server: disk.name, timeNs, concerns: (finding) => !isReplayFinding(finding) }];
-  });
+function asTrigger({ kind, fits }: ReplayPattern, plan: PlannedRestore, loadedNs?: number): MetTrigger {
+  const concerns = (finding: Finding): boolean => finding.file === plan.snapshot.path && fits(finding);
+  const trigger = { kind, server: plan.server, concerns, timeNs: loadedNs ?? startOfTime };
+  return loadedNs === undefined ? { ...trigger, isInCopy: true } : trigger;
 }

@@ -130,23 +130,21 @@ test("only the transaction that needs a replaced ACL may fail", () => {
   });
 });
 
+const loads = "INFO X - Reading snapshot /data/snapshot.3";
+const fails = "ERROR X - Odd";
+
 test.each([
-  ["after its last record", "ZOOKEEPER-4689", {}],
-  ["before its last record", "new", { earlyMs: 1 }],
-  ["whose restore fails elsewhere", "new", { applied: 2 }],
-  ["with a newer snapshot", "new", { hasNewer: true }],
-])("a missing ACL in the log of a server %s is %s", async (_, expected, changes) => {
-  const { earlyMs, applied, hasNewer } = { earlyMs: 0, applied: 3, hasNewer: false, ...changes };
-  const bodies = [create("/a", 1), create("/b", 2, aclOf("b")), write("/b"), write("/a"), setAcl("/a", "a")];
-  const broken = fuzzy(1, bodies, { "/b": 2, "/a": 3 });
-  const disks = [hasNewer ? diskOf(bodies, broken, fuzzy(5, bodies)) : diskOf(bodies, broken)];
-  const time = new Date(logOf(bodies).at(-1)!.transaction.header.timeMs - earlyMs).toISOString();
-  const logs = [
-    (await readServerLines([`${time} ERROR X - ACL not available for long 3`], { server: "s1" }))!,
-  ];
-  const verdicts = [analyzeServerLogs(logs), checkRestores(disks, () => ({ exception: "", applied }))];
-  const [logged] = attribute(verdicts, { disks, logs, release: "3.9.6" });
-  expect(logged!.findings!.map((finding) => finding.causes?.join() ?? "new")).toEqual([expected]);
+  ["is not checked after the server has loaded that snapshot", true, withoutChild, [loads, fails]],
+  ["is new before that", undefined, withoutChild, [fails, loads]],
+  ["is new after another snapshot", undefined, withoutChild, [`${loads}0`, fails]],
+  ["is new if no known defect explains the restore", undefined, recreation.with(1, nothing), [loads, fails]],
+])("if a restore loses a znode, an error %s", async (_, expected, restored, entries) => {
+  const lines = entries.map((entry, at) => `${new Date(1000 * (at + 1)).toISOString()} ${entry}`);
+  const logs = [(await readServerLines(lines, { server: "s1" }))!];
+  const disks = [recreated];
+  const verdicts = [checkRestores(disks, () => ({ tree: treeOf(restored) })), analyzeServerLogs(logs)];
+  const logged = attribute(verdicts, { disks, logs, release: "3.9.6", isRun: true }).at(-1)!;
+  expect(logged.findings!.map(({ isUnchecked }) => isUnchecked)).toEqual([expected]);
 });
 
 test.each([

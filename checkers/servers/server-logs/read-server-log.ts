@@ -1,5 +1,6 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
+import type { Zxid } from "../../../model/zxid.ts";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { withHead } from "./layouts.ts";
@@ -23,6 +24,8 @@ export interface ReadServerLog {
   readonly warnings?: readonly WarningGroup[];
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
+  /** By a snapshot's zxid: when it first read that file, in ms. */
+  readonly loadedSnapshots?: ReadonlyMap<Zxid, number | undefined>;
   /** Absent for embedded servers. */
   readonly incarnations?: readonly Incarnation[];
   /** The myid, and the setting jute.maxbuffer. */
@@ -90,6 +93,7 @@ export async function readServerLines(
     releases: [...events.releases],
     events: events.events,
     triggers: detectors.flatMap(({ triggers }) => triggers),
+    loadedSnapshots: events.loadedSnapshots,
     incarnations: lives.incarnations,
     id: lives.id,
     maxBufferBytes: lives.maxBufferBytes,

@@ -95,6 +95,7 @@ const zookeeperPatterns: readonly EventPattern[] = [
 ];
 
 export class ZookeeperEvents {
+  readonly loadedSnapshots: Map<Zxid, number | undefined> = new Map();
   readonly #events = new ServerEvents();
   /** The zxid of a TRUNC, until the server has read the snapshot from which it continues. */
   #truncatedTo: Zxid | undefined;
@@ -123,7 +124,7 @@ export class ZookeeperEvents {
       const match = zookeeperPatterns.find(({ pattern }) => pattern.test(text));
       if (match !== undefined) this.#events.add(match.kind, timeMs, this.#detailsOf(match, text));
     }
-    this.#trackTruncation(message, timeMs);
+    this.#trackSnapshots(message, timeMs);
     this.#trackCatchingUp(message, timeMs);
     return this.events.slice(earlierEventCount);
   }
@@ -150,14 +151,16 @@ export class ZookeeperEvents {
    * TRUNC cuts the log, but leaves the snapshots. The server then reloads its data. If it truncates to 1:5
    * and next reads a snapshot of 1:7, the dropped transactions 1:6 and 1:7 are back in its tree.
    */
-  #trackTruncation(message: string, timeMs: number | undefined): void {
+  #trackSnapshots(message: string, timeMs: number | undefined): void {
     const target = hexIn(message, /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/);
     if (target !== undefined) this.#truncatedTo = target;
     // A server that writes a snapshot first had none to read.
     if (message.startsWith("Snapshotting: ")) this.#truncatedTo = undefined;
 
     const snapshot = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/);
-    if (snapshot === undefined || this.#truncatedTo === undefined) return;
+    if (snapshot === undefined) return;
+    if (!this.loadedSnapshots.has(snapshot)) this.loadedSnapshots.set(snapshot, timeMs);
+    if (this.#truncatedTo === undefined) return;
     if (snapshot > this.#truncatedTo)
       this.#events.add("keeps truncated transactions in its snapshot", timeMs);
     this.#truncatedTo = undefined;
