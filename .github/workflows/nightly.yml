@@ -23,6 +23,7 @@ jobs:
           - release exploration
           - release linearizability
           - release recipes
+          - release watches
           - release checkers
           - release clusters-large
           - release clusters
