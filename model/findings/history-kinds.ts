@@ -82,6 +82,10 @@ export const guaranteeKinds = {
   "success-after-session-end": "data",
   /** A session expired less than its timeout after it was opened. */
   "early-expiry": "data",
+  /** A server answered with SessionMoved, although the session has had only one connection. */
+  "unmoved-session": "conduct",
+  /** Most reads or most writes failed with errors of sessions and settings. */
+  "mostly-refused": "conduct",
   /** A session expired although the leader must have heard of it in time. */
   "live-session-expired": "data",
   /** An ephemeral znode exists after the end of its session. */

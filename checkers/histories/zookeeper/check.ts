@@ -33,13 +33,11 @@ import { WatchedChanges } from "./watches/changes.ts";
 import { checkWatches } from "./watches/watches.ts";
 
 export interface ZookeeperOptions {
-  /**
-   * The staleness of a plain read, in ms, above which it is a violation. By default, staleness is only
-   * reported.
-   */
+  /** The staleness of a plain read, in ms, above which it is a violation. */
   readonly staleMsMax?: number;
   /**
-   * No read may be staler than this, in ms, unless the history has a fault in that time. No bound by default.
+   * No read may be staler than this, in ms, unless the history has a fault in that time. Without it, a read
+   * that is staler than both 60 s and `staleMsMax` makes `staleness` unknown.
    */
   readonly timelinessMs?: number;
   /** How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. */
@@ -141,7 +139,7 @@ function checkOrder(
   const sessionOrder = new SessionOrderCheck();
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history, options);
-  const sessionEnds = new SessionEndCheck(history);
+  const sessionEnds = new SessionEndCheck(history, walk.options.isWhole);
   visitSteps(history.steps, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
   return [
     sessionOrder.sameServer.verdict("a session never sees older data than before", "pairs of replies"),
@@ -194,7 +192,7 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
 }
 
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
-  const sessionEnds = new SessionEndCheck(history);
+  const sessionEnds = new SessionEndCheck(history, !history.lacksBeginning);
   visitSteps(history.steps, [sessionEnds.visit]);
   const { writes, reads } = new TreeGuarantees();
   const { sameServer, acrossServers } = new SessionOrderCheck();

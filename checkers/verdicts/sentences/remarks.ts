@@ -20,6 +20,11 @@ type PlainDoubt =
   | "partly-released"
   | "session-unseen"
   | "unseen-expiry"
+  | "frequent-faults"
+  | "unseen-lag"
+  | "unseen-move"
+  | "local-session"
+  | "mostly-refused"
   | "still-busy";
 
 /** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
@@ -49,6 +54,12 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "partly-released": "it had released it before, though not as often as acquired",
   "session-unseen": "the history lacks requests or replies that might show it",
   "unseen-expiry": "a session may have expired, but the history does not show that",
+  "frequent-faults": "that is the sum of its waits between faults, and each fault may have ended an election",
+  "unseen-lag":
+    "that is too stale, unless a long syncLimit, read-only mode or an unrecorded fault explains it",
+  "unseen-move": "that is wrong, unless the history lacks a handshake of that session",
+  "local-session": "with localSessionsEnabled, the leader may have taken it for a local session",
+  "mostly-refused": "such errors say nothing about the tree, so too little was checked",
   "still-busy": "its client was still busy when the time was up",
 };
 

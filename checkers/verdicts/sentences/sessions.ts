@@ -27,6 +27,8 @@ export interface SessionDetails {
   };
   "success-after-session-end": { session: string; end: EventPlace; operation: OperationReference };
   "early-expiry": { session: string; timeoutMs: number; afterMs: number };
+  "unmoved-session": { session: string; operation: OperationReference };
+  "mostly-refused": { refused: number; responses: number };
   unavailable: { server: string; waitedMs: number; boundMs: number };
   "leaderless-session": { server: string; session: string };
   "wrong-password-accepted": { server: string; session: string };
@@ -62,6 +64,10 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} had ended at ${eventName(end)}, but ${nameOf(operation)} succeeded`,
   "early-expiry": ({ session, timeoutMs, afterMs }) =>
     `session ${session} with a timeout of ${timeoutMs} ms was expired ${afterMs.toFixed(0)} ms after it was opened`,
+  "unmoved-session": ({ session, operation }) =>
+    `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
+  "mostly-refused": ({ refused, responses }) =>
+    `${refused} of ${responses} responses are errors of sessions or settings, such as SessionExpired or ThrottledOp`,
   unavailable: ({ server, waitedMs, boundMs }) =>
     `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; ` +
     `elections take at most ${boundMs} ms`,

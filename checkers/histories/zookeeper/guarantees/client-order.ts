@@ -25,6 +25,7 @@ export function checkClientOrder(
   // By session: of its writes so far, the one that it sent last.
   const newest = new Map<string, Step>();
   const ended = new Set<string>();
+  const forgiven = new Set<Step>();
   const nameless = timeline.placed
     .filter(({ paths }) => paths === undefined)
     .map((write) => ({ ...write, logged: undefined }));
@@ -32,9 +33,13 @@ export function checkClientOrder(
     if (logged?.body.type === "closeSession") ended.add(logged.header.session);
     if (step === undefined) continue;
     const { session } = step;
-    const after = newest.get(session);
+    const after = forgiven.has(step) ? step : newest.get(session);
     const isInOrder = after === undefined || after.invokedAt < step.invokedAt;
-    if (step.zxid !== zxid && (step.op === "closeSession" || (logged && refusalIn(logged.body)))) {
+    const isHarmless = step.op === "closeSession" || (logged && refusalIn(logged.body));
+    // A server upgrades and expires sessions under the xid 0, which a client may use too.
+    const mayBeOfServer = logged?.header.cxid === 0;
+    if (step.zxid !== zxid && isHarmless && (step !== after || mayBeOfServer)) {
+      if (!mayBeOfServer) forgiven.add(step);
       if (!isInOrder) guarantee.tolerate("late closes and refusals");
       continue;
     }

@@ -1,10 +1,12 @@
 import { blameFor, unknownBlame } from "../../../verdicts/blame.ts";
 import { appendTo } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import type { StepVisitor } from "../history/step-lists.ts";
 import { Closes, expirySlackMsDefault } from "../history/closes.ts";
-import { isUnknownSession } from "../history/steps.ts";
+import { epochOf } from "../../../../model/zxid.ts";
+import { type Step, isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import { referTo } from "../history/describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -41,9 +43,16 @@ export class SessionEndCheck {
   readonly #expiredSessions = new Set<string>();
   /** By session: the connections that opened it, without those that resumed it. */
   readonly #openings = new Map<string, Opening[]>();
+  /**
+   * By session: the first request that failed with SessionExpired. Not every client reports that as an end.
+   */
+  readonly #refusals = new Map<string, Step>();
+  /** By session: the index of its first attempt to resume. Undefined if the history may lack some. */
+  readonly #resumedAt: Map<string, number> | undefined;
   readonly #events: RecordedEvents;
 
-  constructor(history: ZookeeperHistory) {
+  constructor(history: ZookeeperHistory, isWhole: boolean) {
+    this.#resumedAt = isWhole ? firstResumptions(history) : undefined;
     this.#events = history.events;
     this.#closes = Closes.of(history);
     for (const { index, event } of history.sessions) {
@@ -61,27 +70,64 @@ export class SessionEndCheck {
   }
 
   readonly visit: StepVisitor = (step) => {
+    if (step.error === "SessionMoved") this.#checkMove(step);
+    if (step.error === "SessionExpired") this.#noteRefusal(step);
     // PrepRequestProcessor does not check the session of a closeSession, so a late one can succeed.
     if (step.outcome !== "ok" || step.kind.op === "closeSession") return;
     const end = this.#endedAt.get(step.session);
     // An operation that began before the end was reported may have taken effect while the session lived.
-    if (end === undefined || step.invokedAt < end) return;
+    if (end !== undefined && step.invokedAt >= end) return this.#reportSuccess(step, end);
+    // The refusal can precede the transaction that ends the session. Until then its server still answers
+    // reads, and a new leader revives it.
+    const refusal = step.hasOwnZxid ? this.#refusals.get(step.session) : undefined;
+    if (refusal && refusal.completedAt < step.invokedAt && epochOf(refusal.zxid) === epochOf(step.zxid))
+      this.#reportSuccess(step, refusal.completedAt, "local-session");
+  };
+
+  #reportSuccess(step: Step, end: number, doubt?: Doubt): void {
     this.guarantee.broken({
       kind: "success-after-session-end",
       details: { session: step.session, end: placeOfEvent(this.#events.at(end)), operation: referTo(step) },
       at: step.reply,
       with: [new EventReference(this.#events, end), step.invocation],
       blame: blameFor(step),
+      doubt,
     });
-  };
+  }
+
+  #noteRefusal(step: Step): void {
+    // A live local session gets this error if it fails to become global. `transactions` reports that.
+    const needsGlobalSession = step.parts.some(
+      (part) => part.op === "create" && part.mode.startsWith("ephemeral"),
+    );
+    if (needsGlobalSession || isUnknownSession(step.session) || this.#refusals.has(step.session)) return;
+    this.#refusals.set(step.session, step);
+  }
+
+  #checkMove(step: Step): void {
+    const { session, completedAt } = step;
+    if (this.#resumedAt === undefined || !this.#openings.has(session)) return;
+    if ((this.#resumedAt.get(session) ?? Infinity) < completedAt) return;
+    this.guarantee.broken({
+      kind: "unmoved-session",
+      details: { session, operation: referTo(step) },
+      at: step.reply,
+      with: [step.invocation],
+      blame: unknownBlame,
+      doubt: "unseen-move",
+    });
+  }
 
   finish(expiries: readonly Expiry[] = [], slackMs: number = expirySlackMsDefault): Verdict {
-    this.guarantee.checked(this.#endedAt.size + expiries.length);
+    const refused = [...this.#refusals.values()]
+      .filter(({ session }) => !this.#endedAt.has(session))
+      .map(({ session, completedAt }) => ({ session, seenAt: completedAt }));
+    this.guarantee.checked(this.#endedAt.size + expiries.length + refused.length);
     const reported = [...this.#expiredSessions].map((session) => ({
       session,
       seenAt: this.#endedAt.get(session)!,
     }));
-    for (const expiry of [...expiries, ...reported].sort((a, b) => a.seenAt - b.seenAt))
+    for (const expiry of [...expiries, ...reported, ...refused].sort((a, b) => a.seenAt - b.seenAt))
       this.#checkExpiry(expiry, slackMs);
     return this.guarantee.verdict("no operation succeeds after the end of its session", "ended sessions");
   }
@@ -106,6 +152,16 @@ export class SessionEndCheck {
       session,
     });
   }
+}
+
+/** Even a handshake that its client has given up may have moved the session. */
+function firstResumptions({ sessions, attempts }: ZookeeperHistory): Map<string, number> {
+  const resumptions = [
+    ...sessions.filter(({ event }) => event.f === "connect" && event.resumed),
+    ...attempts,
+  ];
+  const lastFirst = resumptions.sort((a, b) => b.index - a.index);
+  return new Map(lastFirst.map(({ index, event }) => [event.session, index]));
 }
 
 interface Opening {

@@ -13,6 +13,9 @@ interface StalenessBounds {
   readonly timelinessMs?: number;
 }
 
+/** The bound of a run whose servers have the settings of zoo_sample.cfg. */
+const usualTimelinessMs = 60_000;
+
 const percentiles = [50, 90, 99, 99.9, 100] as const;
 
 /**
@@ -46,20 +49,22 @@ export class StalenessCheck {
     }
     if (!isStale) return;
 
-    const { staleMsMax = Infinity, timelinessMs = Infinity } = this.#bounds;
+    const { staleMsMax, timelinessMs = Math.max(usualTimelinessMs, staleMsMax ?? 0) } = this.#bounds;
+    const isTooStale = isPlain && ageMs > (staleMsMax ?? Infinity);
     const sentNs = events.timeAt(step.invokedAt);
     const isUntimely = ageMs > timelinessMs && !faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs);
-    if (isUntimely || (isPlain && ageMs > staleMsMax))
+    if (isUntimely || isTooStale)
       this.#guarantee.broken({
         kind: "stale-read",
         details: {
           read: referTo(step),
           missed: referTo(missed),
           ageMs,
-          boundMs: isUntimely ? timelinessMs : staleMsMax,
+          boundMs: isTooStale ? staleMsMax! : timelinessMs,
         },
         at: step.reply,
         with: [missed.reply, step.invocation],
+        doubt: isTooStale || this.#bounds.timelinessMs !== undefined ? undefined : "unseen-lag",
       });
     else if (isPlain && ageMs > 0) this.#guarantee.tolerate("stale reads");
   };
@@ -78,6 +83,7 @@ export class StalenessCheck {
     const share = ((100 * stale) / reads).toFixed(1);
     const oldestMs = percentile(sortedMs, 100).toFixed(1);
     const summary = `${share} % of ${plural(reads, "plain read")} are stale, at most by ${oldestMs} ms`;
+    if (verdict.verdict === "unknown") return { ...verdict, counts };
     const detail = verdict.verdict === "holds" ? summary : `${summary}: above the bound`;
     return { ...withDetail(verdict, detail), counts };
   }

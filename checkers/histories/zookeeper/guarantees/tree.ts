@@ -134,6 +134,9 @@ export class TreeGuarantees {
   }
 }
 
+/** More errors of sessions and settings than this must not be the majority of the responses. */
+const fewErrorsMax = 10;
+
 function countedVerdict(
   guarantee: GuaranteeCheck,
   counts: ResponseCounts,
@@ -141,7 +144,15 @@ function countedVerdict(
   unit: string,
 ): Verdict {
   const { full, part, none, excused } = counts;
-  guarantee.tolerate("errors of sessions and settings", excused);
+  const responses = full + part + none;
+  if (excused > Math.max(fewErrorsMax, responses / 2))
+    guarantee.broken({
+      kind: "mostly-refused",
+      details: { refused: excused, responses },
+      blame: unknownBlame,
+      doubt: "mostly-refused",
+    });
+  else guarantee.tolerate("errors of sessions and settings", excused);
   guarantee.checked(full + part);
   guarantee.count("in full", full);
   guarantee.count("in part", part);

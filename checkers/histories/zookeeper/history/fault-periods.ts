@@ -13,6 +13,10 @@ export class FaultPeriods {
     });
   }
 
+  get count(): number {
+    return this.#periods.length;
+  }
+
   overlap(fromNs: number, toNs: number): boolean {
     return this.#periods.some(({ beginNs, endNs }) => beginNs <= toNs && endNs >= fromNs);
   }

@@ -10,11 +10,12 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "long waits for a write": {
     checks: "availability",
     reason: "A busy machine delays an election or a restart.",
-    bound: "initLimit + syncLimit + 10 s; 60 s more for the first response after each change of the faults",
+    bound:
+      "initLimit + syncLimit + 10 s; 60 s more for the first response after a fault, summed over the times between further faults",
     tests: rules(
       "connections",
       "a server answers a write every 100 ms",
-      "after a fault, a server gets another 200 ms",
+      "frequent faults of other servers do not hide a silent one",
     ),
   },
   "outages during faults": {
@@ -57,19 +58,19 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "late closes and refusals": {
     checks: "client-order",
     reason: "A refused write changes nothing, and a leader accepts a close through any server.",
-    bound: "only unanswered requests that are refused, or that close their session",
-    tests: rules(
-      "log-transactions",
-      "a late write may be refused",
-      "a write does not take effect after a later one",
-    ),
+    bound: "one transaction for each unanswered request that is refused, or that closes its session",
+    tests: rules("log-transactions", "a late write may be refused", "a late write is refused only once"),
   },
   "stale reads": {
     checks: "staleness",
     reason: "A server answers reads from its own tree, and ZooKeeper promises only timeliness.",
     bound:
-      "in a run that starts its servers, initLimit + syncLimit + 30 s without a fault; elsewhere only `staleMsMax` or `timelinessMs`, if given",
-    tests: rules("order", "a server catches up in time after the last fault"),
+      "in a run that starts its servers, initLimit + syncLimit + 30 s without a fault; elsewhere 60 s, after which the verdict is `unknown`",
+    tests: rules(
+      "order",
+      "a server catches up in time after the last fault",
+      "without the settings, a read may be stale by 60 s",
+    ),
   },
   "stale syncs of leaders": {
     checks: "synced-reads",
@@ -96,11 +97,12 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "errors of sessions and settings": {
     checks: "writes-linearizable reads-from-snapshot",
     reason: "Errors such as SessionMoved and ThrottledOp say nothing about the tree.",
-    bound: "the request has no effect; if the settings are known, an error that needs a setting must have it",
+    bound:
+      "10, or half of the responses. The request has no effect, and known settings must allow the error. `session-end` demands a move for SessionMoved and a timeout for SessionExpired, if it sees the handshakes",
     tests: rules(
-      "log-responses",
-      "unless it is about the session",
-      "an error that needs a setting is wrong without it",
+      "sessions",
+      "10 errors of sessions and settings are few",
+      "more of them must not be the majority",
     ),
   },
   "writes of ended sessions": {
