@@ -1,5 +1,4 @@
 import { type Stat, type Znode, type ZnodeTree, statOf } from "../../../model/index.ts";
-import { nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { TreeDifference } from "../../verdicts/sentences/index.ts";
 
 interface NamedTree {
@@ -19,15 +18,12 @@ function isClientVisible({ field }: TreeDifference): boolean {
 const differencesMax = 100;
 
 /**
- * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each difference
+ * The znodes, the ACLs and the sessions that differ, the most visible first. Each difference
  * becomes a finding of its own, so that a known defect in one znode does not hide a new one in another.
  */
 export function stateDifferences(actual: NamedTree, expected: NamedTree): readonly TreeDifference[] {
-  const ofZnodes = [...treeDifferences(actual, expected)].filter(
-    ({ path = "/" }) => isReachable(actual.tree, path) || isReachable(expected.tree, path),
-  );
   const differences = [
-    ...ofZnodes,
+    ...treeDifferences(actual, expected),
     ...aclDifferences(actual, expected),
     ...sessionDifferences(actual, expected),
   ];
@@ -60,16 +56,6 @@ export function isWrittenByServer(path: string): boolean {
   return (
     path === "/zookeeper/config" || (path.startsWith("/zookeeper/") && path.endsWith("/zookeeper_stats"))
   );
-}
-
-/**
- * True if the lists of children lead from the root to this path. A server serializes only such znodes, so
- * any other comes from our own replay.
- */
-function isReachable(tree: ZnodeTree, path: string): boolean {
-  if (path === "/") return true;
-  const parent = parentPath(path);
-  return tree.node(parent)?.children?.has(nodeName(path)) === true && isReachable(tree, parent);
 }
 
 function aclText({ acl }: Pick<Znode, "acl">): string {
