@@ -21,6 +21,7 @@ export {
   checkWireProtocol,
 } from "./histories/zookeeper/connection-checks.ts";
 
+export { FaultPeriods } from "./histories/zookeeper/history/fault-periods.ts";
 export { checkAvailability } from "./histories/zookeeper/availability.ts";
 
 export * from "./histories/applications/index.ts";

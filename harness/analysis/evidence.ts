@@ -135,12 +135,14 @@ export async function readLogsOfRun({
   directory,
   manifest,
   events,
+  stoppedNs,
 }: StoredRun): Promise<readonly ReadServerLog[] | undefined> {
   const { cluster, spec, logsZeroMs: zeroMs = 0 } = manifest;
   const kind = evidenceByCluster[cluster.kind].logs;
   const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
   if (kind === undefined) return undefined;
-  return await readServerLogs({ folder: join(directory, runFiles.servers), kind, events, zeroMs, patterns });
+  const folder = join(directory, runFiles.servers);
+  return await readServerLogs({ folder, kind, events, zeroMs, stoppedNs, patterns });
 }
 
 /** Collects the evidence in a run's directory. Reads and compares the disks. */

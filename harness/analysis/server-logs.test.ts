@@ -43,6 +43,25 @@ test("it has no time if a fault changed the servers' clocks", async () => {
   });
 });
 
+/** A fault of s1 begins and ends at 0 s. The workload ends at 100 s. */
+async function verdictAfter(kind: string, action: string, second: number, text: string, count = 1) {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-servers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "s1"));
+  writeFileSync(
+    join(folder, "s1", "server.log"),
+    `${new Date(1000 * second).toISOString()} ERROR X - ${text}\n`.repeat(count),
+  );
+  const event = { time: 0, process: "faults", type: "info", f: kind } as const;
+  const events: readonly Event[] = [
+    { ...event, index: 0, value: { id: 0, action: "apply", fault: { kind, servers: ["s1"] } } },
+    { ...event, index: 1, value: { id: 0, action } },
+  ];
+  return analyzeServerLogs(
+    await readServerLogs({ events, kind: "zookeeper", folder, zeroMs: 0, stoppedNs: 100e9 }),
+  );
+}
+
 const full = "No space left on device";
 const partial = "Last transaction was partial";
 
@@ -56,22 +75,19 @@ test.each([
   ["about a checksum after a kill", false, "kill", "undone", 1, "CRC check failed"],
   ["about a checksum after a power cut", true, "power-cut", "undone", 1, "CRC check failed"],
 ])("an error %s is explained: %s", async (_, isExplained, kind, action, second, text) => {
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-servers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  mkdirSync(join(folder, "s1"));
-  writeFileSync(
-    join(folder, "s1", "server.log"),
-    `${new Date(1000 * second).toISOString()} ERROR X - ${text}`,
-  );
-  const event = { time: 0, process: "faults", type: "info", f: kind } as const;
-  const events: readonly Event[] = [
-    { ...event, index: 0, value: { id: 0, action: "apply", fault: { kind, servers: ["s1"] } } },
-    { ...event, index: 1, value: { id: 0, action } },
-  ];
-  const { verdict, tolerated } = analyzeServerLogs(
-    await readServerLogs({ events, kind: "zookeeper", folder, zeroMs: 0 }),
-  );
+  const { verdict, tolerated } = await verdictAfter(kind, action, second, text);
   expect([verdict, tolerated]).toEqual(
     isExplained ? ["holds", { "errors after faults": 1 }] : ["unknown", undefined],
   );
+});
+
+test.each([
+  ["before the workload", "holds", -2],
+  ["30 s after a fault", "holds", 30],
+  ["31 s after a fault", "unknown", 31],
+  ["at the end of the workload", "unknown", 100],
+  ["after the workload", "holds", 101],
+])("a flood of routine errors %s gives %s", async (_, expected, second) => {
+  const { verdict } = await verdictAfter("pause", "undone", second, "x\njava.net.ConnectException", 31);
+  expect(verdict).toBe(expected);
 });

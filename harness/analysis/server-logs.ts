@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import {
+  FaultPeriods,
   logClock,
   readServerLog,
   type Cause,
@@ -26,8 +27,8 @@ const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
 
 /** The tolerance between a server's clock and ours. */
 const toleranceNs = 1e9;
-/** A slow server may log a failed write this long after its disk works again. */
-const diskErrorLagNs = 30e9;
+/** A slow server may log the effects of a fault this long after it was undone. */
+const lagNs = 30e9;
 
 /** The logs of a run's servers, and what is known about the run. */
 export interface ServerLogInput {
@@ -37,6 +38,8 @@ export interface ServerLogInput {
   readonly folder: string;
   /** The history's time 0 on the clock of the servers' logs, in ms. */
   readonly zeroMs: number;
+  /** The end of the workload. */
+  readonly stoppedNs?: number;
   readonly patterns?: readonly LogPattern[];
 }
 
@@ -45,14 +48,26 @@ export interface ServerLogInput {
  * error in a log, the error is only counted, and does not become a finding.
  */
 export async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
-  const { events, kind, folder, zeroMs, patterns = [] } = input;
+  const { events, kind, folder, zeroMs, stoppedNs = Infinity, patterns = [] } = input;
   const faults = faultSpans(events);
+  const periods = new FaultPeriods(events);
   const clock = logClock(events, zeroMs);
   const read: ReadServerLog[] = [];
   for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
     const explains = (cause: Cause, timeMs: number | undefined): boolean =>
       faults.some((fault) => canCause(fault, server, cause) && isInTime(fault, cause, clock(server, timeMs)));
-    const log = await readServerLog(join(folder, server, "server.log"), { server, kind, explains, patterns });
+    const isQuiet = (timeMs: number): boolean => {
+      const timeNs = clock(server, timeMs);
+      if (timeNs === undefined || timeNs < 0 || timeNs > stoppedNs) return false;
+      return !periods.overlap(timeNs - lagNs, timeNs + toleranceNs);
+    };
+    const log = await readServerLog(join(folder, server, "server.log"), {
+      server,
+      kind,
+      explains,
+      isQuiet,
+      patterns,
+    });
     if (log !== undefined) read.push(log);
   }
   return read;
@@ -61,7 +76,7 @@ export async function readServerLogs(input: ServerLogInput): Promise<readonly Re
 /** An error whose time is unknown, as after a fault of the server's clock, may follow any fault. */
 function isInTime({ fromNs, toNs }: FaultSpan, cause: Cause, errorNs: number | undefined): boolean {
   if (errorNs === undefined) return true;
-  return errorNs >= fromNs - toleranceNs && (cause !== "disk" || errorNs <= toNs + diskErrorLagNs);
+  return errorNs >= fromNs - toleranceNs && (cause !== "disk" || errorNs <= toNs + lagNs);
 }
 
 function canCause({ kind, servers }: FaultSpan, server: ServerName, cause: Cause): boolean {

@@ -1,3 +1,4 @@
+import { FaultPeriods } from "../../histories/zookeeper/history/fault-periods.ts";
 import type { Finding, ServerDisk } from "../../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { type RepairStep, describeRepairStep } from "../../verdicts/sentences/repairs.ts";
@@ -36,8 +37,8 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
   readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "repairs" | "isEmbedded"> | undefined;
-  /** True if faults were injected, so that warnings are expected. */
-  readonly hasFaults?: boolean;
+  /** How many faults were injected; by default, those of `run`. They explain warnings and restarts. */
+  readonly injectedFaults?: number;
   /** The verdict of `checkRestores`, if a real server was asked. */
   readonly restores?: Verdict | undefined;
   /** The files that could matter and were not read, each with the reason. */
@@ -152,13 +153,13 @@ interface Examination {
 /** Runs each check whose evidence was given. */
 function runChecks(examination: Examination, options: DiagnosisOptions): readonly Verdict[] {
   const { servers, disks, logs, replicas, divergences, warnings } = examination;
-  const { unread = [], run, restores } = options;
+  const { unread = [], run, restores, injectedFaults = new FaultPeriods(run?.events ?? []).count } = options;
   // Injected faults cause warnings and outages, so the checks must not report those as problems.
-  const isOfRun = run !== undefined || options.hasFaults === true;
+  const isOfRun = run !== undefined || injectedFaults > 0;
 
   const verdicts = [
     checkStarts(servers),
-    checkServes(servers, replicas.voters, isOfRun),
+    checkServes(servers, replicas.voters, isOfRun, injectedFaults),
     checkOneEnsemble(servers),
     checkNothingForgotten(servers, replicas.voters, isOfRun),
   ];

@@ -22,6 +22,9 @@ const kind = "history-rewound";
 /** A follower may apply a commit before its leader does, but not for longer than the usual syncLimit. */
 const leaderLagMsMax = 10_000;
 
+/** A server stops reading requests when this many are open: the default of globalOutstandingLimit. */
+const openProposalsPerServerMax = 1000;
+
 export function checkNothingForgotten(
   servers: readonly ExaminedServer[],
   voters: number | undefined,
@@ -30,7 +33,10 @@ export function checkNothingForgotten(
   const claims = servers.flatMap(({ name, terms }) => terms.flatMap((term) => claimsOf(name, term)));
   const tails = servers.flatMap((server) => findDroppedTails(server, servers));
   // Injected faults keep proposals open for long, and a follower that returns then drops them rightly.
-  const suspiciousTails = tails.filter(({ severity }) => !isOfRun || severity === "violation");
+  const openMax = isOfRun ? openProposalsPerServerMax * Math.max(voters ?? 0, servers.length) : 0;
+  const suspiciousTails = tails
+    .filter(({ finding, length }) => length > openMax || finding.severity === "violation")
+    .map(({ finding }) => finding);
   const all = [
     ...findMissingNow(servers, claims, voters),
     ...servers.flatMap(findShortLeaders),
@@ -174,12 +180,15 @@ function findLostCommits(server: ExaminedServer, allClaims: readonly Claim[]): r
   return [];
 }
 
+/** `length` counts the dropped transactions of the follower's last epoch. */
+type DroppedTail = { readonly finding: Finding; readonly length: number };
+
 /**
  * A follower has dropped transactions for a leader that began empty, or that had itself proposed them. No log
  * says whether they were committed. But if the follower served before that leader's epoch began, they belong
  * to an earlier life of the ensemble.
  */
-function findDroppedTails(server: ExaminedServer, all: readonly ExaminedServer[]): readonly Finding[] {
+function findDroppedTails(server: ExaminedServer, all: readonly ExaminedServer[]): readonly DroppedTail[] {
   const emptyLeaders = all
     .flatMap(({ terms }) => terms)
     .filter(({ established, baseZxid }) => established && baseZxid === initialZxid);
@@ -199,8 +208,10 @@ function findDroppedTails(server: ExaminedServer, all: readonly ExaminedServer[]
     const hasServedBefore = server.terms.some(
       (term) => (term.service?.timeMs ?? NaN) < (leader?.election?.timeMs ?? NaN),
     );
-    return hasServedBefore
+    const finding = hasServedBefore
       ? violationOn([server], { kind, details })
       : undecidedOn([server.name], { kind, details });
+    const kept = epochOf(baseZxid) === epochOf(ownZxid) && baseZxid < ownZxid ? counterOf(baseZxid) : 0;
+    return { finding, length: counterOf(ownZxid) - kept };
   });
 }

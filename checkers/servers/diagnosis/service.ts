@@ -17,12 +17,13 @@ const crashLoop = { startsMin: 5, rollingStartsMax: 20, gapMsMax: 600_000 };
 
 /**
  * Checks that every server serves. `isOfRun` is true if faults were injected. The logs may then end in the
- * middle of a fault, so undecided findings are left out.
+ * middle of a fault, so an undecided absence is left out. Each of the `injectedFaults` explains one start.
  */
 export function checkServes(
   servers: readonly TimedServer[],
   voters: number | undefined,
   isOfRun: boolean,
+  injectedFaults: number,
 ): Verdict {
   const serving = servers.filter(isServing);
   const absent = servers.filter((server) => !isServing(server));
@@ -32,13 +33,15 @@ export function checkServes(
     const explanation = explanationFor(server, servers);
     return explanation === undefined ? -1 : warningKinds.indexOf(explanation.kind);
   };
-  const findings = [...bestFirst(absent, (server) => [rankOfExplanation(server)]), ...serving]
-    .flatMap(
-      (server) =>
-        (isOfRun ? undefined : findCrashLoop(server, servers)) ?? whyNotServing(server, servers) ?? [],
-    )
-    .filter(({ severity }) => !isOfRun || severity === "violation");
-  const withoutLoop = servers.filter((server) => isOfRun || findCrashLoop(server, servers) === undefined);
+  const loopOf = (server: TimedServer): Finding | undefined => findCrashLoop(server, servers, injectedFaults);
+  const findings = [...bestFirst(absent, (server) => [rankOfExplanation(server)]), ...serving].flatMap(
+    (server) => {
+      const absence = whyNotServing(server, servers);
+      if (!isOfRun) return loopOf(server) ?? absence ?? [];
+      return absence?.severity === "violation" ? absence : (loopOf(server) ?? []);
+    },
+  );
+  const withoutLoop = servers.filter((server) => loopOf(server) === undefined);
   return verdictFromFindings({
     name: "serves",
     meaning: "Every server serves, in the newest epoch.",
@@ -61,9 +64,13 @@ export function checkServes(
 /**
  * Many short incarnations up to now, unless the whole ensemble was restarted as often, and without an error.
  */
-function findCrashLoop(server: TimedServer, all: readonly TimedServer[]): Finding | undefined {
+function findCrashLoop(
+  server: TimedServer,
+  all: readonly TimedServer[],
+  injectedFaults: number,
+): Finding | undefined {
   const loop = lastQuickStarts(server);
-  if (loop.length < crashLoop.startsMin) return undefined;
+  if (loop.length - injectedFaults < crashLoop.startsMin) return undefined;
   const failure = loop.findLast(({ end }) => end?.state === "has failed")?.end;
   const others = all.filter((other) => other !== server && other.log !== undefined);
   const isRolling =

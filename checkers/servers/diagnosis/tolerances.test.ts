@@ -98,13 +98,28 @@ test.each([
 });
 
 test.each([
-  ["a tail from before any service", "x", { verdict: "holds", tolerated: { "tails dropped in a run": 1 } }],
-  ["a tail from an earlier service", serves, { verdict: "violated" }],
-])("in a run, an empty leader drops %s", async (_, before, expected) => {
+  [
+    "a tail from before any service",
+    "x",
+    2000,
+    { verdict: "holds", tolerated: { "tails dropped in a run": 1 } },
+  ],
+  ["a tail from an earlier service", serves, 5, { verdict: "violated" }],
+  ["more than 1,000 proposals for each server", "x", 2001, { verdict: "unknown" }],
+])("in a run, an empty leader drops %s", async (_, before, length, expected) => {
+  const vote = `New election. proposed zxid=0x${(2 ** 32 + length).toString(16)}`;
   const establishes = "Have quorum of supporters, sids: 1; starting up with zxid: 0x200000000";
   const leader = logOf("x", "LOOKING", "New election. proposed zxid=0x0", establishes, leads);
   const snapshot = "Getting a snapshot from leader 0x200000000";
-  const follower = logOf(before, "LOOKING", "New election. proposed zxid=0x100000005", snapshot, serves);
-  const { checks } = await diagnosed([leader, follower], { hasFaults: true });
+  const follower = logOf(before, "LOOKING", vote, snapshot, serves);
+  const { checks } = await diagnosed([leader, follower], { injectedFaults: 1 });
   expect(checks.find(({ name }) => name === "nothing-forgotten")).toMatchObject(expected);
+});
+
+test.each([
+  [5, "holds"],
+  [6, "unknown"],
+])("in a run with one fault, %i quick starts give %s", async (count, expected) => {
+  const { checks } = await diagnosed([lives(count)], { injectedFaults: 1 });
+  expect(checks.find(({ name }) => name === "serves")!.verdict).toBe(expected);
 });

@@ -10,6 +10,7 @@ import {
   receivedSnapshot,
   routineCauses,
 } from "./ordinary.ts";
+import { growsWithLoad, isExpectedInRun } from "./plain-warnings.ts";
 import { type LogPattern, OvertakenCommit, preventsStart, signatures } from "./signatures.ts";
 import { ToleranceTally } from "../../verdicts/tolerances.ts";
 
@@ -36,6 +37,9 @@ export interface Complaint {
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
 export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 
+/** Whether a run's workload ran undisturbed by faults at that time, in ms on the log's clock. */
+export type IsQuiet = (timeMs: number) => boolean;
+
 const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
@@ -43,6 +47,8 @@ const reasonLinesMax = 60;
 const exceptionDelayMsMax = 1000;
 /** A thread can meet a server that is half stopped only this close to a time at which it does not serve. */
 const shutdownMsMax = 60_000;
+/** For this long into its service, a server may still apply what came with its synchronization. */
+const catchUpMsMax = 5000;
 const shutdownRace = /^java\.[\w.]+\.(NullPointer|RejectedExecution)Exception\b/;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
@@ -89,7 +95,8 @@ function wraps(exception: string, inner: string): boolean {
  *     a user's pattern                         a complaint, unless the user declares it harmless
  *     the signature of a symptom               a complaint of that kind
  *     a cause that is routine or explained     an ordinary error, which is only counted
- *     any other error                          a complaint of the kind "unknown-error"
+ *     a warning that is expected in a run      only counted; so is any warning outside of runs
+ *     anything else                            a complaint of the kind "unknown-error"
  *
  * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". It is
  * counted once, so `read` needs the entries in order. Call `end` after the last one.
@@ -97,6 +104,8 @@ function wraps(exception: string, inner: string): boolean {
 export class Complaints {
   readonly tolerated: ToleranceTally = new ToleranceTally();
   readonly #explains: Explains;
+  readonly #isQuiet: IsQuiet | undefined;
+  readonly #repeats = new Repeats();
   readonly #patterns: readonly LogPattern[];
   readonly #complaints = new ComplaintTable();
   readonly #repeatedHole = new RepeatedHole(this.#complaints);
@@ -128,8 +137,9 @@ export class Complaints {
   #termsSinceDiskError = Infinity;
   #hasLoggedAgain = false;
 
-  constructor(explains: Explains, patterns: readonly LogPattern[]) {
+  constructor(explains: Explains, patterns: readonly LogPattern[], isQuiet?: IsQuiet) {
     this.#explains = explains;
+    this.#isQuiet = isQuiet;
     this.#patterns = patterns;
   }
 
@@ -201,13 +211,34 @@ export class Complaints {
     if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#recordError(message, entry);
     if (entry.exceptions.length > 0) return;
-    if (entry.level === "WARN") this.tolerated.add("plain warnings");
+    if (entry.level === "WARN") return this.#recordWarning(entry);
     if (!isError(entry)) return;
 
     // The messages with an ordinary cause are known to come without an exception.
     if (announcement.test(message) && ordinaryCause(message) === undefined) this.#announcements.push(entry);
     else if (this.#followUps.tryAbsorb(entry)) this.tolerated.add("accompanying errors");
     else this.#recordError(message, entry);
+  }
+
+  #recordWarning(entry: LogEntry): void {
+    const { message } = entry;
+    const mayRecover = !this.#isInQuietTime(entry) || !isLongAfter(entry, this.#service, catchUpMsMax);
+    if (this.#isQuiet === undefined || isExpectedInRun(message, mayRecover)) {
+      if (!this.#tryRecordRepeat(message, entry)) this.tolerated.add("plain warnings");
+    } else if (/^(Exception|Error) wh(en|ile) /.test(message)) this.#announcements.push(entry);
+    else this.#recordError(message, entry);
+  }
+
+  #isInQuietTime({ timeMs }: LogEntry): boolean {
+    return timeMs !== undefined && this.#isQuiet?.(timeMs) === true;
+  }
+
+  #tryRecordRepeat(text: string, entry: LogEntry): boolean {
+    if (!this.#isInQuietTime(entry) || this.#repeats.allows(text, entry.timeMs!)) return false;
+    // One loop repeats many lines, so the first stands for all.
+    const kind = "repeated-error";
+    this.#complaints.add(kind, { kind, severity: "undecided", quote: shortened(text) }, text, entry);
+    return true;
   }
 
   #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
@@ -260,10 +291,12 @@ export class Complaints {
       return;
     }
     // A routine cause needs no fault to explain it, and is no reason for an exit.
-    if (cause !== undefined && routineCauses.has(cause)) return this.#countOrdinary(cause);
-
-    this.#followUps.noteError(entry);
-    if (cause !== undefined && this.#explains(cause, entry.timeMs)) return this.#countOrdinary(cause);
+    const isRoutine = cause !== undefined && routineCauses.has(cause);
+    if (!isRoutine) this.#followUps.noteError(entry);
+    if (cause !== undefined && (isRoutine || this.#explains(cause, entry.timeMs))) {
+      if (!this.#tryRecordRepeat(text, entry)) this.#countOrdinary(cause);
+      return;
+    }
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#complaints.add(commitFailed.kind, commitFailed, text, entry);
     if (!this.#hasDiskFailed && findsUnfinishedLog(text, entry))
@@ -298,12 +331,35 @@ export class Complaints {
   }
 }
 
-function isLongAfter(entry: LogEntry, earlier: LogEntry | undefined): boolean {
-  return (entry.timeMs ?? NaN) - (earlier?.timeMs ?? NaN) > shutdownMsMax;
+function isLongAfter(entry: LogEntry, earlier: LogEntry | undefined, ms: number = shutdownMsMax): boolean {
+  return (entry.timeMs ?? NaN) - (earlier?.timeMs ?? NaN) > ms;
 }
 
 function isError({ level }: LogEntry): boolean {
   return level === "ERROR" || level === "FATAL";
+}
+
+/**
+ * A busy machine can cause an election without a fault, and each logs some lines for every peer. Only a loop
+ * logs more than this within one window.
+ */
+const repeats = { windowMs: 60_000, countMax: 30, countMaxOfLoad: 10_000 };
+
+/** Counts equal lines. A window begins with the first line after the previous window. */
+class Repeats {
+  readonly #counts = new Map<string, number>();
+  #windowEndMs = -Infinity;
+
+  allows(text: string, timeMs: number): boolean {
+    if (timeMs >= this.#windowEndMs) {
+      this.#windowEndMs = timeMs + repeats.windowMs;
+      this.#counts.clear();
+    }
+    const key = withoutNumbers(text);
+    const count = (this.#counts.get(key) ?? 0) + 1;
+    this.#counts.set(key, count);
+    return count <= (growsWithLoad(text) ? repeats.countMaxOfLoad : repeats.countMax);
+  }
 }
 
 /** Once the table is full, all new complaints are counted as this one, under a key of its own. */

@@ -1,7 +1,7 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Zxid } from "../../../model/zxid.ts";
-import { Complaints, type Complaint, type Explains } from "./complaints.ts";
+import { Complaints, type Complaint, type Explains, type IsQuiet } from "./complaints.ts";
 import { EmbeddedEvents, type ServerEvent, ZookeeperEvents } from "./server-events.ts";
 import { withHead } from "./layouts.ts";
 import { LogEntries } from "./log-entries.ts";
@@ -43,6 +43,11 @@ export interface ServerLogOptions {
   readonly kind?: "embedded" | "zookeeper";
   /** By default no fault is known, so only routine errors are ordinary. */
   readonly explains?: Explains;
+  /**
+   * Only for the log of a run. An unknown warning then counts as an error, and so does a routine line that
+   * keeps recurring in a quiet time.
+   */
+  readonly isQuiet?: IsQuiet | undefined;
   readonly patterns?: readonly LogPattern[];
   /** True for pasted text in which no line begins with a time. */
   readonly isUntimed?: boolean;
@@ -65,14 +70,21 @@ export async function readServerLog(
 /** Like `readServerLog`, for lines from any source. */
 export async function readServerLines(
   lines: AsyncIterable<string> | Iterable<string>,
-  { server, kind = "zookeeper", explains = () => false, patterns = [], isUntimed = false }: ServerLogOptions,
+  {
+    server,
+    kind = "zookeeper",
+    explains = () => false,
+    isQuiet,
+    patterns = [],
+    isUntimed = false,
+  }: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
   if (kind === "embedded") return readEmbeddedLines(lines, server);
 
   const events = new ZookeeperEvents();
   const lives = new IncarnationReader();
   const detectors = createTriggerDetectors();
-  const complaints = new Complaints(explains, patterns);
+  const complaints = new Complaints(explains, patterns, isQuiet);
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {

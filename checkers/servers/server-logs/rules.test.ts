@@ -41,6 +41,10 @@ const mismatch = "digest-mismatch undecided";
  * For each rule: first the smallest log that breaks it, then a neighbour that passes, then its other edges.
  */
 const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] } = {
+  "repeated-error": [
+    ["repeated-error undecided", ...Array<string>(31).fill(closedAt("X.run"))],
+    ["", ...Array<string>(30).fill(closedAt("X.run"))],
+  ],
   "unknown-error": [
     [unknown, "!It Failed"],
     ["", "It Failed"],
@@ -177,7 +181,7 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
 
 describe.each(Object.entries(rules))("%s", (_, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
-    const verdict = analyzeServerLogs([await read(entries)]);
+    const verdict = analyzeServerLogs([await read(entries, { isQuiet: () => true })]);
     const { findings = [] } = verdict;
     expectReadable([verdict]);
     expect(verdict.evidence === undefined).toBe(findings.every(({ severity }) => severity === "warning"));
@@ -490,7 +494,7 @@ test("the findings of all rows have their details", async () => {
     .flat()
     .map(async ([expected, ...entries]): Promise<RowFindings> => [
       expected,
-      analyzeServerLogs([await read(entries)]).findings!,
+      analyzeServerLogs([await read(entries, { isQuiet: () => true })]).findings!,
     ]);
   await expectDetails("rules", await Promise.all(rows));
 });

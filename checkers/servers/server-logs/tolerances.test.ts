@@ -78,3 +78,42 @@ test("by default, no fault explains an error", async () => {
   const log = await readServerLines(["00:00:00 ERROR X - Input/output error"], { server: "s1" });
   expect(log?.complaints).toHaveLength(1);
 });
+
+type TimedLine = readonly [ms: number, text: string];
+const at = (ms: number, text: string, count = 1): readonly TimedLine[] =>
+  Array.from({ length: count }, () => [ms, text]);
+const election = "PeerState set to LOOKING";
+const guess = "Incorrect password from /10.0.0.1:1 for session 0x1";
+const replay = "Ignoring NoNodeException for path /a while removing ephemeral for dead session 0x1";
+const torn = "Last transaction was partial.";
+const repeated = "repeated-error";
+
+test.for<readonly [string, Tolerated | string, readonly TimedLine[]]>([
+  [
+    "an unknown warning",
+    unknown,
+    at(0, "Unexpected extra paths under session [/a] which are not in txn 0x1"),
+  ],
+  [
+    "30 equal warnings in a minute",
+    { "plain warnings": 31 },
+    [...at(0, election, 30), ...at(60_000, election)],
+  ],
+  ["31 equal warnings in a minute", repeated, [...at(0, election, 30), ...at(59_999, election)]],
+  ["10,000 warnings about clients", { "plain warnings": 10_000 }, at(0, guess, 10_000)],
+  ["10,001 warnings about clients", repeated, at(0, guess, 10_001)],
+  ["30 broken connections", { "routine errors": 30 }, at(0, closed, 30)],
+  ["31 broken connections", repeated, at(0, closed, 31)],
+  ["30 reads of a torn log", { "errors after faults": 30 }, at(0, torn, 30)],
+  ["31 reads of a torn log", repeated, at(0, torn, 31)],
+  ["a warning of a replay 5 s into a term", { "plain warnings": 1 }, at(5000, replay)],
+  ["a warning of a replay later in a term", unknown, at(5001, replay)],
+])("in a quiet run: %s", async ([, expected, warnings]) => {
+  const lines = [
+    ...term.map((text) => `${new Date(0).toISOString()} INFO X - ${text}`),
+    ...warnings.flatMap(([ms, text]) => `${new Date(ms).toISOString()} WARN X - ${text}`.split("\n")),
+  ];
+  const log = await readServerLines(lines, { server: "s1", explains: () => true, isQuiet: () => true });
+  const { findings = [], tolerated } = analyzeServerLogs([log!]);
+  expect(findings.map(({ kind }) => kind).join() || tolerated).toEqual(expected);
+});

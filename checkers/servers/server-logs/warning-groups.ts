@@ -3,6 +3,7 @@ import { shortened, withoutNumbers } from "./complaints.ts";
 import { type LogEntry, type LoggedException, textOfException } from "./log-entries.ts";
 import type { LoggedState } from "./incarnations.ts";
 import { type LogPattern, signatures } from "./signatures.ts";
+import { isNotice } from "./plain-warnings.ts";
 import { ordinaryCause } from "./ordinary.ts";
 
 /**
@@ -12,32 +13,6 @@ import { ordinaryCause } from "./ordinary.ts";
  */
 export const warningKinds = ["notice", "disconnected", "unreachable", "timeout", "unusual"] as const;
 type WarningKind = (typeof warningKinds)[number];
-
-/** Messages without an exception that healthy servers log, or that only follow the real reason. */
-const notices: readonly RegExp[] = [
-  // A start.
-  /^(maxCnxns is not configured|Either no config or no quorum defined|No server failure will be tolerated|Non-optim\w+ configuration)/,
-  / is relative\. Prepend |contextPath ends with|^Empty contextPath|has uncovered http methods|^Peer type from servers list|ALLOW_ANONYMOUS_LOGIN=yes\. For/,
-  // The end of a connection between servers.
-  /^(Send worker leaving|Interrupting SendWorker|Interrupted while waiting for message|Connection broken for id|Exception when using channel|\*+ GOODBYE)/,
-  // An election, a synchronization, or a reconfiguration.
-  /^(PeerState set to LOOKING|First is 0x|Truncating log to get in sync)/,
-  // The first proposal after a synchronization, or of an epoch: "Got zxid 0x200000001 expected 0x1".
-  /^Got zxid 0x\w+ expected 0x1$/,
-  /^Got zxid 0x\w+0{7}1 expected/,
-  // The start of an epoch. The last eight digits of a zxid are its counter.
-  /^Commit+ing zxid 0x\w+0{8} from/,
-  // Other routine messages of synchronizations and reconfigurations.
-  /^(DIFF sync got new epoch proposal|Cannot send TRUNC to peer|Unable to find proposals from txnlog|Failed to (un)?register MBean)/,
-  /^(Restarting Leader Election|Clobbering already-set|Suggested leader|skipACL is set|Unhandled scenario for peer)/,
-  // A client or a probe that hangs up, or comes during an election.
-  /^(Unable to read additional data from client|Connection request from old client|Unsuccessful handshake with session 0x0$)/,
-  /^Exception causing close of session .*(not running|Connection reset|Broken pipe|: null$)/,
-  // A logger can let other lines come between these and their exceptions.
-  /^Unexpected exception( in LearnerHandler| causing shutdown while sock still open|, tries=.*)?:? *$/i,
-  /^(Close of session \w+$|caught end of stream exception|Exception (when following the leader|while shutting down acceptor))/,
-  /^(Exiting JVM with code|QuorumPeer main thread exited)/,
-];
 
 const timeout = /Read timed out|Timeout while waiting for/;
 const unreachable =
@@ -61,7 +36,7 @@ function rootCause({ firstLine, causes }: LoggedException): string {
  * fault.
  */
 function classifyWarning(message: string, exception: LoggedException | undefined): WarningKind {
-  if (exception === undefined && notices.some((pattern) => pattern.test(message))) return "notice";
+  if (exception === undefined && isNotice(message)) return "notice";
   const root = exception === undefined ? message : rootCause(exception);
   const cause = exception && ordinaryCause(textOfException(exception));
   if (timeout.test(root)) return "timeout";

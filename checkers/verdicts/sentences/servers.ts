@@ -65,6 +65,7 @@ export interface ServerDetails extends Record<LogFindingKind, LogLines> {
 export const serverSentences: Sentences<ServerDetails> = {
   "unknown-error": (lines) =>
     `${describePlace(lines)}: ${lines.quote ?? `It logged more than ${complaintsMax} kinds of errors`}.`,
+  "repeated-error": (lines) => `${describePlace(lines)}: Without a fault, it keeps logging: ${lines.quote}.`,
   "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
   "digest-mismatch": logs("Its data differ from what the leader had when it logged the same transaction."),
   "replay-overtakes-commit": logs(

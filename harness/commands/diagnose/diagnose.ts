@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
-import { type Diagnosis, readHistory, worst, diagnose } from "../../../checkers/index.ts";
+import { FaultPeriods, type Diagnosis, readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { omitUndefined } from "../../../checkers/support/collections.ts";
 import { InputError } from "../../../model/errors.ts";
-import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
+import { parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { causeEvidenceIn } from "../../analysis/evidence.ts";
 import { causesOfFaults } from "../../analysis/server-logs.ts";
@@ -160,13 +160,15 @@ async function diagnoseFiles(
 ): Promise<{ readonly diagnosis: Diagnosis; readonly files: GivenFiles }> {
   const patterns = flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
   const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
-  const hasFaults = faultEvents(history ?? []).length > 0;
+  const injectedFaults = new FaultPeriods(history ?? []).count;
   const causes = causesOfFaults(history ?? []);
   const files = await gather([...inputs, ...(flags.serverLog ?? [])], {
     scratch,
     progress,
     patterns,
     explains: (cause) => causes.has(cause),
+    // The history's clock is unknown, so any line may have come during a fault.
+    isQuiet: injectedFaults > 0 ? () => false : undefined,
   });
   refuseUnused(files, flags, givenOptions);
 
@@ -180,7 +182,7 @@ async function diagnoseFiles(
     ...omitUndefined({ history, damaged, voters }),
     release: flags.release,
     restores,
-    hasFaults,
+    injectedFaults,
     run: manifest && { ...causeEvidenceIn(manifest), events: history },
     unread: files.unread
       .filter(({ couldMatter }) => couldMatter)

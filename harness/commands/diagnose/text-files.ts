@@ -15,7 +15,7 @@ import { messageOf } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
 import { type CollectedServers, placeOfText } from "./collected-servers.ts";
 
-export interface TextOptions extends Pick<ServerLogOptions, "patterns" | "explains"> {
+export interface TextOptions extends Pick<ServerLogOptions, "patterns" | "explains" | "isQuiet"> {
   readonly progress: Progress;
 }
 

@@ -42,14 +42,15 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
   "plain warnings": {
     checks: "server-logs",
     reason: "A correct server warns of each lost connection and each slow disk.",
-    bound: "WARN lines without an exception or a known signature. Outside of runs, `warnings` judges them.",
-    tests: [logs, "a warning alone", "a warning with an exception"],
+    bound:
+      "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs, `warnings` judges them.",
+    tests: [logs, "30 equal warnings in a minute", "31 equal warnings in a minute"],
   },
   "routine errors": {
     checks: "server-logs",
     reason: "Connections break, elections fail, and a server that stops does not wait for its threads.",
     bound:
-      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. Broken connections have no limit.",
+      "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. Outside of runs, the bound of usual warnings applies.",
     tests: [logs, "a race 60 s into a term", "a race 61 s from both ends of a term"],
   },
   "errors after faults": {
@@ -57,7 +58,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     reason:
       "A fault makes writes fail, damages files, or changes the members. A damaged file stays, and is read again.",
     bound:
-      "From 1 s before a fault on that server. Failed writes end 30 s after it. A crash explains no wrong checksum or magic number.",
+      "From 1 s before a fault on that server. Failed writes end 30 s after it, and the others have the limit of routine errors. A crash explains no wrong checksum or magic number.",
     tests: ["harness/analysis/server-logs.test.ts", "30 s after a full disk", "31 s after a full disk"],
   },
   "accompanying errors": {
@@ -97,7 +98,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "serves",
     reason: "Operators and faults restart servers.",
     bound:
-      "4 starts that are at most 10 minutes apart, or 20 if all servers restart without an error. More only in a run, or if failed starts end in service.",
+      "4 starts that are at most 10 minutes apart, or 20 if all servers restart without an error. Each fault of a run allows one more. Otherwise more only if failed starts end in service.",
     tests: [diagnosis, "20 rolling starts", "21 rolling starts"],
   },
   "silent followers": {
@@ -136,8 +137,9 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
   "tails dropped in a run": {
     checks: "nothing-forgotten",
     reason: "Faults keep proposals open, and no text log says whether they were committed.",
-    bound: "Only in a run, and not for an empty leader that was elected after the follower had served.",
-    tests: [diagnosis, "a tail from before any service", "a tail from an earlier service"],
+    bound:
+      "1,000 proposals for each server, the default of globalOutstandingLimit. Only in a run, and not for an empty leader that was elected after the follower had served.",
+    tests: [diagnosis, "a tail from before any service", "more than 1,000 proposals for each server"],
   },
   "replaced disks": {
     checks: "nothing-forgotten",
