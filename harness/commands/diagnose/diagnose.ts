@@ -167,8 +167,8 @@ async function diagnoseFiles(
     progress,
     patterns,
     explains: (cause) => causes.has(cause),
-    // The history's clock is unknown, so any line may have come during a fault.
-    isQuiet: injectedFaults > 0 ? () => false : undefined,
+    // Logs and history are not aligned here, so any line of a run may have come during a fault.
+    isQuiet: manifest !== undefined || injectedFaults > 0 ? () => false : undefined,
   });
   refuseUnused(files, flags, givenOptions);
 
