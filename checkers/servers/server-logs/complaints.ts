@@ -47,7 +47,7 @@ const reasonLinesMax = 60;
 const exceptionDelayMsMax = 1000;
 /** A thread can meet a server that is half stopped only this close to a time at which it does not serve. */
 const shutdownMsMax = 60_000;
-/** For this long into its service, a server may still apply what came with its synchronization. */
+/** A server may still apply its DIFF or SNAP this long after it begins to serve. */
 const catchUpMsMax = 5000;
 const shutdownRace = /^java\.[\w.]+\.(NullPointer|RejectedExecution)Exception\b/;
 

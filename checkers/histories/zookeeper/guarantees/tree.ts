@@ -134,7 +134,7 @@ export class TreeGuarantees {
   }
 }
 
-/** More errors of sessions and settings than this must not be the majority of the responses. */
+/** This many errors of sessions and settings are tolerated even if they are most of the responses. */
 const fewErrorsMax = 10;
 
 function countedVerdict(
