@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { defineConfig, type Plugin, type ViteUserConfigFnObject } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -29,34 +29,58 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
-const moduleNames = "{model,checkers,clusters,results,harness}";
-const slow = "**/*.{slow,docker}.test.ts";
+const testFiles = ["model", "checkers", "clusters", "results", "harness"]
+  .flatMap((name) =>
+    readdirSync(join(root, name), { recursive: true, encoding: "utf8" }).map((file) => join(name, file)),
+  )
+  .filter((file) => file.endsWith(".test.ts"));
 
-/** A project loads this file again without the mode, so it cannot inherit the plugin. */
-const project = (mode: string) => ({
-  extends: true as const,
-  mode,
-  plugins: mode === "built" ? [builtFiles("dist")] : [],
-});
+/** The files named `x.KIND.test.ts`. A fast file has no kind. */
+const named = (...kinds: readonly (string | undefined)[]): string[] =>
+  testFiles.filter((file) => kinds.includes(/\.(slow|docker|large|soak)\.test\.ts$/.exec(file)?.[1]));
+
+const drawsCases = (file: string): boolean =>
+  /"fast-check"|\btestSeed\b/.test(readFileSync(join(root, file), "utf8"));
+
+/** One file at a time, each in a new process, at the full size of model/testing/index.ts. */
+const longSeries = {
+  testTimeout: 3_600_000,
+  hookTimeout: 600_000,
+  maxWorkers: 1,
+  isolate: true,
+  sequence: { groupOrder: 1 },
+  env: { ZABCHECK_TEST_SIZE: "full" },
+};
+const soak = { ...longSeries, setupFiles: ["harness/testing/soak-round.ts"] };
+
+const projects = [
+  // `npm test`: they need nothing but Node, and each file takes under 2 s.
+  { name: "fast", include: named(undefined) },
+  // `npm run test:all` adds those that take longer, or need Docker, a browser, Java or Redis.
+  // Three files share the processors, so the limit only has to catch a hang.
+  { name: "slow", include: named("slow", "docker"), testTimeout: 400_000, hookTimeout: 400_000 },
+  {
+    ...longSeries,
+    name: "release",
+    include: named("slow", "docker", "large"),
+    env: { ...longSeries.env, ZABCHECK_TEST_SEED: "1" },
+  },
+  // `npm run test:soak` (.ci/soak.mjs) chooses among these files.
+  { ...soak, name: "soak-servers", include: named("soak") },
+  { ...soak, name: "soak-seeds", include: named(undefined, "slow", "docker", "large").filter(drawsCases) },
+];
 
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
   test: {
-    projects: [
-      // `npm test`: they need nothing but Node.
-      { ...project(mode), test: { name: "fast", include: [`${moduleNames}/**/*.test.ts`], exclude: [slow] } },
-      // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
-      // Three files share the processors, so the limit only has to catch a hang.
-      {
-        ...project(mode),
-        test: {
-          name: "slow",
-          include: [`${moduleNames}/${slow}`],
-          testTimeout: 400_000,
-          hookTimeout: 400_000,
-        },
-      },
-    ],
-    exclude: ["**/node_modules/**", "dist/**", "**/*.{large,soak}.test.ts"],
+    // A project loads this file again without the mode, so it cannot inherit the plugin.
+    projects: projects.map((test) => ({
+      extends: true,
+      mode,
+      plugins: mode === "built" ? [builtFiles("dist")] : [],
+      test,
+    })),
+    // The long series run only if `--project` names them.
+    project: ["fast", "slow"],
     server: { deps: { external: [/\/dist\//] } },
     setupFiles: ["harness/testing/property-seed.ts"],
     testTimeout: 120_000,

@@ -1,6 +1,6 @@
 /**
  * Prints "passed failed" of a JSON report of vitest. A skipped test counts as failed, unless it is allowed below. A file
- * without a failed test that failed all the same counts as one.
+ * without a failed test that failed all the same counts as one. It also lists the fast files that took too long.
  */
 import { readFileSync } from "node:fs";
 
@@ -12,10 +12,17 @@ const allowedSkips = [
   },
 ];
 
+/** This fails nothing, because a busy machine makes any file slow. */
+const fastFileMsMax = 2000;
+
 const report = JSON.parse(readFileSync(process.argv[2], "utf8"));
 let passed = 0;
 let failed = 0;
-for (const { name, status, assertionResults: tests } of report.testResults) {
+for (const { name, status, startTime, endTime, assertionResults: tests } of report.testResults) {
+  const ms = endTime - startTime;
+  if (ms > fastFileMsMax && !/\.(?:slow|docker|large)\.test\.ts$/.test(name))
+    console.error(`${(ms / 1000).toFixed(1)} s is too long for npm test; name it .slow: ${name}`);
+
   const failures = tests.filter((test) => test.status === "failed").length;
   passed += tests.filter((test) => test.status === "passed").length;
   failed += status === "failed" && failures === 0 ? 1 : failures;

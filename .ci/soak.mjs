@@ -1,7 +1,7 @@
 /**
  * npm run test:soak -- [--minutes 60] [--seed N] [FILTER...]
  *
- * Each round runs one file of vitest.soak.config.ts with a new seed. A failed round keeps its folder, and the
+ * Each round runs one file of the projects soak-* with a new seed. A failed round keeps its folder, and the
  * soak continues. The exit code is 1 if any round has failed.
  */
 import { execFileSync, spawnSync } from "node:child_process";
@@ -13,7 +13,6 @@ import { Random } from "../dist/model/random.js";
 
 /** No test begins later in its round, so that one long file does not take all the time. */
 const roundMs = 300_000;
-const config = ["--config", "vitest.soak.config.ts"];
 
 const { values, positionals: filters } = parseArgs({
   allowPositionals: true,
@@ -35,7 +34,7 @@ while (Date.now() < endMs) {
   // Real servers get half of the time, although they have few files.
   const [group] = groups.toSorted((one, other) => one.spentMs - other.spentMs);
   const startMs = Date.now();
-  rounds[runRound(random.pick(group.files), random.below(1e9))]++;
+  rounds[runRound(group.name, random.pick(group.files), random.below(1e9))]++;
   group.spentMs += Date.now() - startMs;
 }
 console.log(`rounds: ${rounds.passed} passed, ${rounds.failed} failed`);
@@ -48,17 +47,18 @@ function refuse(problem) {
 
 /** The files of each project. */
 function listGroups() {
-  const words = ["vitest", "list", ...filters, ...config, "--filesOnly", "--json"];
+  const words = ["vitest", "list", ...filters, "--project", "soak-*", "--filesOnly", "--json"];
   const listed = JSON.parse(execFileSync("npx", words, { encoding: "utf8" }));
   const names = new Set(listed.map(({ projectName }) => projectName));
   return [...names].map((name) => ({
+    name,
     files: listed.filter(({ projectName }) => projectName === name).map(({ file }) => relative(".", file)),
     spentMs: 0,
   }));
 }
 
-function runRound(file, seed) {
-  const words = ["vitest", "run", file, ...config];
+function runRound(project, file, seed) {
+  const words = ["vitest", "run", file, "--mode", "built", "--project", project];
   // These files outlast a round. In a fixed order, their last tests would never run.
   if (/\.(?:soak|large)\./.test(file)) words.push("--sequence.shuffle.tests", `--sequence.seed=${seed}`);
   const command = `ZABCHECK_TEST_SEED=${seed} npx ${words.join(" ")}`;

@@ -13,35 +13,18 @@ jobs:
       matrix:
         node: [20]
         series:
-          - release published-zab
-          - release zookeeper-model-large
-          - release zookeeper-model
-          - release models-large
-          - release models
-          - release walks
-          - release exploration-large
-          - release exploration
-          - release linearizability
-          - release recipes
-          - release watches
-          - release checkers
-          - release clusters-large
-          - release clusters
-          - release results
-          - release check
-          - release diagnose
-          - release commands
-          - release defects
-          - release documents
-          - release nightly
-          - release faults
-          - release search
-          - release runs-large
-          - release runs
-          - release workloads-large
-          - release workloads
-          - release harness-large
-          - release harness
+          - release --shard=1/12
+          - release --shard=2/12
+          - release --shard=3/12
+          - release --shard=4/12
+          - release --shard=5/12
+          - release --shard=6/12
+          - release --shard=7/12
+          - release --shard=8/12
+          - release --shard=9/12
+          - release --shard=10/12
+          - release --shard=11/12
+          - release --shard=12/12
         include:
           - { series: docker --time 5h, node: 20 }
           - { series: defects, node: 22 }

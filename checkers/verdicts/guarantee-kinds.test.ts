@@ -4,8 +4,8 @@ import { guaranteeKinds } from "../../model/index.ts";
 import { readRules } from "../histories/zookeeper/testing/scripts/rule-tables.ts";
 
 /**
- * The input of the first two is not a history of znodes: see linearizability/verdicts.test.ts and
- * zookeeper/watch-leaks.test.ts. The others have their rows in applications/election.test.ts.
+ * The input of the first two is not a history of znodes: see linearizability/verdicts.slow.test.ts and
+ * zookeeper/watch-leaks.test.ts. The others have their rows in applications/election.slow.test.ts.
  */
 const testedElsewhere = [
   "not-linearizable",

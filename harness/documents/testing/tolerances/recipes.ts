@@ -74,7 +74,7 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
     reason: "An application's session may have expired after it sent them.",
     bound: "Those sent before its first response from after the takeover.",
     tests: [
-      "checkers/histories/applications/election.test.ts",
+      "checkers/histories/applications/election.slow.test.ts",
       "c1 ping`",
       "a stolen lock whose owner only pings",
     ],
@@ -84,7 +84,7 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
     reason: "Applications set up their znodes before they elect.",
     bound: "The first create of a guarded znode, and empty persistent znodes before the session joins.",
     tests: [
-      "checkers/histories/applications/election.test.ts",
+      "checkers/histories/applications/election.slow.test.ts",
       "a stranger that creates the znode",
       "one that creates it again",
     ],

@@ -2,7 +2,7 @@ import type { ServerTolerance } from "../../../../checkers/index.ts";
 import type { ToleranceRow } from "./row.ts";
 
 const disks = "checkers/servers/transaction-logs/tolerances.test.ts";
-const logs = "checkers/servers/server-logs/tolerances.test.ts";
+const logs = "checkers/servers/server-logs/tolerances.slow.test.ts";
 const diagnosis = "checkers/servers/diagnosis/tolerances.test.ts";
 
 export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
