@@ -93,6 +93,8 @@ export class ProgramClient {
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
   #hasAcquired = false;
+  /** True from the request `release` until its response. */
+  #isReleasing = false;
   #nextNumber = 0;
   #copy = 0;
   #inventedSessions = 0;
@@ -223,9 +225,13 @@ export class ProgramClient {
     // This runs before the program's next line is handled. After an `await`, a notification such as "I have
     // lost the lock" could overtake the response that grants it.
     const updateClaim = ({ ok, token }: ProgramResponse): void => {
+      this.#isReleasing = false;
       if (op === "acquire" && ok === true) this.#setClaim(true, token);
     };
-    return this.#perform({ op, value, shape }, (program) => program.request(op, value, updateClaim));
+    return this.#perform({ op, value, shape }, (program) => {
+      this.#isReleasing = op === "release";
+      return program.request(op, value, updateClaim);
+    });
   }
 
   /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
@@ -440,6 +446,7 @@ export class ProgramClient {
     this.#isFrozen = false;
     this.#isCandidate = false;
     this.#hasAcquired = false;
+    this.#isReleasing = false;
     this.recordEvent("killed");
   }
 
@@ -466,7 +473,10 @@ export class ProgramClient {
     const copy = this.#copy;
     this.#contact.reset();
     return this.#launcher.launch({
-      onEvent: ({ value, token }) => this.#setClaim(value, token),
+      onEvent: ({ value, token }) => {
+        // The copy may have regained its lock before it read `release`. Its caller has left by now.
+        if (!this.#isReleasing) this.#setClaim(value, token);
+      },
       onExit: (how) => {
         // A copy that was replaced may report its end late.
         if (this.#copy !== copy) return;

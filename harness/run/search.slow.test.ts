@@ -51,6 +51,23 @@ async function findingsOf(workload: string, mistakes: string, steps: string): Pr
 const two = "c0 joins, c1 joins";
 const election = "leader-election";
 
+/** The holder regains its role, and is told to give it up before its report of that has arrived. */
+const crossing = `${two}, disconnect c0, resume c0, c0 leaves, time passes`;
+
+test.concurrent.for(["lock", election])(
+  "a late claim that crosses the request to give up a %s is no second holder",
+  async (workload, { expect }) => {
+    expect(await findingsOf(workload, "late-output", crossing)).toEqual([]);
+  },
+);
+
+test.concurrent.for(["claims-again", "claims-again late-output"])(
+  "a claim after the response to release counts: %s",
+  async (mistakes, { expect }) => {
+    expect(await findingsOf("lock", mistakes, crossing)).toContain("two-holders");
+  },
+);
+
 test.concurrent.for([
   ["no-heartbeat", "unaware-holder", "lock", `${two}, silence c0 beyond the session`],
   ["keeps-leadership", "unaware-holder", election, `${two}, freeze c0 beyond the session`],

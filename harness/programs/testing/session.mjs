@@ -9,8 +9,9 @@ const int = (n) => {
 const text = (s) => Buffer.concat([int(s.length), Buffer.from(s)]);
 export const root = process.env.ZABCHECK_PATH;
 export const sessionMs = Number(process.env.ZABCHECK_SESSION_MS);
-export const say = (line) => console.log(JSON.stringify(line));
 export const has = (mistake) => process.argv.includes(mistake);
+const write = has("late-output") ? (line) => setTimeout(console.log, 400, line) : console.log;
+export const say = (line) => void write(JSON.stringify(line));
 export const lost = new Error("connection lost");
 
 /** `silenceMs`: when it drops a silent connection. `abandonMs`: when it gives up a session that it cannot reach. */

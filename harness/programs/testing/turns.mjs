@@ -9,8 +9,10 @@
 //   leads-on-error     it takes a connection loss during `exists` for the end of its predecessor
 //   no-sync            after a lost create, it looks for its znode on a server that may lag
 //   never-steps-down   it does not report the end of its claim when it leaves
+//   claims-again       it answers `release`, and then says that it has the lock
 // With `fencing`, it says that it relies on its tokens. With `no-tokens` too, it sends none.
 // `warms-up` is no mistake: it waits a second before it claims the role, as an application that loads its state.
+// `late-output` is no mistake either: its lines take 400 ms to arrive, as on a busy machine.
 // The others have the names of the variants of `zabcheck explore leader-election` and `lock`.
 import { createInterface } from "node:readline";
 import { has, lost, open, root, say, sessionMs } from "./session.mjs";
@@ -36,6 +38,7 @@ const token = () => (mine && has("fencing") && !has("no-tokens") ? Number(mine.s
 function answer(ok, ...ops) {
   if (!ops.includes(request?.op)) return;
   say({ id: request.id, ok, fencing: has("fencing"), token: token() });
+  if (request.op === "release" && has("claims-again")) say({ event, value: true });
   request = undefined;
 }
 function claim(value, isWarm = !has("warms-up")) {
