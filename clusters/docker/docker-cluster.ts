@@ -308,7 +308,8 @@ export class DockerCluster implements Cluster {
       // operating system would write it only after half a minute, so the disks are flushed now.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
-      for (const release of new Set(this.#releases.values())) {
+      const zookeeperReleases = system === undefined ? this.#releases.values() : [];
+      for (const release of new Set(zookeeperReleases)) {
         const note = describeSubstitution(release);
         if (note !== undefined) this.#progress(note);
       }

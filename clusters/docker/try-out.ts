@@ -22,6 +22,8 @@ export interface Trial {
   /** Reads from the container after its end, whatever its exit code. */
   readonly afterwards?: (container: Container) => Promise<void>;
   readonly timeoutMs?: number;
+  /** For a long script: it stops when this process dies, in whatever way. */
+  readonly endsWithUs?: boolean;
 }
 
 export interface TrialResult {
@@ -45,9 +47,14 @@ export async function tryOut(
   trial: Trial,
 ): Promise<TrialResult> {
   let container: Container | undefined;
+  let input: NodeJS.ReadWriteStream | undefined;
   try {
     container = await engine.createContainer(containerOptions(trial, labels));
     if (trial.files !== undefined) await container.putArchive(await archiveOf(trial.files), { path: "/" });
+    if (trial.endsWithUs === true) {
+      input = await container.attach({ stream: true, hijack: true, stdin: true });
+      input.on("error", () => undefined).resume();
+    }
     await container.start();
     if (trial.whileRunning === undefined) return await awaitResult(container, trial);
     await trial.whileRunning(container);
@@ -55,14 +62,24 @@ export async function tryOut(
   } catch (error) {
     return { code: noExitCode, output: reasonOf(error) };
   } finally {
+    input?.end();
     if (container !== undefined) await removeContainer(engine, container.id).catch(() => undefined);
   }
 }
 
+/**
+ * Runs the script in $0 until standard input ends, which the Engine closes together with our connection. When
+ * this shell exits as process 1, all other processes of the container die.
+ */
+const untilEndOfInput = 'exec 3<&0; sh -c "$0" & job=$!; (read _ <&3; kill -9 $job) & wait $job';
+
 function containerOptions(trial: Trial, labels: Record<string, string>): ContainerCreateOptions {
+  const { script, endsWithUs = false } = trial;
+  const wrapper = endsWithUs ? [untilEndOfInput] : [];
   return {
     Image: trial.image,
-    ...(trial.script === undefined ? {} : { Entrypoint: ["sh", "-c"], Cmd: [trial.script] }),
+    ...(script === undefined ? {} : { Entrypoint: ["sh", "-c"], Cmd: [...wrapper, script] }),
+    ...(endsWithUs && { OpenStdin: true, StdinOnce: true, AttachStdin: true }),
     User: "0",
     StopSignal: "SIGKILL",
     Labels: { ...labels, "zabcheck.role": "trial" },

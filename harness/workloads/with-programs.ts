@@ -69,16 +69,19 @@ export function withPrograms({ name, programs }: Workload, givenClients: Program
       "docs/programs.md lists the workloads for programs",
     );
   const { task } = programs;
+  // Our client may lack a package. The user should hear of that before an image is built.
+  const builtIn = systemOfBuiltInClient(givenClients);
+  const command = builtIn === undefined ? (givenClients.command ?? "") : clientCommand(builtIn);
   const clients: ProgramClient[] = [];
   const driver =
     givenClients.isDirected === true && task.turns !== undefined ? stageDriver(task.turns) : taskDriver(task);
 
   const workload: Workload<ProgramOptions> = {
     name,
-    options: optionsFor(systemOfBuiltInClient(givenClients)),
+    options: optionsFor(builtIn),
     setup: async (session) => (givenClients.system === undefined ? createFolder(session) : undefined),
     async work(worker, options) {
-      const client = await openClient(worker, givenClients, options);
+      const client = await openClient(worker, command, givenClients, options);
       clients.push(client);
       const settle = await driver.work(client, worker);
       return async () => {
@@ -170,14 +173,15 @@ function systemOfBuiltInClient({ command, system }: ProgramClients): System | un
 
 function openClient(
   worker: Worker,
+  command: string,
   givenClients: ProgramClients,
   { keepMs, ...settings }: ProgramOptions,
 ): Promise<ProgramClient> {
-  const { command = "", image } = givenClients;
+  const { image } = givenClients;
   const { cluster } = worker.context;
   const system = systemOfBuiltInClient(givenClients);
   return ProgramClient.open(worker, {
-    command: system === undefined ? command : clientCommand(system),
+    command,
     path: `${cluster.folder ?? ""}${path}`,
     keepMs,
     endpoints: cluster.endpoints?.() ?? new Map(),

@@ -40,6 +40,7 @@ export async function download(
     // Maven needs some hundred files before it fetches the first jar. This volume keeps them.
     host: { NetworkMode: "bridge", Binds: ["zabcheck-downloads:/cache"] },
     timeoutMs: downloadMsMax,
+    endsWithUs: true,
     copy: { from: "/out/lib", into: directory },
   }).finally(() => clearInterval(reporting));
   if (code === 0) return;
