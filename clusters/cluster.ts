@@ -1,3 +1,4 @@
+import type { ConnectionOptions as TlsOptions } from "node:tls";
 import type { LoadedRepairs } from "../model/defects/index.ts";
 import type { CrashState, PlannedRestore } from "../model/server-disk.ts";
 import type {
@@ -232,6 +233,8 @@ export interface Endpoint {
   readonly port: number;
   /** The address by which the other servers know it, if that is not `host`. */
   readonly address?: string;
+  /** Present if it accepts only TLS: the client's keys. */
+  readonly tls?: TlsOptions;
 }
 
 export interface AppliedFault {

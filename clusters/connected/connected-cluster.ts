@@ -46,6 +46,8 @@ export interface ConnectedOptions {
   readonly digest?: string;
   /** "user:password" for SASL with DIGEST-MD5. */
   readonly sasl?: string;
+  /** True if the run only records an application. Then there is no folder, and we write no znode. */
+  readonly onlyRecords?: boolean;
   /** The user's own command that applies a fault (fault-command.ts). */
   readonly faultCommand?: string;
   /**
@@ -99,7 +101,8 @@ export class ConnectedCluster implements Cluster {
   }
 
   endpoints(): ReadonlyMap<ServerName, Endpoint> {
-    return new Map(this.servers.map((name) => [name, this.#endpoint(name)]));
+    const { tls } = this.#options;
+    return new Map(this.servers.map((name) => [name, { ...this.#endpoint(name), ...(tls && { tls }) }]));
   }
 
   async supports(kind: FaultKind): Promise<Support> {
@@ -127,6 +130,8 @@ export class ConnectedCluster implements Cluster {
     const dial = (server: ServerName, resume?: SessionCredentials): Promise<ConnectResult> =>
       this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
     const keeper = await Keeper.open(this.servers, dial);
+    // The session has shown that the addresses and the credentials are right.
+    if (this.#options.onlyRecords === true) return keeper.close();
     this.#keeper = keeper;
     const client = await keeper.client();
     try {
@@ -163,6 +168,8 @@ export class ConnectedCluster implements Cluster {
 
   /** The client sees the run's folder as its root: paths are translated in requests, responses and events. */
   async connect(options: ConnectOptions): Promise<ConnectResult> {
+    // The application uses the servers' own paths, and one history must not give a path two meanings.
+    if (this.#options.onlyRecords === true) return this.#dial(options);
     const { onEvent } = options;
     const result = await this.#dial({
       ...options,

@@ -1,7 +1,7 @@
 import { createConnection, isIP } from "node:net";
 import type { Duplex } from "node:stream";
-import { connect as connectSecurely } from "node:tls";
-import type { ConnectFailure, ConnectResult } from "../cluster.ts";
+import { type TLSSocket, connect as connectSecurely } from "node:tls";
+import type { ConnectFailure, ConnectResult, Endpoint } from "../cluster.ts";
 import { ServerConnection, type ConnectionOptions } from "./connection.ts";
 import { ProtocolError } from "./errors.ts";
 import { frameBytesMaxDefault, FrameReader } from "./frames.ts";
@@ -37,6 +37,17 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
   });
 }
 
+/** Wraps a connection to this host in TLS, if there are options for that. */
+export function withTls<Plain extends Duplex>(
+  socket: Plain,
+  host: string,
+  tls: Endpoint["tls"],
+): Plain | TLSSocket {
+  // TLS does not allow an IP address as a server's name. The empty name sends none.
+  const servername = isIP(host) === 0 ? host : "";
+  return tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
+}
+
 /** The phases of a handshake, in order. Without SASL, it skips `authenticating`. */
 type Phase =
   | { readonly name: "dialing" }
@@ -61,9 +72,7 @@ class Handshake {
     this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
     const { host, port, tls, dial } = options;
     const socket = dial?.(port) ?? createConnection({ host, port, noDelay: true });
-    // TLS does not allow an IP address as a server's name. The empty name sends none.
-    const servername = isIP(host) === 0 ? host : "";
-    this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
+    this.#socket = withTls(socket, host, tls);
     // The timer starts only now, because a wrong key makes the line above throw.
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
     this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);

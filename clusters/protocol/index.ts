@@ -1,5 +1,5 @@
 export { type Dialect, dialectOf } from "./codes.ts";
-export { connectToServer } from "./handshake.ts";
+export { connectToServer, withTls } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";

@@ -8,17 +8,21 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.CreateMode;
 
-/** An ordinary Curator application. It knows nothing of zabcheck. */
+/**
+ * An ordinary Curator application. It knows nothing of zabcheck. With the second argument "careless", one member
+ * waits only briefly for the lock, and then acts as its holder anyway.
+ */
 public class CuratorRecipes {
   interface Task {
     void run(int round) throws Exception;
   }
 
   public static void main(String[] arguments) throws Exception {
-    for (int i = 0; i < 4; i++) start(arguments[0], "member-" + i);
+    boolean hasBug = arguments.length > 1 && arguments[1].equals("careless");
+    for (int i = 0; i < 4; i++) start(arguments[0], "member-" + i, hasBug && i == 0);
   }
 
-  static void start(String servers, String name) throws Exception {
+  static void start(String servers, String name, boolean isCareless) throws Exception {
     CuratorFramework client = CuratorFrameworkFactory.newClient(servers, 4000, 4000, new RetryNTimes(10, 300));
     client.start();
     client.blockUntilConnected();
@@ -28,11 +32,13 @@ public class CuratorRecipes {
 
     InterProcessMutex lock = new InterProcessMutex(client, "/lock");
     repeat(100, round -> {
-      if (!lock.acquire(3, TimeUnit.SECONDS)) return;
+      boolean holds = lock.acquire(isCareless ? 1 : 3000, TimeUnit.MILLISECONDS);
+      if (!holds && !isCareless) return;
       try {
         client.create().orSetData().forPath("/ledger", (name + " " + round).getBytes());
+        Thread.sleep(20);
       } finally {
-        lock.release();
+        if (holds) lock.release();
       }
     });
 

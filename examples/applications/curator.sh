@@ -5,4 +5,4 @@ set -e
 here=$(dirname "$0")
 . "$here/jars.sh"
 path=$(jars curator-5.9.0 org.apache.curator:curator-recipes:5.9.0)
-exec $small_java -Xmx128m -cp "$path" "$here/CuratorRecipes.java" "$ZABCHECK_SERVERS"
+exec $small_java -Xmx128m -cp "$path" "$here/CuratorRecipes.java" "$ZABCHECK_SERVERS" "$@"

@@ -28,6 +28,7 @@ import { isModule } from "../terminal/names.ts";
 import { type Progress, noProgress } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
+import { bypassWarnings, hasGaps } from "./analyze-application.ts";
 import { checksFor } from "./check-table.ts";
 import {
   type AvailableEvidence,
@@ -88,7 +89,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   progress.stage("comparing the servers' disks");
   // Other systems than ZooKeeper have no logs that we can read. Then `logs` is undefined.
   const logs = await readLogsOfRun(run);
-  const election = electionOf(manifest, options);
+  const election = electionOf(run, options);
   const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
   const disks = present(evidence.disks);
 
@@ -112,8 +113,9 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const observations = isOfApplication ? observe(readEvents(events), election?.election) : undefined;
   // The manifest calls these figures `evidence`. They are unrelated to the evidence that checks need.
   const exercised = logs === undefined ? undefined : countExercised(run, logs, verdicts);
-  const warnings =
-    lookup.kind === "found" ? [] : [`the workload's own checks did not run again: ${lookup.problem}`];
+  const warnings = isOfApplication ? [...bypassWarnings(events)] : [];
+  if (lookup.kind !== "found")
+    warnings.push(`the workload's own checks did not run again: ${lookup.problem}`);
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
@@ -134,16 +136,19 @@ function countExercised(
 }
 
 /**
- * The application's election, as the caller or else the run names it. A run records all requests of its
- * application on one clock, so the check need not allow for missing requests or for clock errors.
+ * The application's election, as the caller or else the run names it. A run has one clock. On the user's
+ * ensemble, it lacks the requests of other clients, which may take part in the election.
  */
-function electionOf({ spec }: RunManifest, options: CheckingOptions): ElectionOptions | undefined {
+function electionOf(
+  { manifest: { spec, cluster }, events }: StoredRun,
+  options: CheckingOptions,
+): ElectionOptions | undefined {
   const { election, guards } = options.election === undefined ? spec : options;
   if (typeof election !== "string") return undefined;
   return {
     election,
     guards: Array.isArray(guards) ? guards.map(String) : [],
-    hasAllRequests: true,
+    hasAllRequests: cluster.kind !== "connected" && !hasGaps(events),
     clockErrorMs: 0,
   };
 }

@@ -15,9 +15,9 @@ import {
 } from "../../checkers/index.ts";
 import { readRestoreResult } from "../../clusters/index.ts";
 import type { Event } from "../../model/index.ts";
-import { applicationProcess } from "../programs/application.ts";
 import type { Check } from "../workloads/workload.ts";
 import type { AvailableEvidence, EvidenceKinds } from "./evidence.ts";
+import { checkApplication, checkRelay } from "./analyze-application.ts";
 import { summarizeDisks } from "./analyze-disks.ts";
 import { analyzeMessages } from "./analyze-messages.ts";
 import { checkWatchLists } from "./analyze-watch-lists.ts";
@@ -50,7 +50,8 @@ const restartMs = 60_000;
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
   row("zookeeper", ["requests"], (events, { requests }) => checkZookeeper(events, requests)),
-  row("application", ["application"], checkApplication),
+  row("application", ["startedApplication"], checkApplication),
+  row("relay", ["application"], checkRelay),
   row("live-sessions", ["allFaults"], checkLiveSessions),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
   row("session-passwords", ["requests"], checkSessionPasswords),
@@ -110,20 +111,4 @@ function hasAll<Needed extends Kind>(
   needs: readonly Needed[],
 ): evidence is AvailableEvidence & Pick<EvidenceKinds, Needed> {
   return needs.every((kind) => present<unknown>(evidence[kind]) !== undefined);
-}
-
-/**
- * An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks
- * it.
- */
-function checkApplication(events: readonly Event[]): Verdict {
-  const named = {
-    name: "application",
-    meaning: "The application does not fail during the run.",
-    coverage: { examined: 1, skipped: 0 },
-  };
-  const end = events.find(({ process, value }) => process === applicationProcess && value !== "exit code 0");
-  if (end === undefined) return { ...named, verdict: "holds", detail: "It did not fail." };
-  const detail = `It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`;
-  return { ...named, verdict: "unknown", detail };
 }

@@ -57,6 +57,8 @@ export interface EvidenceKinds {
   readonly wire: true;
   /** The history is the recorded traffic of an application. */
   readonly application: true;
+  /** The run has started that application, and so has seen how it ended. */
+  readonly startedApplication: true;
   /** The user has named the application's election. */
   readonly election: ElectionOptions;
   /** A client tried to write through each server all the time. */
@@ -156,11 +158,12 @@ export function evidenceInRun(
   const { disks: hasDisks, wire, isControlled } = evidenceByCluster[cluster.kind];
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
-  const history = evidenceInHistory(events, workload);
+  const history = withSharedEnsemble(evidenceInHistory(events, workload), manifest);
   const disks = hasDisks ? compareDisks({ folder, events, voters: cluster.voters }) : undefined;
   const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
   return {
     ...history,
+    startedApplication: manifest.spec["app"] === undefined ? undefined : true,
     wire,
     allFaults: isControlled,
     steadyWrites: isControlled && !workload?.isScripted ? steadyWrites(run) : undefined,
@@ -180,6 +183,13 @@ export function evidenceInRun(
     messages: recordedMessages(run, logs),
     serverLogs: isControlled ? { logs, zeroMs, unread, disks: present(disks)?.disks } : undefined,
   };
+}
+
+/** An application on the user's ensemble is checked like a capture: its faults and logs are unknown too. */
+function withSharedEnsemble(history: AvailableEvidence, { cluster }: RunManifest): AvailableEvidence {
+  if (history.application === undefined || cluster.kind !== "connected") return history;
+  const partial = { hasOneClock: true, reportsSuspicions: true };
+  return { ...history, requests: { partial, isInWireOrder: true } };
 }
 
 /** For a file that not every run has. This one had it, if it has a verdict of its check. */

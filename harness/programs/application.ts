@@ -1,11 +1,10 @@
 import { createWriteStream, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ConnectionDecoder, Recording } from "../../clusters/index.ts";
 import { OperationError, redact } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
-import { ClientNetwork } from "./client-network.ts";
+import { type ApplicationRelay, applicationProcess } from "./application-relay.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
 /** How long an application may take to get its first response. */
@@ -16,47 +15,30 @@ const backgroundStartMs = 10_000;
 const shutdownGraceMs = 10_000;
 const pollMs = 50;
 
-/** The process of the event that says how an application exited before the end of the run. */
-export const applicationProcess = "application";
-
 /** A command line, and the image in which it runs if it is not a process of this machine. */
 export type ApplicationCommand = Pick<LaunchOptions, "command" | "image">;
 
-/**
- * An unmodified application as the only client of a run. It reaches each server through a relay, which
- * records its traffic.
- */
+/** The processes of an unmodified application that a run starts. They reach the servers through a relay. */
 export class Application {
   readonly #program: ApplicationCommand;
   readonly #context: RunContext;
   readonly #log: string;
-  #network: ClientNetwork | undefined;
+  readonly #relay: ApplicationRelay;
   #process: ProcessHandle | undefined;
-  #hasResponses = false;
   /** Set only when its log is complete, so that an error can quote the last line. */
   #exitReason: string | undefined;
   #isStopped = false;
 
-  constructor(program: ApplicationCommand, context: RunContext) {
+  constructor(program: ApplicationCommand, relay: ApplicationRelay, context: RunContext) {
+    this.#relay = relay;
     this.#program = program;
     this.#context = context;
     this.#log = join(dirname(context.recorder.path), "app.log");
   }
 
   async start(): Promise<void> {
-    const context = this.#context;
-    const recording = new Recording({
-      record: (event) => {
-        this.#hasResponses ||= event.zxid !== undefined;
-        context.record(event);
-      },
-      processes: { first: 0, step: context.options.workers + 1 },
-    });
-    this.#network = await ClientNetwork.open(context.cluster.endpoints?.() ?? new Map(), (server) =>
-      new ConnectionDecoder(recording, "the application", server).expectHandshake(),
-    );
-    const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
-    const child = await launchProgram({ ...this.#program, environment, ports: this.#network.ports });
+    const environment = { ZABCHECK_SERVERS: this.#relay.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
+    const child = await launchProgram({ ...this.#program, environment, ports: this.#relay.ports });
     this.#process = child;
     this.#recordOutputAndExit(child);
   }
@@ -69,7 +51,7 @@ export class Application {
     void child.ended.then((reason) => {
       log.end(() => (this.#exitReason = reason));
       if (!this.#isStopped)
-        this.#context.record({ process: applicationProcess, type: "info", f: "ended", value: reason });
+        this.#relay.record({ process: applicationProcess, type: "info", f: "ended", value: reason });
       return reason;
     });
   }
@@ -77,7 +59,7 @@ export class Application {
   /** Resolves after its first response. Throws OperationError if it fails, or does not connect. */
   async begun(): Promise<void> {
     const context = this.#context;
-    const isWaiting = (): boolean => !this.#hasResponses && !context.stopping;
+    const isWaiting = (): boolean => !this.#relay.hasResponses && !context.stopping;
     const hasExited = (): boolean => this.#exitReason !== undefined;
 
     for (let runningMs = 0; isWaiting() && !hasExited(); runningMs += pollMs) {
@@ -115,6 +97,5 @@ export class Application {
     this.#process?.terminate();
     await Promise.race([this.#process?.ended, delay(shutdownGraceMs, undefined, { ref: false })]);
     this.#process?.kill();
-    await this.#network?.close();
   }
 }

@@ -1,4 +1,4 @@
-import { createServer, connect, type Server, type Socket } from "node:net";
+import { createServer, connect, isIPv6, type Server, type Socket } from "node:net";
 import type { ConnectionDecoder } from "../../clusters/capture/index.ts";
 import type { Endpoint, SessionCredentials } from "../../clusters/cluster.ts";
 import {
@@ -7,21 +7,34 @@ import {
   type Piece,
   grantedSession,
   isWriteRequest,
+  withTls,
   xidOf,
 } from "../../clusters/protocol/index.ts";
 import type { ServerName } from "../../model/index.ts";
+import { unusablePort } from "../terminal/ports.ts";
 
 type Side = "client" | "server";
 const sides = ["client", "server"] as const;
 
 const oppositeOf = { client: "server", server: "client" } as const;
 
+/** Gets the bytes of one connection. */
+export type ConnectionRecorder = Pick<ConnectionDecoder, "fromClient" | "fromServer" | "end">;
+
+export interface NetworkOptions {
+  /** Where to listen, for each server in turn. By default, on free ports of the loopback. */
+  readonly listen?: readonly Endpoint[] | undefined;
+  /** True if no fault will strike. Bytes then pass as they come, and so does the end of a client's stream. */
+  readonly isTransparent?: boolean;
+}
+
 /** A client's connection, and the connection that forwards it to the server. */
 interface Link {
   readonly client: Socket;
   readonly server: Socket;
-  /** Both are absent for other protocols than ZooKeeper's. */
-  readonly decoder: ConnectionDecoder | undefined;
+  /** Absent for other protocols than ZooKeeper's, and once the connection's end is recorded. */
+  decoder: ConnectionRecorder | undefined;
+  /** Absent if no fault can strike a single packet. */
   readonly splitter: PacketSplitter | undefined;
   /** By sender: a delayed packet, and all that came after it. */
   readonly heldPackets: { readonly [from in Side]: Piece[] };
@@ -41,14 +54,17 @@ export type PacketAction = "pass" | "lose" | "delay" | "lag";
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
- * to that server. This cuts off one client, without privileges, and leaves the others connected.
+ * to that server, with TLS if it needs that. This cuts off one client, without privileges, and leaves the others connected.
  *
  * There are three kinds of faults. `cut` stalls all bytes until `heal`. `disconnect` closes and refuses
  * connections until `resume`. An interceptor loses a single packet, or delays it until `resume`.
  */
 export class ClientNetwork {
   readonly #listeners: Server[] = [];
-  readonly #ports: number[] = [];
+  readonly #addresses: Endpoint[] = [];
+  readonly #isTransparent: boolean;
+  /** Sockets whose link has ended, while they send their last bytes. */
+  readonly #draining = new Set<Socket>();
   readonly #links = new Set<Link>();
   /** Called with the id of each session that a server grants. */
   onSession: ((session: string) => void) | undefined;
@@ -64,27 +80,40 @@ export class ClientNetwork {
   #isCut = false;
   #isRefusing = false;
 
-  /** `record` creates the decoder that records a new connection. */
+  private constructor(isTransparent: boolean) {
+    this.#isTransparent = isTransparent;
+  }
+
+  /** `record` creates the decoder that records a new connection. Throws OperationError if it cannot listen. */
   static async open(
     endpoints: ReadonlyMap<ServerName, Endpoint>,
-    record?: (server: ServerName) => ConnectionDecoder,
+    record?: (server: ServerName) => ConnectionRecorder,
+    { listen: wanted, isTransparent = false }: NetworkOptions = {},
   ): Promise<ClientNetwork> {
-    const network = new ClientNetwork();
-    for (const [server, endpoint] of endpoints) {
-      const listener = createServer((client) => network.#accept(client, endpoint, record?.(server)));
+    const network = new ClientNetwork(isTransparent);
+    for (const [position, [server, endpoint]] of [...endpoints].entries()) {
+      const listener = createServer({ allowHalfOpen: isTransparent }, (client) =>
+        network.#accept(client, endpoint, record?.(server)),
+      );
       network.#listeners.push(listener);
-      network.#ports.push(await listen(listener));
+      const { host, port } = wanted?.[position] ?? { host: "127.0.0.1", port: 0 };
+      try {
+        network.#addresses.push({ host, port: await listen(listener, host, port) });
+      } catch (error) {
+        await network.close();
+        throw unusablePort(port, "--listen", error);
+      }
     }
     return network;
   }
 
   get ports(): readonly number[] {
-    return this.#ports;
+    return this.#addresses.map(({ port }) => port);
   }
 
   /** The servers as this client sees them: "127.0.0.1:40001,127.0.0.1:40002". */
   get addresses(): string {
-    return this.#ports.map((port) => `127.0.0.1:${port}`).join(",");
+    return this.#addresses.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`).join(",");
   }
 
   get isConnected(): boolean {
@@ -138,6 +167,7 @@ export class ClientNetwork {
   disconnect(): void {
     this.#isRefusing = true;
     for (const link of this.#links) this.#end(link);
+    for (const socket of this.#draining) socket.destroy();
   }
 
   /** Accepts connections again, and delivers what was delayed. */
@@ -168,15 +198,15 @@ export class ClientNetwork {
     await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
   }
 
-  #accept(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
+  #accept(client: Socket, { host, port, tls }: Endpoint, decoder: ConnectionRecorder | undefined): void {
     if (this.#isRefusing) {
       this.onBroken?.();
       client.destroy();
       return;
     }
 
-    const server = connect({ host, port });
-    const splitter = decoder && new PacketSplitter();
+    const server = withTls(connect({ host, port, noDelay: true }), host, tls);
+    const splitter = decoder === undefined || this.#isTransparent ? undefined : new PacketSplitter();
     const link: Link = {
       client,
       server,
@@ -188,17 +218,23 @@ export class ClientNetwork {
     };
     this.#links.add(link);
     for (const side of sides) this.#forwardFrom(link, side);
+    if (!this.#isTransparent) return;
+    // A client may still read after its last byte, as `nc` does. Or it has gone, so no later reply is recorded.
+    client.on("end", () => {
+      recordEnd(link);
+      server.end();
+    });
   }
 
   /** Sets up one direction of a link. */
   #forwardFrom(link: Link, side: Side): void {
-    const { decoder, splitter } = link;
+    const { splitter } = link;
     const from = link[side];
     const to = link[oppositeOf[side]];
     from.setNoDelay(true);
     from.on("data", (bytes: Buffer) => {
       // A request is recorded before it is forwarded, so that the history has it before any server does.
-      if (side === "client") decoder?.fromClient(bytes);
+      if (side === "client") link.decoder?.fromClient(bytes);
       const pieces = splitter?.split(side, bytes) ?? [{ bytes }];
       for (const piece of pieces)
         if (side === "client" || !takeOwnReply(link, piece)) this.#route(link, side, piece);
@@ -210,7 +246,7 @@ export class ClientNetwork {
     from.on("error", () => from.destroy());
     from.on("close", () => {
       // During a cut, the other end learns of the close only in `heal`.
-      if (this.#isCut) decoder?.end(closed);
+      if (this.#isCut) link.decoder?.end(closed);
       else this.#end(link, side);
     });
     if (this.#isCut) from.pause();
@@ -261,12 +297,27 @@ export class ClientNetwork {
   #end(link: Link, closedBy?: Side): void {
     const isWanted = closedBy === "client" || link.splitter?.isClosing === true;
     if (this.#links.delete(link) && !isWanted) this.onBroken?.();
-    link.decoder?.end(closed);
-    for (const side of sides) link[side].destroy();
+    recordEnd(link);
+    for (const side of sides) {
+      if (closedBy === undefined || link[side].destroyed) link[side].destroy();
+      else this.#drain(link[side]);
+    }
+  }
+
+  /** Closes a socket, but first sends what the other end wrote before it closed. */
+  #drain(socket: Socket): void {
+    this.#draining.add(socket);
+    socket.once("close", () => this.#draining.delete(socket));
+    socket.destroySoon();
   }
 }
 
 const closed = "the connection was closed";
+
+function recordEnd(link: Link): void {
+  link.decoder?.end(closed);
+  link.decoder = undefined;
+}
 
 /** Notes a server's frame, and returns true if it answers a request of `catchUp`. */
 function takeOwnReply({ sent }: Link, { bytes }: Piece): boolean {
@@ -279,10 +330,11 @@ function hasDelayedPacket({ heldPackets }: Link): boolean {
   return heldPackets.client.length > 0 || heldPackets.server.length > 0;
 }
 
-async function listen(server: Server): Promise<number> {
+async function listen(server: Server, host: string, port: number): Promise<number> {
   await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(0, "127.0.0.1", resolve);
+    // The handler stays, so that a failure to accept one connection does not end the others.
+    server.on("error", reject);
+    server.listen(port, host, resolve);
   });
   const address = server.address();
   if (address === null || typeof address === "string") throw new Error("a listener without a port");

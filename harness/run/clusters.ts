@@ -115,14 +115,16 @@ export function isServerVariant(name: string | undefined): name is ServerVariant
 }
 
 async function createConnectedCluster(
-  { credentials, yes, faultCommand }: RunSpec,
+  { workload, credentials, yes, faultCommand }: RunSpec,
   connect: string,
 ): Promise<Cluster> {
   const endpoints = parseServers(connect);
   const logins = credentials === undefined ? {} : readCredentials(credentials);
-  if (!yes) await askBefore(endpoints);
+  const onlyRecords = workload === "app";
+  if (!yes) await askBefore(endpoints, onlyRecords);
   return new ConnectedCluster({
     endpoints,
+    onlyRecords,
     ...logins,
     ...(faultCommand === undefined ? {} : { faultCommand }),
   });

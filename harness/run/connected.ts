@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
-import { isIP } from "node:net";
 import { createSecureContext } from "node:tls";
 import { z } from "zod";
 import type { ConnectedOptions, Endpoint } from "../../clusters/index.ts";
 import { messageOf } from "../../model/errors.ts";
-import { InputError, learnSecrets } from "../../model/index.ts";
+import { InputError, learnSecrets, plural } from "../../model/index.ts";
 import { fields, firstIssue, readJsonFile } from "../input/json-file.ts";
 import { requireConsent } from "../terminal/consent.ts";
+import { isLoopback } from "../terminal/ports.ts";
 
 const serversMax = 9;
 const expected = `expected HOST:PORT,HOST:PORT,..., for ${serversMax} servers at most`;
@@ -16,13 +16,36 @@ export function parseServers(text: string): readonly Endpoint[] {
   const addresses = text.split(",");
   if (addresses.length > serversMax) throw new InputError(`--connect: ${addresses.length} servers`, expected);
   return addresses.map((each) => {
-    const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:/\s]+)):(\d+)$/.exec(each.trim()) ?? [];
-    const host = bracketed ?? plain;
-    const port = Number(digits);
-    if (host === undefined || !(port >= 1 && port <= 65535))
+    const endpoint = parseAddress(each);
+    if (endpoint === undefined)
       throw new InputError(`--connect: '${each}' is not the address of a server`, expected);
-    return { host, port };
+    return endpoint;
   });
+}
+
+/** "2181,0.0.0.0:2182": where the relay listens for each server of `connect`. Throws InputError. */
+export function parseListen(text: string, connect: string): readonly Endpoint[] {
+  const hint = "expected PORT or HOST:PORT for each server of --connect, such as 12181,12182,12183";
+  const endpoints = text.split(",").map((each) => {
+    // The relay holds the user's keys, so only a named host opens it to other machines.
+    const endpoint = parseAddress(each.includes(":") ? each : `127.0.0.1:${each.trim()}`);
+    if (endpoint === undefined) throw new InputError(`--listen: '${each}' is not a port`, hint);
+    return endpoint;
+  });
+  const servers = parseServers(connect).length;
+  if (endpoints.length !== servers)
+    throw new InputError(
+      `--listen: ${plural(endpoints.length, "port")} for ${plural(servers, "server")}`,
+      hint,
+    );
+  return endpoints;
+}
+
+function parseAddress(text: string): Endpoint | undefined {
+  const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:/\s]+)):(\d+)$/.exec(text.trim()) ?? [];
+  const host = bracketed ?? plain;
+  const port = Number(digits);
+  return host !== undefined && port >= 1 && port <= 65535 ? { host, port } : undefined;
 }
 
 const login = z.string().regex(/^[^:]+:/, 'expected "user:password"');
@@ -72,13 +95,12 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
 /**
  * Asks before anything is written to an ensemble on other machines. Throws InputError unless the user agrees.
  */
-export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
+export async function askBefore(endpoints: readonly Endpoint[], onlyRecords: boolean): Promise<void> {
   const remote = endpoints.find(({ host }) => !isLoopback(host));
   if (remote === undefined) return;
   const reason = `${remote.host}:${remote.port} is on another machine`;
-  await requireConsent(`--connect: ${reason}, and zabcheck would load it and write to /zabcheck-runs`, []);
-}
-
-function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
+  const effect = onlyRecords
+    ? "the application would use it"
+    : "zabcheck would load it and write to /zabcheck-runs";
+  await requireConsent(`--connect: ${reason}, and ${effect}`, []);
 }

@@ -47,10 +47,10 @@ function availableHeapBytes(): number {
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
-  const { rate, time, app, servers = 0, observers = 0 } = spec;
+  const { rate, time, workload, servers = 0, observers = 0 } = spec;
   // The number of operations is unknown if programs choose their own rate, or if the step `end` decides how
   // long the run takes. `isMemoryFull` guards such runs while they work.
-  const hasOwnRate = hasPrograms(spec) || app !== undefined;
+  const hasOwnRate = hasPrograms(spec) || workload === "app";
   const hasOwnEnd = schedule?.steps.some((step) => step.do === "end") === true;
   if (hasOwnRate || hasOwnEnd) return;
 

@@ -8,6 +8,7 @@ import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
+import { parseListen } from "./connected.ts";
 import { type RunSpec, clusterKindOf, hasPrograms } from "./spec.ts";
 
 /**
@@ -17,15 +18,21 @@ import { type RunSpec, clusterKindOf, hasPrograms } from "./spec.ts";
 export function prepareClients(
   spec: RunSpec,
   workload: Workload,
-  { isDirected = false }: { readonly isDirected?: boolean } = {},
+  {
+    isDirected = false,
+    note = () => {},
+  }: { readonly isDirected?: boolean; readonly note?: (line: string) => void } = {},
 ): PreparedWorkload {
   const { variant, options } = spec;
   const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
   requireKnownVariant(spec, clientVariants);
   if (spec.connect !== undefined) requireHarmless(spec, workload);
 
-  if (spec.app !== undefined)
-    return withApplication({ command: spec.app, image: spec.programImage }, options);
+  if (spec.workload === "app") {
+    const program = spec.app === undefined ? undefined : { command: spec.app, image: spec.programImage };
+    const listen = spec.listen === undefined ? undefined : parseListen(spec.listen, spec.connect!);
+    return withApplication({ program, listen, isOnOwnEnsemble: spec.connect !== undefined, note }, options);
+  }
   if (!hasPrograms(spec))
     return {
       ...prepareWorkload(workload, options),
@@ -65,12 +72,6 @@ function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): 
 
 /** Throws InputError for clients that could affect more of the user's ensemble than the run's own folder. */
 function requireHarmless({ options }: RunSpec, workload: Workload): void {
-  if (workload.isForeign === true)
-    throw new InputError(
-      "--connect cannot keep an application within the run's folder",
-      "leave --connect out",
-    );
-
   const harmful = harmfulApiOptions.find((name) => Number(options[name] ?? 0) !== 0);
   if (workload === api && harmful !== undefined)
     throw new InputError(

@@ -80,7 +80,7 @@ export async function prepareRun(
   const fixedSchedule = overrides.schedule ?? requested.schedule;
   const spec = await completeSpec(requested, workload, fixedSchedule);
   const hasProgramSteps = programCopiesIn(fixedSchedule) > 0;
-  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps });
+  const clients = prepareClients(spec, workload, { isDirected: hasProgramSteps, note: progress.note });
   if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, fixedSchedule);
   const choice = chooseFaults(spec.faults);

@@ -13,6 +13,7 @@ import type { Settle } from "../workloads/workload.ts";
 import { searchFailpoints } from "./failpoint-search.ts";
 import { isMemoryFull } from "./memory.ts";
 import type { PreparedRun } from "./prepare.ts";
+import { runsUntilStopped } from "./spec.ts";
 
 const progressIntervalMs = 250;
 
@@ -42,6 +43,7 @@ export async function runWorkload(
   { directory, progress, seenMessages }: WorkloadEnvironment,
 ): Promise<WorkloadResult> {
   const { cluster, spec, searchActions, clients } = request;
+  const timeMs = runsUntilStopped(spec) ? Infinity : spec.time;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
   const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
@@ -55,7 +57,7 @@ export async function runWorkload(
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
     const counts = `${plural(context.operations, "operation")}, ${plural(faults.applied, "fault")}`;
-    progress.update(elapsedMs / spec.time, counts);
+    progress.update(timeMs === Infinity ? null : elapsedMs / timeMs, counts);
   }, progressIntervalMs);
   try {
     const workers = Array.from({ length: spec.clients }, (_, i) =>
@@ -79,8 +81,11 @@ export async function runWorkload(
     if (isSteady && spec.vary) background.push(monitor(context));
 
     const failure = firstFailure([...workers, ...background, faulting]);
-    const endNs = startNs + spec.time * 1e6;
-    await Promise.race([sleepUntil(context, endNs, () => stopIfMemoryIsFull(context, directory)), failure]);
+    const endNs = startNs + timeMs * 1e6;
+    await Promise.race([
+      sleepUntil(context, endNs, () => stopIfMemoryIsFull(request, context, directory)),
+      failure,
+    ]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
     if (cluster.kind === "docker") await Promise.race([faulting, failure]);
@@ -98,6 +103,7 @@ export async function runWorkload(
 
 /** A trace ends with its last step, whatever the time limit is. */
 function stageOf({ clients, spec, trace }: PreparedRun): string {
+  if (runsUntilStopped(spec)) return "recording until Ctrl-C";
   return `running ${clients.name}${trace === undefined ? ` for ${duration(spec.time)}` : ""}`;
 }
 
@@ -153,8 +159,10 @@ function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
 const sliceMs = 100;
 
 /** A shorter run with a verdict is worth more than a long one without. */
-function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void {
+function stopIfMemoryIsFull({ clients }: PreparedRun, context: RunContext, directory: RunDirectory): void {
   if (!isMemoryFull(directory)) return;
+  if (clients.stopRecording !== undefined)
+    return clients.stopRecording("the check of a longer history would not fit into memory");
   context.stop();
   const reason = `it ended after ${duration(context.now() / 1e6)}, because the check of a longer one would not fit into memory`;
   const { machineLimits = [] } = directory.manifest;

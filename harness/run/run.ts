@@ -38,7 +38,7 @@ import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
 import { runWorkload } from "./run-workload.ts";
 import { wordsOfRun } from "./spec-flags.ts";
-import type { RunSpec } from "./spec.ts";
+import { type RunSpec, runsUntilStopped } from "./spec.ts";
 
 export interface RunResult {
   readonly directory: string;
@@ -142,7 +142,9 @@ async function checkRun(
       model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
     writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
   };
-  saveAnalysis(directory, await analyzeRun(directory.path, { events, workload, progress, onDisks }));
+  const analysis = await analyzeRun(directory.path, { events, workload, progress, onDisks });
+  saveAnalysis(directory, analysis);
+  for (const warning of analysis.warnings) warningsTo(directory)(warning);
 }
 
 /** A longer command has a schedule or patterns in it, and nobody would read it. */
@@ -155,7 +157,7 @@ function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDire
   // it.
   if (origin?.kind === "trace" || spec.faults === "failpoints") return replay;
   const hasNamedWorkload =
-    workloadNames.includes(spec.workload) || isModule(spec.workload) || spec.app !== undefined;
+    workloadNames.includes(spec.workload) || isModule(spec.workload) || spec.workload === "app";
   if (!hasNamedWorkload) return null;
   if (origin?.kind === "replay" || origin?.kind === "shrink") return replay;
   const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(shellQuote).join(" ");
@@ -181,7 +183,13 @@ async function startCluster(
     // Writing each event at once lets the history survive a kill of zabcheck. An embedded run saves that
     // cost, unless it records an application.
     const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
-    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce);
+    // On the user's ensemble, the application shares its znodes with clients that nobody records.
+    const isPartial = cluster.kind === "connected" && spec.workload === "app";
+    const recorder = new HistoryRecorder(
+      directory.file("history"),
+      writesAtOnce,
+      isPartial ? { hasOneClock: true } : undefined,
+    );
     const scriptedClients = scriptedClientsIn(request.schedule);
     const context = new RunContext({
       cluster,
@@ -254,7 +262,9 @@ async function recordHistory(
     directory.update({ operations: context.operations, cluster: ran });
     await collect(cluster, directory);
   }
-  directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
+  if (runsUntilStopped(request.spec))
+    directory.update({ status: "checking", durationMs: Math.ceil(context.stoppedNs / 1e6) });
+  else directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
   return strikeCounts;
 }
 

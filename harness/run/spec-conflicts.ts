@@ -50,23 +50,25 @@ function refusePathConflicts(spec: RunSpec, spell: Spell): void {
 }
 
 function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
-  if (spec.workload === "app" && spec.app === undefined)
+  const recording = (["app", "listen"] as const).find((name) => spec[name] !== undefined);
+  if (spec.workload === "app" && recording === undefined)
     throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
-  if (spec.workload !== "app" && spec.app !== undefined)
+  if (spec.workload !== "app" && recording !== undefined)
     throw new InputError(
-      `${spell("app")} replaces the workload ${spec.workload}`,
+      `${spell(recording)} replaces the workload ${spec.workload}`,
       "leave the workload out, or name it app",
     );
 
-  if (spec.app !== undefined && spec.program !== undefined) throw exclusionError("app", "program", spell);
-  if (spec.app !== undefined && spec.clients !== 1) throw exclusionError("app", "clients", spell);
+  if (recording !== undefined && spec.program !== undefined)
+    throw exclusionError(recording, "program", spell);
+  if (recording !== undefined && spec.clients !== 1) throw exclusionError(recording, "clients", spell);
 
   if (spec.pairs !== undefined && spec.faults !== "systematic")
     throw new InputError(
       `${spell("pairs")} does not apply to faults that are not systematic`,
       "leave it out",
     );
-  if (spec.election !== undefined && spec.app === undefined) throw dependencyError("election", "app", spell);
+  if (spec.election !== undefined && recording === undefined) throw dependencyError("election", "app", spell);
   if (spec.guards !== undefined && spec.election === undefined)
     throw dependencyError("guards", "election", spell);
 }

@@ -6,6 +6,7 @@ import { drawTargetedPace } from "../faults/targeted-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import { type Schedule, type WrittenSchedule, formatSchedule, kindsOfFaults } from "../faults/schedule.ts";
 import { type WrittenLogPattern, readLogPatterns } from "../analysis/log-patterns.ts";
+import { durationMsMax, formatDuration } from "../terminal/command-line.ts";
 import { drawEnsemble } from "./drawn-settings.ts";
 import { readConfiguration, readSchedule } from "./option-files.ts";
 import {
@@ -81,8 +82,14 @@ export class RunOptionTable {
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
     default: {
-      described: "60s; at most 30m with systematic faults",
-      derive: ({ faults }) => (faults === "systematic" ? "30m" : "60s"),
+      described: "60s; at most 30m with systematic faults; until Ctrl-C with --listen",
+      derive({ faults, schedule, listen, app }) {
+        if (faults === "systematic") return "30m";
+        // Faults are drawn beforehand, so they need an end.
+        const onlyListens =
+          listen !== undefined && app === undefined && faults === "none" && schedule === undefined;
+        return onlyListens ? formatDuration(durationMsMax) : "60s";
+      },
     },
   };
   readonly pairs: RunOption<"recovery" | "all" | undefined> = {
@@ -113,8 +120,8 @@ export class RunOptionTable {
     // Each copy of a program needs memory.
     default: {
       described: "10; 3 programs",
-      derive({ app, program, system }) {
-        if (app !== undefined) return 1;
+      derive({ workload, program, system }) {
+        if (workload === "app") return 1;
         return program === undefined && system === undefined ? 10 : 3;
       },
     },
@@ -160,12 +167,12 @@ export class RunOptionTable {
     group: "Clients",
     help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
     mayHoldSecret: true,
-    clusters: ["embedded", "docker"],
+    clusters: ["embedded", "docker", "connected"],
   };
   readonly election: RunOption<string | undefined> = {
     ...text("path", znodePath),
     group: "Clients",
-    help: "with --app: check the election or lock at this znode",
+    help: "with --app or --listen: check the election or lock at this znode",
     isHarmless: true,
   };
   readonly guards: RunOption<readonly string[] | undefined> = {
@@ -346,6 +353,12 @@ export class RunOptionTable {
     help: "a password and TLS keys, as JSON",
     clusters: connectedClusters,
   };
+  readonly listen: RunOption<string | undefined> = {
+    ...text("ports"),
+    group: "Your own ensemble",
+    help: "record an application that you start: a PORT of the loopback, or HOST:PORT, for each server",
+    clusters: connectedClusters,
+  };
   readonly faultCommand: RunOption<string | undefined> = {
     ...text("command"),
     group: "Your own ensemble",
@@ -417,6 +430,11 @@ export function clusterKindOf({
 }: Pick<RunOptions, "cluster" | "system" | "connect">): Cluster["kind"] {
   if (connect !== undefined) return "connected";
   return system === undefined ? (cluster ?? "embedded") : "system";
+}
+
+/** True if only the user ends the run. The longest `time` stands for that. */
+export function runsUntilStopped({ listen, time }: RunSpec): boolean {
+  return listen !== undefined && time === durationMsMax;
 }
 
 /** True if the clients are copies of a program: the user's, or our client for another system. */

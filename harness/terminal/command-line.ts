@@ -26,7 +26,7 @@ export function resultsOption(description = "folder with the results"): Option {
 
 const durationUnitsMs: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-const durationMsMax = 1000 * durationUnitsMs["h"]!;
+export const durationMsMax: number = 1000 * durationUnitsMs["h"]!;
 
 /** Converts a number with a unit, such as "1.5h", to a positive whole number of base units, if it is one. */
 function parseQuantity(text: string, units: { readonly [unit: string]: number }): number | undefined {

@@ -1,7 +1,7 @@
 import { InputError } from "../../model/index.ts";
 import type { Workload } from "./workload.ts";
 
-/** How the traffic of `--app` is checked. Its clients are in `programs/application.ts`. */
+/** How the traffic of `--app` or `--listen` is checked. Its clients are in `with-application.ts`. */
 export const application: Workload = {
   name: "app",
   work() {

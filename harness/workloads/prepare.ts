@@ -27,6 +27,8 @@ export interface PreparedWorkload {
   readonly direct?: TakeProgramStep;
   /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
   begun?(context: RunContext): Promise<void>;
+  /** Present if the clients must keep their connections when the history can take no more. */
+  stopRecording?(reason: string): void;
   /** Ends what the workload has started besides sessions. Called no matter how the run ends. */
   end?(): Promise<void>;
 }

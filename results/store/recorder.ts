@@ -1,5 +1,5 @@
-import { closeSync, openSync, writeSync } from "node:fs";
-import { encodeEvent, encodeHeader, type Event } from "../../model/index.ts";
+import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
+import { encodeEvent, encodeHeader, type Event, type Partiality } from "../../model/index.ts";
 import { whileWriting } from "./folders.ts";
 
 /** An event without its index, which the recorder adds. */
@@ -20,21 +20,26 @@ export class HistoryRecorder {
   readonly path: string;
   readonly #descriptor: number;
   readonly #writesThrough: boolean;
-  #count = 0;
+  /** The events and bytes that the file has. */
+  #writtenEvents = 0;
+  #writtenBytes = 0;
   #pending = "";
   #pendingEvents = 0;
   #closed = false;
 
-  /** Throws OperationError if the file cannot be created. Does not overwrite an existing file. */
-  constructor(path: string, through: boolean) {
+  /**
+   * Throws OperationError if the file cannot be created. Does not overwrite an existing file. `partial` marks
+   * a history that may lack writes.
+   */
+  constructor(path: string, through: boolean, partial?: Partiality) {
     this.path = path;
     this.#writesThrough = through;
     this.#descriptor = this.#attempt(() => openSync(path, "ax"));
-    this.#write(encodeHeader());
+    this.#write(encodeHeader(partial));
   }
 
   append(recorded: Recorded): Event {
-    const event: Event = { index: this.#count++, ...recorded };
+    const event: Event = { index: this.#writtenEvents + this.#pendingEvents, ...recorded };
     this.#pending += encodeEvent(event);
     this.#pendingEvents++;
     if (this.#writesThrough || this.#pendingEvents >= batchEventsMax) this.flush();
@@ -43,9 +48,11 @@ export class HistoryRecorder {
 
   flush(): void {
     const text = this.#pending;
+    const events = this.#pendingEvents;
     this.#pending = "";
     this.#pendingEvents = 0;
     if (text !== "") this.#write(text);
+    this.#writtenEvents += events;
   }
 
   /** Idempotent. */
@@ -58,10 +65,17 @@ export class HistoryRecorder {
 
   #write(text: string): void {
     const bytes = Buffer.from(text, "utf8");
-    let written = 0;
-    while (written < bytes.length) {
-      written += this.#attempt(() => writeSync(this.#descriptor, bytes, written));
-    }
+    this.#attempt(() => {
+      let written = 0;
+      try {
+        while (written < bytes.length) written += writeSync(this.#descriptor, bytes, written);
+      } catch (error) {
+        // Half a line would make the file unreadable if a later write succeeds.
+        if (written > 0) ftruncateSync(this.#descriptor, this.#writtenBytes);
+        throw error;
+      }
+    });
+    this.#writtenBytes += bytes.length;
   }
 
   #attempt<T>(step: () => T): T {

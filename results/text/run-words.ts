@@ -25,7 +25,7 @@ export function workSentence({
   spec,
   evidence,
 }: RunManifest): string {
-  const who = spec["app"] === undefined ? plural(clients, "client") : "The application";
+  const who = (spec["app"] ?? spec["listen"]) === undefined ? plural(clients, "client") : "The application";
   const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
   const time = duration(stoppedNs === undefined ? durationMs : stoppedNs / 1e6);
   const isVirtual =

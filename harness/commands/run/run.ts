@@ -8,7 +8,7 @@ import { runOutputOf } from "../../run/library.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { runOrSearch } from "../../run/search.ts";
-import type { RunOptions, RunSpec } from "../../run/spec.ts";
+import { type RunOptions, type RunSpec, runsUntilStopped } from "../../run/spec.ts";
 import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
@@ -47,7 +47,8 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     full: () => fullHelp(workloads),
   });
   command.action((workload: string | undefined, flags: RunFlags) => {
-    if (workload === undefined && readRunOptions().app === undefined)
+    const { app, listen } = readRunOptions();
+    if (workload === undefined && (app ?? listen) === undefined)
       throw new InputError(
         "missing required argument 'workload'",
         "name one, such as register, or give --app; see zabcheck run --help",
@@ -104,6 +105,7 @@ Examples:
   zabcheck run register --variant commit-without-quorum --faults partition
   zabcheck run leader-election --program 'python my_election.py'
   zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
+  zabcheck run --connect zk1:2281,zk2:2281 --credentials keys.json --listen 12181,12182
   zabcheck run ./my-workload.ts --faults all`;
 }
 
@@ -129,6 +131,7 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
   const result = await withInterruption(
     (signal) => runOrSearch(prepared, { results, progress, signal }),
     progress.note,
+    runsUntilStopped(spec) ? "checking what was recorded" : undefined,
   );
   if (flags.json === true) printJson(runOutputOf(result));
   else printSummary(runTerminalSummary(result), flags);

@@ -99,6 +99,7 @@ export const checkList: Record<string, readonly Row[]> = {
   "The test itself": [
     ["run-coverage", "zabcheck", "a run"],
     ["application", "zabcheck", "a run with `--app`"],
+    ["relay", "zabcheck", "a run with `--app` or `--listen`"],
     ["coverage decoded", "zabcheck", "a capture"],
     ["files-read", "zabcheck", "the files of a diagnosis"],
     ["same-history same-logs same-verdict", "zabcheck", "a trace that an ensemble has replayed"],

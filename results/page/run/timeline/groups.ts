@@ -33,7 +33,7 @@ export function groupOperations(history: History, grouping: Grouping, clients: n
 
 /** The number of zabcheck's own clients; undefined for a checked file, and for an application's traffic. */
 export function countWorkers(manifest: RunManifest | undefined): number | undefined {
-  return manifest?.spec["app"] === undefined ? manifest?.clients : undefined;
+  return (manifest?.spec["app"] ?? manifest?.spec["listen"]) === undefined ? manifest?.clients : undefined;
 }
 
 /** The number of sessions that invoked an operation. */
