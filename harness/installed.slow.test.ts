@@ -133,6 +133,14 @@ describe.concurrent("the installed command", () => {
     }
   });
 
+  test("says which package a system's client needs, before it starts anything", async () => {
+    const { code, stderr } = await zabcheck("run", "lock", "--system", "redis");
+    expect(stderr).toMatch(
+      /^zabcheck: --system redis needs the package ioredis \(.*npm install ioredis\)\n$/,
+    );
+    expect(code).toBe(70);
+  });
+
   test("shows the options of a model", async () => {
     for (const words of [
       ["explore", "zab", "--help"],

@@ -39,6 +39,8 @@ export function checkRelay(events: readonly Event[]): Verdict {
     reasons.push(
       `${plural(undecoded, "connection")} could not be decoded: clients must reach the relay without TLS.`,
     );
+  if (reasons.length === 0 && !events.some(({ f }) => f === "connect"))
+    reasons.push("No client opened a session through it: point the application at the relay's ports.");
   const named = {
     name: "relay",
     meaning: "The history has all the traffic that passed the relay.",

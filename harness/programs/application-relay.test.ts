@@ -82,6 +82,7 @@ test("a four-letter word gets its reply, and is no gap", async () => {
   const client = connect(port, "127.0.0.1");
   client.write("srvr");
   expect(String(await buffer(client))).toContain("Mode: ");
+  await (await clientAt(port)).close();
   await relay.close();
   expect(checkRelay(events).verdict).toBe("holds");
 });

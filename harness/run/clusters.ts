@@ -27,7 +27,7 @@ import { lookUpByName } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
 import { drawSettings } from "./drawn-settings.ts";
 import { drawActions } from "./failpoints.ts";
-import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
+import { type RunSpec, canUpgrade, clusterKindOf, onlyRecords } from "./spec.ts";
 
 /**
  * Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine
@@ -114,17 +114,14 @@ export function isServerVariant(name: string | undefined): name is ServerVariant
   return name !== undefined && Object.hasOwn(serverVariants, name);
 }
 
-async function createConnectedCluster(
-  { workload, credentials, yes, faultCommand }: RunSpec,
-  connect: string,
-): Promise<Cluster> {
+async function createConnectedCluster(spec: RunSpec, connect: string): Promise<Cluster> {
+  const { credentials, yes, faultCommand } = spec;
   const endpoints = parseServers(connect);
   const logins = credentials === undefined ? {} : readCredentials(credentials);
-  const onlyRecords = workload === "app";
-  if (!yes) await askBefore(endpoints, onlyRecords);
+  if (!yes) await askBefore(endpoints, onlyRecords(spec));
   return new ConnectedCluster({
     endpoints,
-    onlyRecords,
+    onlyRecords: onlyRecords(spec),
     ...logins,
     ...(faultCommand === undefined ? {} : { faultCommand }),
   });

@@ -61,12 +61,17 @@ async function clientAt(port: number): Promise<ClusterClient> {
   return result.client;
 }
 
-/** Starts the installed command with --listen, after the shell command `limits`. */
-async function listening(serverPort: number, limits = ":"): Promise<Child & { readonly port: number }> {
+async function freePort(): Promise<number> {
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
   const { port } = free.address() as AddressInfo;
   await once(free.close(), "close");
+  return port;
+}
+
+/** Starts the installed command with --listen, after the shell command `limits`. */
+async function listening(serverPort: number, limits = ":"): Promise<Child & { readonly port: number }> {
+  const port = await freePort();
   const { zabcheck } = await installed();
   const words = [
     zabcheck,
@@ -110,6 +115,13 @@ test("a port that is in use gets one line", async () => {
   const port = await ensemble();
   expect(await run("--connect", `127.0.0.1:${port}`, "--listen", `${port}`)).toBe(70);
   expect(stderr).toContain(`port ${port} is in use`);
+});
+
+test("a relay that no client has used does not hold", async () => {
+  const flags = ["--listen", `${await freePort()}`, "--time", "100ms", "--session-timeout", "100ms"];
+  expect(await run("--connect", `127.0.0.1:${await ensemble()}`, ...flags)).toBe(2);
+  expect(stdout).toMatch(/^unknown +relay +No client opened a session/m);
+  expect(stdout).toContain("The application sent 0 operations");
 });
 
 test("an application is recorded over TLS, and a client beside the relay causes no alarm", async () => {
@@ -171,4 +183,22 @@ test("a history that can grow no more breaks no connection, and the run does not
   expect(ended.code).toBe(70);
   const [, directory] = /(\S+)\/history\.jsonl/.exec(ended.stderr)!;
   expect(await main(["check", directory!]), stdout + stderr).toBe(2);
+});
+
+test("a history that fills the memory breaks no connection, and the run does not hold", async () => {
+  const relay = await listening(await ensemble(), "export NODE_OPTIONS=--max-old-space-size=100");
+  let isFull = false;
+  relay.process.stderr!.on("data", (text) => (isFull ||= String(text).includes("would not fit into memory")));
+  const client = await clientAt(relay.port);
+  const read = { op: "exists", path: `/${"x".repeat(100_000)}` } as const;
+  for (let count = 0; count < 2000; count++) {
+    expect(await client.request(read)).toMatchObject({ outcome: "answered" });
+    if (isFull) break;
+  }
+  expect(await client.request(write("later"))).toMatchObject({ response: { error: null } });
+  await client.close();
+  relay.process.kill("SIGINT");
+  const ended = await relay.ended;
+  expect(ended.stdout, ended.stderr).toMatch(/^unknown +relay +It forwarded traffic without recording it/m);
+  expect(ended.code).toBe(2);
 });

@@ -9,7 +9,7 @@ import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
 import { parseListen } from "./connected.ts";
-import { type RunSpec, clusterKindOf, hasPrograms } from "./spec.ts";
+import { type RunSpec, clusterKindOf, hasPrograms, onlyRecords } from "./spec.ts";
 
 /**
  * The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the
@@ -31,7 +31,7 @@ export function prepareClients(
   if (spec.workload === "app") {
     const program = spec.app === undefined ? undefined : { command: spec.app, image: spec.programImage };
     const listen = spec.listen === undefined ? undefined : parseListen(spec.listen, spec.connect!);
-    return withApplication({ program, listen, isOnOwnEnsemble: spec.connect !== undefined, note }, options);
+    return withApplication({ program, listen, isOnOwnEnsemble: onlyRecords(spec), note }, options);
   }
   if (!hasPrograms(spec))
     return {

@@ -11,6 +11,7 @@ import { faultsIn } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { PreparedRun } from "./prepare.ts";
+import { onlyRecords } from "./spec.ts";
 
 /*
  * The end of a run, which gives the verdict `recovery`:
@@ -89,8 +90,9 @@ async function healAndRead(
 
   await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
 
-  // The final reads use ZooKeeper's protocol, which other systems do not speak.
-  const readableServers = cluster.kind === "system" ? [] : cluster.servers;
+  // The final reads use ZooKeeper's protocol, which other systems do not speak. And a recording of the user's
+  // ensemble has only what the application did.
+  const readableServers = cluster.kind === "system" || onlyRecords(spec) ? [] : cluster.servers;
   const silent: ServerName[] = [];
   for (const server of readableServers) {
     if (!(await readThrough(server, request, context))) silent.push(server);

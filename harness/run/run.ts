@@ -38,7 +38,7 @@ import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
 import { runWorkload } from "./run-workload.ts";
 import { wordsOfRun } from "./spec-flags.ts";
-import { type RunSpec, runsUntilStopped } from "./spec.ts";
+import { type RunSpec, onlyRecords, runsUntilStopped } from "./spec.ts";
 
 export interface RunResult {
   readonly directory: string;
@@ -184,7 +184,7 @@ async function startCluster(
     // cost, unless it records an application.
     const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
     // On the user's ensemble, the application shares its znodes with clients that nobody records.
-    const isPartial = cluster.kind === "connected" && spec.workload === "app";
+    const isPartial = onlyRecords(spec);
     const recorder = new HistoryRecorder(
       directory.file("history"),
       writesAtOnce,

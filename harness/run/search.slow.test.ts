@@ -57,7 +57,7 @@ const crossing = `${two}, disconnect c0, resume c0, c0 leaves, time passes`;
 test.concurrent.for(["lock", election])(
   "a late claim that crosses the request to give up a %s is no second holder",
   async (workload, { expect }) => {
-    expect(await findingsOf(workload, "late-output", crossing)).toEqual([]);
+    expect(await findingsOf(workload, "late-output quiet-release", crossing)).toEqual([]);
   },
 );
 

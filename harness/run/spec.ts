@@ -432,6 +432,11 @@ export function clusterKindOf({
   return system === undefined ? (cluster ?? "embedded") : "system";
 }
 
+/** True if the run records an application on the user's ensemble, and adds no requests of its own. */
+export function onlyRecords({ workload, connect }: RunSpec): boolean {
+  return workload === "app" && connect !== undefined;
+}
+
 /** True if only the user ends the run. The longest `time` stands for that. */
 export function runsUntilStopped({ listen, time }: RunSpec): boolean {
   return listen !== undefined && time === durationMsMax;

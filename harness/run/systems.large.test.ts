@@ -27,13 +27,13 @@ const documented = [
   [
     "run register --system etcd --faults partition --time 20s --seed 1 --option reads=serializable",
     1,
-    /^VIOLATED +current-reads /m,
+    /^VIOLATED .*current-reads/m,
   ],
-  ["run lock --system redis --faults partition --time 20s --seed 1", 1, /^VIOLATED +Exclusion /m],
+  ["run lock --system redis --faults partition --time 20s --seed 1", 1, /^VIOLATED .*Exclusion/m],
   [
     "run register --system consul --faults partition --time 20s --seed 1 --option reads=stale",
     1,
-    /^VIOLATED +current-reads /m,
+    /^VIOLATED .*current-reads/m,
   ],
   [
     "run lock --system consul --faults freeze-client --time 60s --seed 1 --option lockDelay=0s",

@@ -13,6 +13,7 @@
 // With `fencing`, it says that it relies on its tokens. With `no-tokens` too, it sends none.
 // `warms-up` is no mistake: it waits a second before it claims the role, as an application that loads its state.
 // `late-output` is no mistake either: its lines take 400 ms to arrive, as on a busy machine.
+// Nor is `quiet-release`: it does not report the end of a claim that `release` has ended.
 // The others have the names of the variants of `zabcheck explore leader-election` and `lock`.
 import { createInterface } from "node:readline";
 import { has, lost, open, root, say, sessionMs } from "./session.mjs";
@@ -141,6 +142,7 @@ for await (const line of createInterface(process.stdin)) {
   answer(true, "join");
   if (wants && has("lock-in-memory")) claim(true);
   if (!wants && has("never-steps-down")) claims = false;
+  if (asked.op === "release" && has("quiet-release")) claims = false;
   if (!wants && claims && has("late-step-down")) {
     claims = false;
     timer = setTimeout(say, sessionMs, { event, value: false });
