@@ -54,7 +54,8 @@ export type PacketAction = "pass" | "lose" | "delay" | "lag";
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
- * to that server, with TLS if it needs that. This cuts off one client, without privileges, and leaves the others connected.
+ * to that server, with TLS if it needs that. This cuts off one client, without privileges, and leaves the
+ * others connected.
  *
  * There are three kinds of faults. `cut` stalls all bytes until `heal`. `disconnect` closes and refuses
  * connections until `resume`. An interceptor loses a single packet, or delays it until `resume`.
@@ -84,7 +85,7 @@ export class ClientNetwork {
     this.#isTransparent = isTransparent;
   }
 
-  /** `record` creates the decoder that records a new connection. Throws OperationError if it cannot listen. */
+  /** `record` makes the recorder of a new connection. Throws OperationError if it cannot listen. */
   static async open(
     endpoints: ReadonlyMap<ServerName, Endpoint>,
     record?: (server: ServerName) => ConnectionRecorder,
@@ -219,7 +220,7 @@ export class ClientNetwork {
     this.#links.add(link);
     for (const side of sides) this.#forwardFrom(link, side);
     if (!this.#isTransparent) return;
-    // A client may still read after its last byte, as `nc` does. Or it has gone, so no later reply is recorded.
+    // The client may still read, as `nc` does. But it may also have gone, so no later reply is recorded.
     client.on("end", () => {
       recordEnd(link);
       server.end();

@@ -82,10 +82,8 @@ export async function runWorkload(
 
     const failure = firstFailure([...workers, ...background, faulting]);
     const endNs = startNs + timeMs * 1e6;
-    await Promise.race([
-      sleepUntil(context, endNs, () => stopIfMemoryIsFull(request, context, directory)),
-      failure,
-    ]);
+    const guardMemory = (): void => stopIfMemoryIsFull(request, context, directory);
+    await Promise.race([sleepUntil(context, endNs, guardMemory), failure]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
     if (cluster.kind === "docker") await Promise.race([faulting, failure]);

@@ -11,7 +11,7 @@ export interface ApplicationOptions extends RelayOptions {
   readonly program: ApplicationCommand | undefined;
 }
 
-/** A workload whose only client is an application behind a relay. Throws InputError if it is given options. */
+/** A workload whose only client is an application behind a relay. Throws InputError for any option. */
 export function withApplication(
   given: ApplicationOptions,
   options: Readonly<Record<string, string>>,

@@ -11,7 +11,7 @@ export const root = process.env.ZABCHECK_PATH;
 export const sessionMs = Number(process.env.ZABCHECK_SESSION_MS);
 export const has = (mistake) => process.argv.includes(mistake);
 const write = has("late-output") ? (line) => setTimeout(console.log, 400, line) : console.log;
-export const say = (line) => void write(JSON.stringify(line));
+export const say = (line) => write(JSON.stringify(line));
 export const lost = new Error("connection lost");
 
 /** `silenceMs`: when it drops a silent connection. `abandonMs`: when it gives up a session that it cannot reach. */
