@@ -43,7 +43,6 @@ export async function runWorkload(
   { directory, progress, seenMessages }: WorkloadEnvironment,
 ): Promise<WorkloadResult> {
   const { cluster, spec, searchActions, clients } = request;
-  const timeMs = runsUntilStopped(spec) ? Infinity : spec.time;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
   const faults = new FaultRunner(faultContext, request.schedule, seenMessages, {
@@ -57,7 +56,7 @@ export async function runWorkload(
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
     const counts = `${plural(context.operations, "operation")}, ${plural(faults.applied, "fault")}`;
-    progress.update(timeMs === Infinity ? null : elapsedMs / timeMs, counts);
+    progress.update(runsUntilStopped(spec) ? null : elapsedMs / spec.time, counts);
   }, progressIntervalMs);
   try {
     const workers = Array.from({ length: spec.clients }, (_, i) =>
@@ -81,9 +80,8 @@ export async function runWorkload(
     if (isSteady && spec.vary) background.push(monitor(context));
 
     const failure = firstFailure([...workers, ...background, faulting]);
-    const endNs = startNs + timeMs * 1e6;
-    const guardMemory = (): void => stopIfMemoryIsFull(request, context, directory);
-    await Promise.race([sleepUntil(context, endNs, guardMemory), failure]);
+    const endNs = runsUntilStopped(spec) ? Infinity : startNs + spec.time * 1e6;
+    await Promise.race([sleepUntil(context, endNs, () => guardMemory(request, context, directory)), failure]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
     if (cluster.kind === "docker") await Promise.race([faulting, failure]);
@@ -157,7 +155,7 @@ function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
 const sliceMs = 100;
 
 /** A shorter run with a verdict is worth more than a long one without. */
-function stopIfMemoryIsFull({ clients }: PreparedRun, context: RunContext, directory: RunDirectory): void {
+function guardMemory({ clients }: PreparedRun, context: RunContext, directory: RunDirectory): void {
   if (!isMemoryFull(directory)) return;
   if (clients.stopRecording !== undefined)
     return clients.stopRecording("the check of a longer history would not fit into memory");

@@ -40,7 +40,7 @@ const documented = [
     0,
     /^holds +Exclusion [^]*overlapped/m,
   ],
-  ["reproduce eureka-peers", 0, /current-members/],
+  ["reproduce eureka-peers", 0, /^Reproduced on register=one, not on register=all/m],
 ] as const;
 
 test("these are the commands of docs/systems.md", () => {
