@@ -12,7 +12,7 @@ export * from "./servers/transaction-logs/index.ts";
 export * from "./servers/restores/index.ts";
 export * from "./histories/recipes/index.ts";
 
-export { checkLiveSessions } from "./histories/zookeeper/live-sessions.ts";
+export { checkLeases } from "./histories/zookeeper/lease/lease.ts";
 
 export { checkWatchLeaks, leakedSessions } from "./histories/zookeeper/watch-leaks.ts";
 export {

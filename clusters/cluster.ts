@@ -4,6 +4,8 @@ import type {
   Breakpoint,
   MessageEvent,
   Repair,
+  ServerSettings,
+  ServingRole,
   WatchEvent,
   ZnodeResponse,
   ClientRequest,
@@ -108,7 +110,16 @@ export type ConnectResult =
   | { readonly connected: true; readonly client: ClusterClient }
   | { readonly connected: false; readonly failure: ConnectFailure; readonly reason: string };
 
-export type ServerRole = "leader" | "follower" | "observer" | "standalone" | "none";
+export type ServerRole = ServingRole | "none";
+
+/** The content of the responses to `srvr` and `stat`. */
+export interface ServerStatus {
+  readonly role: ServerRole;
+  /** Undefined if the server is not serving. */
+  readonly zxid: Zxid | undefined;
+  /** "3.9.5", as the server reports it. */
+  readonly release: string | undefined;
+}
 
 /** Whether a kind of fault is supported, and by what means, or why not. */
 export type Support =
@@ -186,6 +197,10 @@ export interface Cluster {
   connect(options: ConnectOptions): Promise<ConnectResult>;
   /** The role that each server reports; "none" if it does not answer or is electing. */
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
+  /** A server's response to `srvr`; undefined if there is none. Absent unless the servers are ZooKeeper's. */
+  status?(server: ServerName): Promise<ServerStatus | undefined>;
+  /** Finds out a server's settings by trying them. Absent if `build` has them. Call it after the start. */
+  measure?(server: ServerName): Promise<ServerSettings>;
   /**
    * Resolves when one leader serves, and every other server without a fault does, too. Throws OperationError
    * "no-quorum" after the time limit, and "server-died" if a server exited unexpectedly. If it is not the

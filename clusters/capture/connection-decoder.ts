@@ -3,6 +3,7 @@ import {
   type EventDraft,
   type ZnodeOutcome,
   missingPackets,
+  serverFactDraft,
   sessionEventDraft,
   watchEventDraft,
   znodeCompletion,
@@ -10,7 +11,7 @@ import {
   isWrite,
 } from "../../model/sequential/znodes/index.ts";
 import { specialXid } from "../protocol/codes.ts";
-import { ProtocolError } from "../protocol/index.ts";
+import { ProtocolError, parseServerStatus } from "../protocol/index.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import {
   type ConnectRequest,
@@ -46,6 +47,11 @@ const noSession = "0x0";
 const prefixBytes = 4;
 /** Bounds the memory for a capture of one direction only, in which no reply ever completes a request. */
 const inFlightMax = 50_000;
+
+/** The four-letter words whose response ends with the server's zxid and role. */
+const statusWords = /^(?:srvr|stat)\s*$/;
+/** `stat` first lists all connections, so only the end of a response is kept. */
+const statusBytesMax = 1000;
 
 /** The reason for the end of a connection that may well continue. */
 export const captureEnded = "the capture ended";
@@ -92,6 +98,8 @@ export class ConnectionDecoder {
   #inFlight: InFlight[] = [];
   /** True if something was recorded since the last gap. Only then does `end` record a disconnect. */
   #needsDisconnect = false;
+  /** The response so far, if the client has asked for the server's status. */
+  #statusText: string | undefined;
 
   // `Flow` reads the following fields to find the server's end, and to account for the connection's bytes.
   decodedBytes = 0;
@@ -117,6 +125,8 @@ export class ConnectionDecoder {
   }
 
   fromClient(bytes: Buffer): void {
+    if (this.decodedBytes === 0 && bytes.length <= 6 && statusWords.test(bytes.toString("latin1")))
+      this.#statusText = "";
     this.#read(this.#requests, bytes, (frame) => {
       this.#decodeRequest(frame);
       return "decoded";
@@ -125,6 +135,7 @@ export class ConnectionDecoder {
   }
 
   fromServer(bytes: Buffer): void {
+    if (this.#statusText !== undefined) this.#readStatus(bytes);
     this.#read(this.#replies, bytes, (frame) => {
       const result = this.#decodeReply(frame);
       this.hasReplies = true;
@@ -164,6 +175,14 @@ export class ConnectionDecoder {
 
   #record(event: EventDraft): void {
     this.#recording.options.record(event, this);
+  }
+
+  #readStatus(bytes: Buffer): void {
+    this.#statusText = (this.#statusText + bytes.toString("latin1")).slice(-statusBytesMax);
+    const { role, zxid: lastZxid } = parseServerStatus(this.#statusText);
+    if (role === "none" || lastZxid === undefined) return;
+    this.#statusText = undefined;
+    this.#record(serverFactDraft({ f: "role", server: this.#server, role, lastZxid }));
   }
 
   #onRefusedHandshake({ session, lastZxidSeen }: ConnectRequest): void {

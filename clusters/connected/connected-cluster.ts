@@ -7,6 +7,7 @@ import {
   type Fault,
   type FaultKind,
   type ServerName,
+  type ServerSettings,
   compareReleases,
   messageOf,
   openAcl,
@@ -21,14 +22,15 @@ import type {
   ConnectResult,
   Endpoint,
   ServerRole,
-  SessionCredentials,
+  ServerStatus,
   Support,
 } from "../cluster.ts";
 import { askServer, connectToServer, parseServerStatus, type Dialect, dialectOf } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { FaultCommand } from "./fault-command.ts";
 import { toClientEvent, inFolder } from "./folder.ts";
-import { Keeper } from "./keeper.ts";
+import { type Dial, Keeper } from "./keeper.ts";
+import { measureSettings } from "./measure.ts";
 
 /*
  * Runs workloads on an ensemble that somebody else operates (`--connect`), and leaves nothing behind there.
@@ -124,9 +126,7 @@ export class ConnectedCluster implements Cluster {
   /** Creates the folder, and removes those of runs that were killed. */
   async start(): Promise<void> {
     await this.#learnRelease();
-    const dial = (server: ServerName, resume?: SessionCredentials): Promise<ConnectResult> =>
-      this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
-    const keeper = await Keeper.open(this.servers, dial);
+    const keeper = await Keeper.open(this.servers, this.#dialSession);
     this.#keeper = keeper;
     const client = await keeper.client();
     try {
@@ -155,7 +155,7 @@ export class ConnectedCluster implements Cluster {
 
   /** Clients speak the dialect of the oldest server. */
   async #learnRelease(): Promise<void> {
-    const statuses = await Promise.all(this.servers.map((server) => this.#status(server)));
+    const statuses = await Promise.all(this.servers.map((server) => this.status(server)));
     const [oldest] = statuses.flatMap((status) => status?.release ?? []).toSorted(compareReleases);
     if (oldest !== undefined) this.#version = `zookeeper ${oldest}`;
     this.#dialect = oldest === undefined ? await this.#tryDialects() : dialectOf(oldest);
@@ -173,7 +173,7 @@ export class ConnectedCluster implements Cluster {
 
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
     const roles = this.servers.map(
-      async (name) => [name, (await this.#status(name))?.role ?? "none"] as const,
+      async (name) => [name, (await this.status(name))?.role ?? "none"] as const,
     );
     return new Map(await Promise.all(roles));
   }
@@ -252,6 +252,9 @@ export class ConnectedCluster implements Cluster {
     return this.#options.endpoints[this.servers.indexOf(server)]!;
   }
 
+  readonly #dialSession: Dial = (server, resume) =>
+    this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
+
   async #dial(options: ConnectOptions): Promise<ConnectResult> {
     const { tls, digest, sasl } = this.#options;
     const secure = { ...(tls === undefined ? {} : { tls }), ...(sasl === undefined ? {} : { sasl }) };
@@ -296,11 +299,17 @@ export class ConnectedCluster implements Cluster {
     return "3.4";
   }
 
+  async measure(server: ServerName): Promise<ServerSettings> {
+    const { servers, folder } = this;
+    const knowsAddWatch = this.#dialect === "3.6";
+    const settings = await measureSettings(server, { servers, folder, knowsAddWatch, dial: this.#dialSession });
+    const digestUser = this.#options.digest?.split(":")[0];
+    return digestUser === undefined ? settings : { ...settings, digestUser };
+  }
+
   /** Undefined if the server does not answer four-letter words. */
-  async #status(server: ServerName): Promise<ReturnType<typeof parseServerStatus> | undefined> {
-    // `askServer` speaks only plain TCP.
-    if (this.#options.tls !== undefined) return undefined;
-    const reply = await askServer("srvr", this.#endpoint(server));
+  async status(server: ServerName): Promise<ServerStatus | undefined> {
+    const reply = await askServer("srvr", { ...this.#endpoint(server), tls: this.#options.tls });
     return reply.answered ? parseServerStatus(reply.text) : undefined;
   }
 }

@@ -9,7 +9,8 @@ const pauseMs = 500;
  */
 const finalErrors: readonly ZnodeResponse["error"][] = [null, "NodeExists", "NoNode"];
 
-type Dial = (server: ServerName, resume?: SessionCredentials) => Promise<ConnectResult>;
+/** Opens a session, or resumes one. */
+export type Dial = (server: ServerName, resume?: SessionCredentials) => Promise<ConnectResult>;
 
 /**
  * A session that moves to another server when its own dies. It holds the *marker*, the ephemeral znode that

@@ -22,6 +22,7 @@ import type {
   ConnectResult,
   Endpoint,
   ServerRole,
+  ServerStatus,
   Support,
   ServerBuild,
   ServerTiming,
@@ -456,6 +457,10 @@ export class DockerCluster implements Cluster {
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
     const statuses = await statusesOf(this.#quorumView);
     return new Map([...statuses].map(([server, status]) => [server, status?.role ?? "none"]));
+  }
+
+  status(server: ServerName): Promise<ServerStatus | undefined> {
+    return this.#entrance.statusOf(server);
   }
 
   exited(): Promise<readonly ServerName[]> {

@@ -1,7 +1,8 @@
-import { createConnection } from "node:net";
+import { createConnection, isIP } from "node:net";
+import { type ConnectionOptions as TlsOptions, connect as connectSecurely } from "node:tls";
 
-import type { Zxid } from "../../model/index.ts";
-import type { ServerRole } from "../cluster.ts";
+import { servingRoles } from "../../model/index.ts";
+import type { ServerStatus } from "../cluster.ts";
 
 export type FourLetterWord =
   | "srvr"
@@ -24,6 +25,8 @@ export type FourLetterWord =
 export interface FourLetterOptions {
   readonly host: string;
   readonly port: number;
+  /** For a secureClientPort. */
+  readonly tls?: TlsOptions | undefined;
   /** The time limit from the connection attempt to the last byte; 2,000 by default. */
   readonly timeoutMs?: number;
   /** 1 MiB by default. A longer reply is an error. */
@@ -46,7 +49,11 @@ export function askServer(
   const timeoutMs = options.timeoutMs ?? 2_000;
   const replyBytesMax = options.replyBytesMax ?? 1024 * 1024;
   return new Promise((resolve) => {
-    const socket = createConnection({ host: options.host, port: options.port });
+    const { host, port, tls } = options;
+    const socket =
+      tls === undefined
+        ? createConnection({ host, port })
+        : connectSecurely({ servername: isIP(host) === 0 ? host : "", ...tls, host, port });
     const chunks: Buffer[] = [];
     let received = 0;
     const finish = (reply: FourLetterReply): void => {
@@ -58,7 +65,7 @@ export function askServer(
       () => finish({ answered: false, reason: `no full response to ${asked} within ${timeoutMs} ms` }),
       timeoutMs,
     );
-    socket.on("connect", () => socket.write(word));
+    socket.on(tls === undefined ? "connect" : "secureConnect", () => socket.write(word));
     socket.on("data", (chunk: Buffer) => {
       received += chunk.length;
       chunks.push(chunk);
@@ -74,15 +81,6 @@ export function askServer(
   });
 }
 
-/** The content of the responses to `srvr` and `stat`. */
-export interface ServerStatus {
-  readonly role: ServerRole;
-  /** Undefined if the server is not serving. */
-  readonly zxid: Zxid | undefined;
-  /** "3.9.5", as the server reports it. */
-  readonly release: string | undefined;
-}
-
 /**
  * Reads the response to `srvr` or `stat`. If the response says that the server has no quorum, the role is
  * "none".
@@ -93,15 +91,8 @@ export function parseServerStatus(text: string): ServerStatus {
   const zxid = /^Zxid: *0x([0-9a-f]{1,14})\b/m.exec(text)?.[1];
   const release = line("Zookeeper version")?.replace(/[-,].*$/, "");
   return {
-    role: mode === undefined ? "none" : (roles.get(mode) ?? "none"),
+    role: servingRoles.find((role) => role === mode) ?? "none",
     zxid: zxid === undefined ? undefined : Number.parseInt(zxid, 16),
     release,
   };
 }
-
-const roles: ReadonlyMap<string, ServerRole> = new Map<string, ServerRole>([
-  ["leader", "leader"],
-  ["follower", "follower"],
-  ["observer", "observer"],
-  ["standalone", "standalone"],
-]);

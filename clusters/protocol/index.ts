@@ -1,7 +1,8 @@
 export { type Dialect, dialectOf } from "./codes.ts";
 export { connectToServer } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
-export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
+export type { ServerStatus } from "../cluster.ts";
+export { askServer, parseServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 
 export {

@@ -39,7 +39,7 @@ import {
 import { present } from "./missing.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { checkRunCoverage } from "./run-coverage.ts";
-import { longestOutage } from "../clients/outages.ts";
+import { totalOutageMs } from "../clients/outages.ts";
 
 /** The result of checking a run. */
 export interface RunAnalysis {
@@ -254,7 +254,7 @@ function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: V
     workedMs: stoppedNs / nsPerMs,
     // Only a run that has reached its end has a verdict on recovery.
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
-    longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
+    outageMs: isSteady ? totalOutageMs(events, stoppedNs) : undefined,
     workloadVerdicts: primaryVerdicts(evidence, byCheck),
   });
 }

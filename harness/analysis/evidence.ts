@@ -53,6 +53,8 @@ export interface EvidenceKinds {
   readonly testsResponses: true;
   /** The history records every fault that the servers suffered. */
   readonly allFaults: true;
+  /** The clients are programs. The history has their traffic, but may lack some of it. */
+  readonly programs: true;
   /** The clients used ZooKeeper's wire protocol. */
   readonly wire: true;
   /** The history is the recorded traffic of an application. */
@@ -96,7 +98,7 @@ export function evidenceInHistory(
 ): AvailableEvidence {
   const base = { events, workload: workload && findCheckers(workload, events).checks };
   const isOfPrograms = programOf(events) !== undefined;
-  if (isOfPrograms) return base;
+  if (isOfPrograms) return { ...base, programs: true };
   if (workload?.isForeign !== true)
     return { ...base, requests: {}, testsResponses: workload?.testsResponses };
   // An application that learns the servers' own addresses can bypass the recording.
@@ -174,7 +176,7 @@ export function evidenceInRun(
       goneSince(manifest, "crash-states", runFiles.crashStates),
     requests: history.requests && {
       ...present(history.requests),
-      ...(hasDisks ? serversOf(manifest, present(disks)) : { hasUnknownRights: true }),
+      ...(hasDisks && serversOf(manifest, present(disks))),
     },
     watchLists: isControlled ? { folder, servers: cluster.servers } : undefined,
     messages: recordedMessages(run, logs),
@@ -209,6 +211,7 @@ function serversOf({ cluster, build }: RunManifest, disks: ComparedDisks | undef
   const log = commonLogOf(disks);
   return {
     isInWireOrder: true,
+    hasAllFaults: true,
     timelinessMs: timingOf(build?.settings ?? {}).electionMs + catchUpMs,
     traits: ensembleTraits(cluster.version, build),
     log: log && { ...log, isFinal: true, hasRequestOrder: true },

@@ -155,7 +155,7 @@ const unansweredWrites = (count: number): Change => ({
   events: [...run(3, "ok").events, ...run(count, "info").events.map((event) => ({ ...event, f: "setData" }))],
 });
 const outageOf = (ms: number, durationMs: number): Change => ({
-  longestOutage: { fromMs: 0, ms },
+  outageMs: ms,
   durationMs,
 });
 const twoKills = (first: string): Change => ({

@@ -2,7 +2,7 @@ import { sumBy } from "../../checkers/support/collections.ts";
 import { ToleranceTally, type Verdict } from "../../checkers/index.ts";
 import { type Event, formatCount, plural } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
-import type { RunManifest, WriteOutage } from "../../results/index.ts";
+import type { RunManifest } from "../../results/index.ts";
 import {
   describeMachineLimits,
   describeSearch,
@@ -30,8 +30,8 @@ export interface RunCoverageInput extends FaultRequest {
   readonly isViolated?: boolean;
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
-  /** The longest outage, if the run has tried to write all the time. */
-  readonly longestOutage?: WriteOutage | undefined;
+  /** The sum of its outages, if the run has tried to write all the time. */
+  readonly outageMs?: number | undefined;
   /** The verdicts of the workload's own check. */
   readonly workloadVerdicts: readonly Verdict[];
 }
@@ -156,7 +156,7 @@ function missingResponses(counts: ReadonlyMap<string, Responses>): readonly stri
 }
 
 /**
- * One outage may take `shareMax` of a run. This limit applies only to runs of at least `fromRunMs`, because a
+ * Outages may take `shareMax` of a run. This limit applies only to runs of at least `fromRunMs`, because a
  * single fault can fill a shorter run.
  */
 export const outage: { readonly shareMax: number; readonly fromRunMs: number } = {
@@ -165,15 +165,15 @@ export const outage: { readonly shareMax: number; readonly fromRunMs: number } =
 };
 
 function missingWork(
-  { longestOutage, durationMs, workedMs = 0 }: RunCoverageInput,
+  { outageMs, durationMs, workedMs = 0 }: RunCoverageInput,
   tolerated: ToleranceTally,
 ): readonly string[] {
-  if (longestOutage === undefined) return [];
+  if (outageMs === undefined) return [];
   // A run can last longer than planned, so the outage is compared with the latest end that we know of.
-  const ranMs = Math.max(durationMs, workedMs, longestOutage.fromMs + longestOutage.ms);
-  if (longestOutage.ms > ranMs / 2) tolerated.add("outages of more than half the run");
-  if (durationMs < outage.fromRunMs || longestOutage.ms <= outage.shareMax * ranMs) return [];
-  const share = `${duration(longestOutage.ms)} of ${duration(ranMs)}`;
+  const ranMs = Math.max(durationMs, workedMs, outageMs);
+  if (outageMs > ranMs / 2) tolerated.add("outages of more than half the run");
+  if (durationMs < outage.fromRunMs || outageMs <= outage.shareMax * ranMs) return [];
+  const share = `${duration(outageMs)} of ${duration(ranMs)}`;
   return [`Too few operations succeeded: no write completed for ${share}. ${lessStressHint}`];
 }
 

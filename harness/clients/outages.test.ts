@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Event, faultEventDraft, sessionEventDraft } from "../../model/index.ts";
 import { departures } from "./departures.ts";
-import { OutageMeter, longestOutage } from "./outages.ts";
+import { OutageMeter, longestOutage, totalOutageMs } from "./outages.ts";
 
 const write = { process: 0, f: "setData", value: { path: "/a" } };
 const client = { session: "0x1", process: 0, server: "s1" };
@@ -59,4 +59,9 @@ test.each([
   const meter = new OutageMeter();
   for (const event of history(script)) meter.add(event);
   expect(meter.longestAfterFaultsMs(stoppedNs)).toBe(ms);
+});
+
+test("an outage that single writes cut into pieces is summed, and short waits are not", () => {
+  const pieces = "write 0, ok 6000, write 6000, ok 12000, write 12000, ok 12900, write 13000";
+  expect(totalOutageMs(history(pieces), 20e9)).toBe(19_000);
 });

@@ -14,11 +14,23 @@ const committedErrors: ReadonlySet<string> = new Set(["BadVersion", "NodeExists"
 
 /** The longest outage up to `untilNs`, in the history's time. Undefined if no client tried to write. */
 export function longestOutage(events: readonly Event[], untilNs: number): WriteOutage | undefined {
+  return meterOf(events, untilNs).longest(untilNs);
+}
+
+/** The sum of the outages up to `untilNs`, in ms. */
+export function totalOutageMs(events: readonly Event[], untilNs: number): number {
+  return meterOf(events, untilNs).totalMs(untilNs);
+}
+
+function meterOf(events: readonly Event[], untilNs: number): OutageMeter {
   const meter = new OutageMeter();
   meter.stopAt(untilNs);
   for (const event of events) meter.add(event);
-  return meter.longest(untilNs);
+  return meter;
 }
+
+/** A shorter wait is the latency of a write, and does not count in a sum of outages. */
+const summedFromNs = 1e9;
 
 interface Period {
   readonly fromNs: number;
@@ -42,7 +54,7 @@ type OutageState =
     };
 
 /**
- * Measures outages in events that arrive one by one. Its memory does not grow with the history.
+ * Measures outages in events that arrive one by one. It keeps at most one number for each second.
  *
  * A reconnection ends an outage only tentatively. Take a client that is disconnected at 1 s, reconnects at
  * 3 s and sends a write at 8 s. If the write completes at 9 s, the outages are 1–3 s and 8–9 s. If it gets no
@@ -54,6 +66,8 @@ export class OutageMeter {
   #stoppedNs = Infinity;
   #state: OutageState = { kind: "none" };
   #longest: Period = { fromNs: 0, untilNs: 0 };
+  /** By its beginning: the length of each outage that counts in the sum. */
+  readonly #lengthsNs = new Map<number, number>();
   /** The ids of the faults that have taken effect and were not undone yet. */
   readonly #activeFaults = new Set<number>();
   /**
@@ -85,6 +99,19 @@ export class OutageMeter {
     this.#measureUntil(nowNs);
     const { fromNs, untilNs } = this.#longest;
     return { ms: Math.round((untilNs - fromNs) / nsPerMs), fromMs: Math.round(fromNs / nsPerMs) };
+  }
+
+  /** The sum of the outages of a second or more. */
+  totalMs(nowNs: number): number {
+    this.#measureUntil(nowNs);
+    // An outage that a reconnection has not ended contains the wait for the write after it.
+    let totalNs = 0;
+    let countedToNs = 0;
+    for (const [fromNs, lengthNs] of [...this.#lengthsNs].sort(([a], [b]) => a - b)) {
+      totalNs += Math.max(0, fromNs + lengthNs - Math.max(fromNs, countedToNs));
+      countedToNs = Math.max(countedToNs, fromNs + lengthNs);
+    }
+    return Math.round(totalNs / nsPerMs);
   }
 
   /**
@@ -163,9 +190,10 @@ export class OutageMeter {
     if (state.kind === "retrying") this.#record({ fromNs: state.retriedNs, untilNs: nowNs });
   }
 
-  /** Keeps only maxima, so it does no harm to record the same outage again. */
+  /** It does no harm to record the same outage again. */
   #record({ fromNs, untilNs }: Period): void {
     if (untilNs - fromNs > this.#longest.untilNs - this.#longest.fromNs) this.#longest = { fromNs, untilNs };
+    if (untilNs - fromNs >= summedFromNs) this.#lengthsNs.set(fromNs, untilNs - fromNs);
 
     const recovery = this.#recovery;
     if (recovery === undefined) return;

@@ -1,9 +1,10 @@
 import { readClocks } from "../../clusters/index.ts";
 import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
-import { type ServerTraits, ensembleTraits, redactData } from "../../model/index.ts";
+import { type ServerName, type ServerSettings, type ServerTraits, ensembleTraits, redactData, serverFactDraft } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
+import { RoleRecorder } from "./role-recorder.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
 import { HistoryTally } from "./tally.ts";
 
@@ -49,7 +50,7 @@ export class RunContext {
   readonly tally: HistoryTally;
   readonly options: RunContextOptions;
   /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
-  readonly traits: ServerTraits;
+  traits: ServerTraits;
   /** The history's time 0 on the cluster's clock. */
   readonly startNs: number;
   /** The same moment on the clocks that the servers' logs and messages use. */
@@ -61,6 +62,8 @@ export class RunContext {
   /** For each open connection of our clients: the function that ends it. */
   readonly connections: Set<() => void> = new Set();
   readonly #shared = new Map<string, unknown>();
+  readonly #roles: RoleRecorder;
+  readonly #settings = new Map<ServerName, ServerSettings>();
 
   constructor(options: RunContextOptions) {
     this.options = options;
@@ -70,6 +73,25 @@ export class RunContext {
     this.tally = new HistoryTally(options.workers, options.hasPrograms === true);
     [this.traits] = ensembleTraits(options.cluster.version, options.cluster.build);
     this.startNs = options.cluster.clock.now();
+    this.#roles = new RoleRecorder(options.cluster, (event) => this.record(event));
+  }
+
+  /** Writes the settings and roles of real servers into the history. Clients then follow those settings. */
+  async recordServers(): Promise<void> {
+    const { cluster } = this;
+    if (cluster.status === undefined) return;
+    const { localSessions, checksAcls, optimizedWatches } = this.traits;
+    for (const server of cluster.servers) {
+      const settings = (await cluster.measure?.(server)) ?? { localSessions, checksAcls, optimizedWatches };
+      this.#settings.set(server, settings);
+      this.record(serverFactDraft({ f: "settings", server, ...settings }));
+      if (settings.optimizedWatches === true) this.traits = { ...this.traits, optimizedWatches: true };
+    }
+    await this.#roles.askAll();
+  }
+
+  opensLocalSessions(server: ServerName): boolean {
+    return this.#settings.get(server)?.localSessions ?? this.traits.localSessions;
   }
 
   /** True when no new operation should begin. */
@@ -110,6 +132,7 @@ export class RunContext {
       for (const end of this.connections) end();
     } finally {
       this.#isHistoryClosed = true;
+      this.#roles.stop();
       this.recorder.close();
     }
   }
@@ -147,7 +170,9 @@ export class RunContext {
     // Notes and failures of programs and faults may quote a command with a secret in it. All other events
     // must reach the checks unchanged.
     const mayQuote = !isRequest && (event.type === "info" || event.type === "fail");
-    this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
+    const recorded = this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
+    this.tally.add(recorded);
+    this.#roles.see(recorded);
 
     const isCounted = this.options.hasPrograms === true ? !isRequest : isRequest;
     if (isCounted && event.type === "invoke") this.#operations++;

@@ -370,7 +370,7 @@ export class Session {
       return result.failure;
     }
 
-    if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
+    if (resume === undefined) this.#isLocal = this.#context.opensLocalSessions(server);
     const { client } = result;
     connection = this.#adoptConnection(client);
     const withoutLeader = probesReadOnly && client.isReadOnly === true;

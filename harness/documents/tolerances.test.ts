@@ -19,3 +19,14 @@ test("each tolerance names checks that exist, and tests of its count and of both
     });
   expect(missing).toEqual([]);
 });
+
+test("each bound in time was tried with a violation that is cut into short pieces", () => {
+  const hasTime = /\b\d[\d,.]* (?:ms|s|minutes?|hours?)\b|timeout/;
+  const untried = Object.values(toleranceList)
+    .flatMap((rows) => Object.entries(rows))
+    .filter(([, { bound, inPieces }]) => {
+      if (inPieces === undefined) return hasTime.test(bound);
+      return inPieces !== "instant" && !readFileSync(join(repository, inPieces[0]), "utf8").includes(inPieces[1]);
+    });
+  expect(untried.map(([name]) => name)).toEqual([]);
+});

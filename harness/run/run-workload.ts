@@ -111,7 +111,7 @@ function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { option
   return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
 }
 
-/** A run is inconclusive if one outage takes more than `outage.shareMax` of it. This share comes close. */
+/** A run is inconclusive if outages take more than `outage.shareMax` of it. This share comes close. */
 const longOutageShare = 0.7;
 /**
  * The overtime, as a share of the outage. An outage of 50 s in a run of 60 s becomes one in a run of 90 s.
@@ -127,7 +127,7 @@ const slowStartMs = 30_000;
  */
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
   const { cluster, tally } = context;
-  const gapMs = tally.outages.longest(context.now())?.ms ?? 0;
+  const gapMs = tally.outages.totalMs(context.now());
   if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * durationMs)
     await sleepUntil(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;

@@ -226,6 +226,7 @@ async function recordHistory(
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
   try {
+    await context.recordServers();
     await setUp(request, context);
     const worked = await runWorkload(request, context, { directory, progress, seenMessages });
     const { faults, settles } = worked;

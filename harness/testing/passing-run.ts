@@ -21,7 +21,7 @@ export async function passingRun(seed: number, ...words: readonly string[]): Pro
 /** Verdicts of all workloads. Not every workload has to exercise them. */
 const common = [
   "recovery",
-  "live-sessions",
+  "session-lease",
   "single-system-image",
   "staleness",
   "synced-reads",

@@ -1,5 +1,5 @@
 import type { Verdict } from "../../checkers/index.ts";
-import { type Event, type Json, fieldsOf, isRecord, noOwner, watchesProcess } from "../../model/index.ts";
+import { type Event, type Json, fieldsOf, isRecord, noOwner, serversProcess, watchesProcess } from "../../model/index.ts";
 import { guardPath } from "../../model/recipes/index.ts";
 
 /** The name of the verdict. */
@@ -11,7 +11,7 @@ export const sameHistory = "same-history";
  */
 export function compareWithModel(model: readonly Event[], real: readonly Event[]): Verdict {
   const expected = normalForm(model);
-  const found = normalForm(real);
+  const found = normalForm(real.filter(({ process }) => process !== serversProcess));
   const at = expected.findIndex((line, index) => line !== found[index]);
   const examined = at === -1 ? expected.length : at;
   const named = {

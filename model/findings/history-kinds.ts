@@ -64,7 +64,7 @@ export const guaranteeKinds = {
   "stale-read": "conduct",
   /** A read after a sync misses a write of a later epoch. Its leader was deposed, so this is legal. */
   "stale-sync": "conduct",
-  /** Reads after a sync miss writes of their own epoch, on more servers than the leader. */
+  /** A read after a sync misses a write of its own epoch, and no lag of the leader explains that. */
   "stale-sync-in-epoch": "conduct",
 
   // Sessions.
@@ -88,6 +88,8 @@ export const guaranteeKinds = {
   "mostly-refused": "conduct",
   /** A session expired although the leader must have heard of it in time. */
   "live-session-expired": "data",
+  /** A session still owns a znode long after its timeout of silence. */
+  "late-expiry": "data",
   /** An ephemeral znode exists after the end of its session. */
   "surviving-ephemeral": "data",
   /** An ephemeral znode is gone while its session lives. */

@@ -64,13 +64,14 @@ export interface Evidence {
 
 /**
  * Processes whose events are not client operations: faults (Jepsen's "nemesis"), watches, sessions that begin
- * and end, and the course of a run.
+ * and end, facts about servers, and the course of a run.
  */
 export const bystanders: ReadonlySet<number | string> = new Set([
   "faults",
   "nemesis",
   "watches",
   "sessions",
+  "servers",
   "run",
 ]);
 

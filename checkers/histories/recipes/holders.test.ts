@@ -86,6 +86,25 @@ describe("a system without sessions", () => {
     expect(evaluate("OneLeader", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
   });
 
+  test("many short takeovers do not hide a holder that stays", () => {
+    const takeovers = [3, 6, 9].flatMap((second): Told[] => [
+      [second, 1, "believes"],
+      [second + 1, 1, "believes-no-more"],
+    ]);
+    expect(evaluate("OneLeader", [1, 0, "believes"], ...takeovers, [11, 0, "believes-no-more"])).toBe("violated");
+  });
+
+  test("a client that wakes with an old grant has not taken over", () => {
+    const late: Told[] = [
+      [2, 1, "frozen"],
+      [5, 1, "awake"],
+      [5, 1, "believes"],
+    ];
+    const stays: Told = [30, 0, "believes-no-more"];
+    expect(evaluate("OneLeader", [4, 0, "believes"], ...late.slice(1), [6, 1, "believes-no-more"], stays)).toBe("violated");
+    expect(evaluate("OneLeader", late[0]!, [4, 0, "believes"], ...late.slice(1), [6, 1, "believes-no-more"], stays)).toBe("holds");
+  });
+
   test("a program that was killed no longer holds anything", () => {
     expect(
       evaluate("OneLeader", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),

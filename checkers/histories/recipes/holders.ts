@@ -56,8 +56,8 @@ export function checkOverlaps(
   if (verdict.verdict !== "holds" || toleratedDurationsMs.length === 0) return verdict;
   const longestOverlapMs = Math.ceil(toleratedDurationsMs.reduce((one, other) => Math.max(one, other)));
   const detail =
-    `${verdict.detail}; ${toleratedDurationsMs.length} overlapped with a client that did not know yet that its ` +
-    `session had expired, for up to ${longestOverlapMs} ms: only a fencing token prevents harm then`;
+    `${verdict.detail}; ${toleratedDurationsMs.length} overlapped with a client that had yet to step down, ` +
+    `for up to ${longestOverlapMs} ms: only a fencing token prevents harm then`;
   return { ...verdict, detail, evidence: { longestOverlapMs } };
 }
 
@@ -201,7 +201,27 @@ function rulesForProgramsWithSessions(timeline: ProgramTimeline, sessionEnds: Se
 function rulesForProgramsWithoutSessions(timeline: ProgramTimeline): OverlapRules {
   return (overlap) =>
     checkEarlyTakeover(overlap, timeline) ??
-    (isFenced(overlap, timeline) ? undefined : checkLateStepDown(overlap, overlap.older, timeline));
+    (isFenced(overlap, timeline) ? undefined : checkOvertaken(overlap, timeline));
+}
+
+/**
+ * A takeover shows that the older grant has ended. So the older client must step down in time, however soon
+ * the newer one does. But a newer client that was frozen or cut off may claim with a grant that has expired.
+ * Then only the overlap itself counts.
+ */
+function checkOvertaken(overlap: RoleOverlap, timeline: ProgramTimeline): BrokenGuarantee | undefined {
+  const { older, newer } = overlap;
+  const { sessionMs } = timeline;
+  const end = mayHaveOldGrant(newer, newer.begin, timeline) ? overlap.end : older.end;
+  const awakeMs = timeline.awakeMs(older.process, newer.begin, end);
+  if (awakeMs <= stepDownTimeoutsMax * sessionMs) return undefined;
+  const details = { case: "overtaken", overlap: nameClients(overlap, older), awakeMs, sessionMs } as const;
+  return withEvidence(overlap, { kind: "unaware-holder", details });
+}
+
+/** A client that was frozen or cut off may have received its grant late, when little of the lease was left. */
+function mayHaveOldGrant({ process, begin }: Tenure, until: Event, timeline: ProgramTimeline): boolean {
+  return timeline.wasFrozenOrCutOff(process, begin.time - timeline.sessionMs * nsPerMs, until.time);
 }
 
 /**
@@ -258,11 +278,7 @@ function checkEarlyTakeover(overlap: RoleOverlap, timeline: ProgramTimeline): Br
   const { older, newer } = overlap;
   const { sessionMs } = timeline;
   const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
-  if (afterMs >= certainLease * sessionMs) return undefined;
-
-  // A holder that was frozen or cut off may have received its grant late, when little of the lease was left.
-  const earliestGrantNs = older.begin.time - sessionMs * nsPerMs;
-  if (timeline.wasFrozenOrCutOff(older.process, earliestGrantNs, newer.begin.time)) return undefined;
+  if (afterMs >= certainLease * sessionMs || mayHaveOldGrant(older, newer.begin, timeline)) return undefined;
 
   const details = {
     case: "role-within-session",

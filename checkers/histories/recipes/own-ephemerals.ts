@@ -1,15 +1,12 @@
 import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../../model/index.ts";
-import { hindranceOf } from "../../../model/recipes/index.ts";
 import { groupBy } from "../../support/collections.ts";
-import { doubtFromHindrance } from "../../verdicts/sentences/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../../verdicts/guarantee-check.ts";
 
 /**
  * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode
- * on any server, unless a client requested its deletion. When all sessions have ended, the final lists of the
- * children of `parent` contain none, unless something hindered the servers and so may have delayed the
- * expiry. O(n).
+ * on any server, unless a client requested its deletion. The final lists of the children of `parent` have no
+ * znode of a session that was closed before. `checkLeases` judges the sessions that must expire. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
   const survival = new GuaranteeCheck(
@@ -18,7 +15,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   );
   const cleanup = new GuaranteeCheck(
     "ephemerals-go",
-    "Ephemeral znodes are gone when their session has ended.",
+    "Ephemeral znodes are gone when their session was closed.",
   );
 
   const operations = pairOperations(events);
@@ -30,7 +27,9 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   );
   // By path: from when on a delete may have removed that znode.
   const deletableFrom = new Map<string, number>();
-  const doubt = doubtFromHindrance(hindranceOf(events));
+  const closedAt = new Map(
+    events.filter(({ f, type }) => f === "closeSession" && type === "ok").map(({ session, index }) => [session, index]),
+  );
 
   for (const { f, invocation, completion } of operations) {
     const path = pathOf(invocation);
@@ -49,8 +48,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     const listsParent = f === "sync+getChildren" && path === parent;
     if (listsParent && completion.type === "ok" && isFinalRead(invocation)) {
       cleanup.checked();
-      for (const survivor of findSurvivors(invocation, completion, created))
-        cleanup.broken({ ...survivor, doubt });
+      for (const survivor of findSurvivors(invocation, completion, created, closedAt)) cleanup.broken(survivor);
     }
   }
   return [
@@ -80,22 +78,19 @@ function checkLookup(
   }
 }
 
-/** Every child in a final list has outlived its session. `created` has the completed creates by path. */
+/** `created` has the completed creates by path, and `closedAt` the indexes of the closes by session. */
 function findSurvivors(
   invocation: Event,
   completion: Event,
   created: ReadonlyMap<string, Event>,
+  closedAt: ReadonlyMap<string | undefined, number>,
 ): BrokenGuarantee[] {
   const names = (fieldsOf(completion.value)["children"] ?? []) as readonly string[];
-  return names.map((name) => {
+  return names.flatMap((name) => {
     const path = `${pathOf(invocation)}/${name}`;
-    return {
-      kind: "surviving-ephemeral",
-      details: { name },
-      at: completion,
-      with: [created.get(path), invocation],
-      path,
-    };
+    const creation = created.get(path);
+    if (creation?.session === undefined || (closedAt.get(creation.session) ?? Infinity) > invocation.index) return [];
+    return { kind: "surviving-ephemeral", details: { name }, at: completion, with: [creation, invocation], path };
   });
 }
 

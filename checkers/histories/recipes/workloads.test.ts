@@ -177,6 +177,7 @@ test("an ephemeral znode that its session does not find, or that outlives it, is
     builder.invoke(0, "exists", { path: "/s/a" });
     if (finds) builder.ok(0, { path: "/s/a" }, session);
     else builder.fail(0, { path: "/s/a" }, { ...session, error: "NoNode" });
+    builder.invoke(1, "closeSession", {}).ok(1, {}, session);
     const read = { path: "/s", final: true };
     builder.invoke(9, "sync+getChildren", read).ok(9, { ...read, children: left });
     const verdicts = checkOwnEphemerals(builder.events, "/s");

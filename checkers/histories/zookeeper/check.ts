@@ -8,7 +8,7 @@ import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
 import { FutureCheck, writeOrderVisitor } from "./guarantees/real-time.ts";
 import { checkSequentialNodes } from "./guarantees/sequential-nodes.ts";
-import { SessionEndCheck, type Expiry } from "./guarantees/session-end.ts";
+import { SessionEndCheck } from "./guarantees/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./guarantees/session-order.ts";
 import { StalenessCheck } from "./guarantees/staleness.ts";
 import { checkSyncedReads } from "./guarantees/synced-reads.ts";
@@ -17,6 +17,8 @@ import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
 import { visitSteps } from "./history/step-lists.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
+import type { Expiry } from "./lease/early-ends.ts";
+import { checkLeases } from "./lease/lease.ts";
 import {
   checkResumedSessions,
   checkWritesAcrossClocks,
@@ -25,7 +27,7 @@ import {
 } from "./partial/across-servers.ts";
 import { coverageVerdict } from "./partial/coverage.ts";
 import { checkEpochs } from "./partial/epochs.ts";
-import { checkBusyExpiries, checkRollback } from "./partial/suspicions.ts";
+import { checkRollback } from "./partial/suspicions.ts";
 import { KnownServers } from "./walk/servers.ts";
 import type { TransactionLog } from "./walk/timeline.ts";
 import { Walk } from "./walk/walk.ts";
@@ -36,7 +38,7 @@ export interface ZookeeperOptions {
   /** The staleness of a plain read, in ms, above which it is a violation. */
   readonly staleMsMax?: number;
   /**
-   * No read may be staler than this, in ms, unless the history has a fault in that time. Without it, a read
+   * No read may be staler than this, in ms, not counting the time under faults. Without it, a read
    * that is staler than both 60 s and `staleMsMax` makes `staleness` unknown.
    */
   readonly timelinessMs?: number;
@@ -48,8 +50,8 @@ export interface ZookeeperOptions {
   readonly log?: TransactionLog | undefined;
   /** The settings, and each release in the ensemble. By default, what any release does is right. */
   readonly traits?: readonly ServerTraits[] | undefined;
-  /** True if clients may have logins that the history lacks, or the servers may skip ACLs. */
-  readonly hasUnknownRights?: boolean;
+  /** True if the history has every fault that the servers suffered. */
+  readonly hasAllFaults?: boolean;
   /** True if responses and watch events were recorded in exactly the order in which they arrived. */
   readonly isInWireOrder?: boolean;
 }
@@ -57,7 +59,7 @@ export interface ZookeeperOptions {
 interface PartialOptions extends Partiality {
   /** How far the clocks of two servers differ at most, in ms. By default, only zxids order their events. */
   readonly clockErrorMs?: number | undefined;
-  /** Adds the checks of suspicions.ts. A run knows its faults and has the logs, so it does not need them. */
+  /** Adds the check of suspicions.ts. A run has the logs, so it does not need it. */
   readonly reportsSuspicions?: boolean;
 }
 
@@ -84,7 +86,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const { log, traits } = options;
   const lacksZxids = history.answered.length > 0 && history.answered.every((step) => step.zxid <= 0);
-  if (lacksZxids && options.partial === undefined) return withoutZxids(history);
+  if (lacksZxids && options.partial === undefined) return withoutZxids(history, options);
   // A write that was sent before a cut may take effect at any time after it.
   const partial = options.partial ?? (history.lacksBeginning ? { hasOneClock: true } : undefined);
   const isWhole = partial === undefined;
@@ -93,7 +95,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   const { isWatched, onSetWatches } = changes;
   const walk = new Walk(history, {
     isWhole,
-    servers: new KnownServers(traits, isWhole, options.hasUnknownRights === true),
+    servers: new KnownServers(traits, isWhole, history.facts),
     log,
     isWatched,
     onSetWatches,
@@ -115,6 +117,7 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
     writes,
     reads,
     ...[...groupBy(order, ({ name }) => name).values()].map(mergeVerdicts),
+    checkSessionLeases(history, options, isWhole, isWhole ? expiriesIn(history, walk) : []),
     checkClientOrder(history, walk, hasOneClock),
     multi,
     ephemerals,
@@ -123,8 +126,9 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
       isInWireOrder: options.isInWireOrder === true,
     }).verdict("watches report each change once and in order", "events"),
     ...(transactions === undefined ? [] : [transactions]),
+    ...history.facts.verdicts(),
   ];
-  if (isWhole) return [...verdicts, ...checkWithoutZxids(history)];
+  if (isWhole) return [...verdicts, ...checkWithoutZxids(history), ...unlessIdle(checkEpochs(history, 0))];
   return [...checkTraffic(history, walk, partial), ...verdicts];
 }
 
@@ -147,8 +151,19 @@ function checkOrder(
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.finish(walk.options.isWhole ? expiriesIn(history, walk) : [], options.expirySlackMs),
+    sessionEnds.verdict(),
   ];
+}
+
+function checkSessionLeases(
+  history: ZookeeperHistory,
+  { partial, traits, hasAllFaults, expirySlackMs: slackMs }: ZookeeperOptions,
+  isWhole: boolean,
+  expiries: readonly Expiry[],
+): Verdict {
+  const hasOneClock = partial?.hasOneClock ?? true;
+  const localSessions = traits?.some((each) => each.localSessions);
+  return checkLeases(history, { isWhole, hasOneClock, hasAllFaults, localSessions, expiries, slackMs });
 }
 
 /** The sessions that have ended without a response, each with the first response from after its end. */
@@ -158,6 +173,11 @@ function expiriesIn({ newestReplies }: ZookeeperHistory, { tree }: Walk): readon
     const seenBy = isOnlyLogged ? newestReplies.reads.firstAbove(write.zxid - 1) : witness;
     return seenBy?.isAnswered === true ? [{ session, seenAt: seenBy.completedAt }] : [];
   });
+}
+
+/** Most histories have one epoch, and nobody should have to read that each time. */
+function unlessIdle(verdict: Verdict): readonly Verdict[] {
+  return verdict.vacuous === true ? [] : [verdict];
 }
 
 /** These need all writes, but do not believe the servers' zxids. */
@@ -183,7 +203,6 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
     ),
     checkEpochs(history, clockErrorMs),
   ];
-  if (reportsSuspicions) verdicts.push(checkBusyExpiries(history));
   // With a log, the walk decides what this only suspects.
   if (reportsSuspicions && options.log === undefined) verdicts.push(checkRollback(history, walk));
   if (!hasOneClock && clockErrorMs !== undefined)
@@ -191,7 +210,7 @@ function checkTraffic(history: ZookeeperHistory, walk: Walk, partial: PartialOpt
   return verdicts;
 }
 
-function withoutZxids(history: ZookeeperHistory): Verdict[] {
+function withoutZxids(history: ZookeeperHistory, options: ZookeeperOptions): Verdict[] {
   const sessionEnds = new SessionEndCheck(history, !history.lacksBeginning);
   visitSteps(history.steps, [sessionEnds.visit]);
   const { writes, reads } = new TreeGuarantees();
@@ -206,7 +225,8 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   });
   return [
     ...[writes, reads, sameServer, acrossServers].map(unknown),
-    sessionEnds.finish(),
+    sessionEnds.verdict(),
+    checkSessionLeases(history, options, !history.lacksBeginning, []),
     ...checkWithoutZxids(history),
   ];
 }

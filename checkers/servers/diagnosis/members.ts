@@ -1,5 +1,5 @@
 import { type Finding, epochOf } from "../../../model/index.ts";
-import { groupBy, maxBy } from "../../support/collections.ts";
+import { groupBy, maxBy, sumBy } from "../../support/collections.ts";
 import { type MemberConfiguration, parseConfiguration } from "../transaction-logs/index.ts";
 import type { Verdict } from "../../verdicts/verdict.ts";
 import { names } from "../names-of.ts";
@@ -72,17 +72,31 @@ function hasStandaloneDisk({ newestZxid = initialZxid, disk, start }: ExaminedSe
   return epochOf(newestZxid) === standaloneEpoch && disk?.currentEpoch === undefined;
 }
 
-function leadTogether(leaders: readonly ExaminedServer[]): boolean {
+function leadTogether(leaders: readonly [ExaminedServer, ExaminedServer]): boolean {
   // A saved status has no time. Statuses count as simultaneous, but cannot be compared with a log.
   const knownByStatus = leaders.filter(({ status }) => status?.role !== undefined);
   if (knownByStatus.length > 0) return knownByStatus.length === leaders.length;
 
-  // Each server has led from the start of its last term to the end of its log. A missing time gives NaN.
-  const startsMs = leaders.map(({ terms }) => terms.at(-1)?.service?.timeMs ?? NaN);
-  const endsMs = leaders.map(({ incarnations }) => incarnations.at(-1)?.lastMs ?? NaN);
-  // All have led together from the latest start to the earliest end. This is negative if they never have.
-  const overlapMs = Math.min(...endsMs) - Math.max(...startsMs);
-  return overlapMs > twoLeadersMs;
+  // One's last term may overlap with several of the other's. A failover explains that only at its two ends.
+  const [one, other] = [periodsAsLeader(leaders[0]), periodsAsLeader(leaders[1])];
+  const overlapMs = (last: Period | undefined, periods: readonly Period[]): number =>
+    last === undefined
+      ? 0
+      : sumBy(periods, ({ fromMs, toMs }) => Math.max(0, Math.min(toMs, last.toMs) - Math.max(fromMs, last.fromMs)));
+  return Math.max(overlapMs(one.at(-1), other), overlapMs(other.at(-1), one)) > twoLeadersMs;
+}
+
+type Period = { readonly fromMs: number; readonly toMs: number };
+
+/** Each lasts until the server's next election, or to the last line of its process. Those without times are left out. */
+function periodsAsLeader({ terms, incarnations }: ExaminedServer): readonly Period[] {
+  return terms.flatMap(({ role, service }, at) => {
+    const fromMs = service?.timeMs;
+    if (role !== "leader" || fromMs === undefined) return [];
+    const exitMs = incarnations.find(({ lastMs = -Infinity }) => lastMs >= fromMs)?.lastMs ?? fromMs;
+    const next = terms[at + 1];
+    return { fromMs, toMs: next === undefined ? exitMs : Math.min(exitMs, next.election?.timeMs ?? fromMs) };
+  });
 }
 
 type ConfiguredServer = MemberConfiguration & { readonly name: string };

@@ -345,20 +345,18 @@ function isError({ level }: LogEntry): boolean {
  */
 const repeats = { windowMs: 60_000, countMax: 30, countMaxOfLoad: 10_000 };
 
-/** Counts equal lines. A window begins with the first line after the previous window. */
+/** Counts equal lines in a sliding window. */
 class Repeats {
-  readonly #counts = new Map<string, number>();
-  #windowEndMs = -Infinity;
+  /** By line: the times of its last repetitions, as many as a window may have. */
+  readonly #timesMs = new Map<string, number[]>();
 
   allows(text: string, timeMs: number): boolean {
-    if (timeMs >= this.#windowEndMs) {
-      this.#windowEndMs = timeMs + repeats.windowMs;
-      this.#counts.clear();
-    }
     const key = withoutNumbers(text);
-    const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.set(key, count);
-    return count <= (growsWithLoad(text) ? repeats.countMaxOfLoad : repeats.countMax);
+    const timesMs = this.#timesMs.get(key) ?? [];
+    this.#timesMs.set(key, timesMs);
+    timesMs.push(timeMs);
+    const countMax = growsWithLoad(text) ? repeats.countMaxOfLoad : repeats.countMax;
+    return timesMs.length <= countMax || timeMs - timesMs.shift()! >= repeats.windowMs;
   }
 }
 

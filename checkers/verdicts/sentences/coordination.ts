@@ -32,6 +32,7 @@ export interface CoordinationDetails {
   "ignored-expiry": { overlap: NamedOverlap };
   "role-within-session": { overlap: NamedOverlap; afterMs: number; sessionMs: number };
   "unaware-holder": { overlap: NamedOverlap; awakeMs: number; sessionMs: number; isEndless: boolean };
+  overtaken: { overlap: NamedOverlap; awakeMs: number; sessionMs: number };
   "repeated-token": { process: number | string; other: number | string; token: number };
   "falling-token": { process: number | string; token: number; floor: number };
   "equal-candidates": { path: string; earlier: string };
@@ -87,6 +88,9 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "unaware-holder": ({ overlap, awakeMs, sessionMs, isEndless }) =>
     `${both(overlap)}${isEndless ? " to the end" : ""}: ${nameOfProcess(overlap.older)} has been awake for ${seconds(awakeMs)} ` +
     `without contact, and must step down within its timeout of ${seconds(sessionMs)}`,
+  overtaken: ({ overlap, awakeMs, sessionMs }) =>
+    `${both(overlap)}: ${nameOfProcess(overlap.older)} was awake and kept its claim for ${seconds(awakeMs)} after ` +
+    `${nameOfProcess(overlap.newer)} took over, and must step down within its timeout of ${seconds(sessionMs)}`,
   "repeated-token": ({ process, other, token }) =>
     `${nameOfProcess(process)} and ${nameOfProcess(other)} have the same fencing token ${token}`,
   "falling-token": ({ process, token, floor }) =>

@@ -90,7 +90,7 @@ export interface ReadDetails extends Contradictions {
   "stat-from-the-future": { operation: OperationReference; path: string; shown: Zxid };
   "inconsistent-stat": { operation: OperationReference; path: string; wrong: StatMisfit };
   "stale-read": { read: OperationReference; missed: OperationReference; ageMs: number; boundMs: number };
-  "stale-sync-in-epoch": { read: OperationReference; missed: OperationReference; otherServer?: string };
+  "stale-sync-in-epoch": { read: OperationReference; missed: OperationReference; role?: string; otherServer?: string };
   "stale-sync": { read: OperationReference; missed: OperationReference };
   "unwritten-data": { read: OperationReference; path: string; data?: string | null | undefined };
   "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: KindOfChange };
@@ -106,11 +106,12 @@ export const readSentences: Sentences<ReadDetails> = {
   "stale-read": ({ read, missed, ageMs, boundMs }) =>
     `${nameOf(read)} misses ${nameOf(missed)}, acknowledged ${ageMs.toFixed(1)} ms before it began; ` +
     `the bound is ${boundMs} ms`,
-  "stale-sync-in-epoch": ({ read, missed, otherServer }) =>
-    `${nameOf(read)} on ${read.server || "an unknown server"} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}; ` +
-    (otherServer === undefined
-      ? "it has missed that write for longer than a leader can"
-      : `so does a read on ${otherServer}, and only one of them can lead`),
+  "stale-sync-in-epoch": ({ read, missed, role, otherServer }) => {
+    const seen = `${nameOf(read)} on ${read.server || "an unknown server"} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}`;
+    if (role !== undefined) return `${seen}; that server's role is ${role}, so its sync must wait for that write`;
+    if (otherServer === undefined) return `${seen}; it has missed that write for longer than a leader can`;
+    return `${seen}; so does a read on ${otherServer}, and only one of them can lead`;
+  },
   "stale-sync": ({ read, missed }) =>
     `${nameOf(read)} misses ${nameOf(missed)}, which a later leader had acknowledged`,
   "unwritten-data": ({ read, path, data }) =>

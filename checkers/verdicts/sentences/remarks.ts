@@ -22,6 +22,7 @@ type PlainDoubt =
   | "unseen-expiry"
   | "frequent-faults"
   | "unseen-lag"
+  | "unseen-stall"
   | "unseen-move"
   | "local-session"
   | "mostly-refused"
@@ -54,9 +55,10 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "partly-released": "it had released it before, though not as often as acquired",
   "session-unseen": "the history lacks requests or replies that might show it",
   "unseen-expiry": "a session may have expired, but the history does not show that",
-  "frequent-faults": "that is the sum of its waits between faults, and each fault may have ended an election",
+  "frequent-faults": "that is the sum of the times between faults, and each fault may have ended an election",
   "unseen-lag":
     "that is too stale, unless a long syncLimit, read-only mode or an unrecorded fault explains it",
+  "unseen-stall": "that is too late, unless the leader stood still or had lost its quorum",
   "unseen-move": "that is wrong, unless the history lacks a handshake of that session",
   "local-session": "with localSessionsEnabled, the leader may have taken it for a local session",
   "mostly-refused": "such errors say nothing about the tree, so too little was checked",

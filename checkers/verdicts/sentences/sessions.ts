@@ -27,6 +27,7 @@ export interface SessionDetails {
   };
   "success-after-session-end": { session: string; end: EventPlace; operation: OperationReference };
   "early-expiry": { session: string; timeoutMs: number; afterMs: number };
+  "late-expiry": { session: string; timeoutMs: number; afterMs: number; path: string };
   "unmoved-session": { session: string; operation: OperationReference };
   "mostly-refused": { refused: number; responses: number };
   unavailable: { server: string; waitedMs: number; boundMs: number };
@@ -64,6 +65,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} had ended at ${eventName(end)}, but ${nameOf(operation)} succeeded`,
   "early-expiry": ({ session, timeoutMs, afterMs }) =>
     `session ${session} with a timeout of ${timeoutMs} ms was expired ${afterMs.toFixed(0)} ms after it was opened`,
+  "late-expiry": ({ session, timeoutMs, afterMs, path }) =>
+    `session ${session} with a timeout of ${timeoutMs} ms still owned ${path} after ${seconds(afterMs)} without a connection`,
   "unmoved-session": ({ session, operation }) =>
     `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
   "mostly-refused": ({ refused, responses }) =>
@@ -78,7 +81,7 @@ export const sessionSentences: Sentences<SessionDetails> = {
   "live-session-expired": ({ session, timeoutNs, afterNs, server }) =>
     `session ${session} with a timeout of ${Math.round(timeoutNs / 1e6)} ms was expired ` +
     `${Math.round(afterNs / 1e6)} ms after a request that ${server} answered, ` +
-    "although that server reached its leader and no fault was in force",
+    "although that server reached its leader and the history has no fault in that time",
   "busy-session-expired": ({ session, afterMs, server }) =>
     `session ${session} had expired ${seconds(afterMs)} after a request that ${server} answered`,
   "two-epochs": ({ servers, epochs, overlapMs }) =>

@@ -29,8 +29,9 @@ export const checkList: Record<string, readonly Row[]> = {
     ["session-order-by-version", "consistency", "a history"],
     ["final-agreement", "consistency", "final reads through every server"],
     ["multi ephemerals sequential-nodes watches", "guide", "a history with zxids"],
-    ["session-end session-passwords", "guide", "a history with session events"],
-    ["live-sessions read-only-mode", "guide", "a history with session events and all faults"],
+    ["session-end session-lease session-passwords", "guide", "a history with session events"],
+    ["read-only-mode", "guide", "a history with session events and all faults"],
+    ["one-epoch", "zab", "a history with zxids of several epochs"],
     ["wire-protocol", "servers", "zabcheck's clients on real connections"],
     ["transactions", "servers", "a history, and an unbroken transaction log"],
     ["watch-leaks", "servers", "the servers' lists of watches at the end"],
@@ -73,9 +74,8 @@ export const checkList: Record<string, readonly Row[]> = {
   ],
   Captures: [
     ["no-rollback", "consistency", "a capture"],
-    ["resumed-sessions handshakes busy-sessions", "guide", "a capture with handshakes"],
+    ["resumed-sessions handshakes", "guide", "a capture with handshakes"],
     ["writes-across-servers", "paper", "several captures, and `--clock-error`"],
-    ["one-epoch", "zab", "the traffic of several servers"],
   ],
   "Messages, disks and logs": [
     ["follows-zab", "zab", "the messages between real servers"],
@@ -98,6 +98,7 @@ export const checkList: Record<string, readonly Row[]> = {
   ],
   "The test itself": [
     ["run-coverage", "zabcheck", "a run"],
+    ["server-facts", "zabcheck", "a history with the settings of its servers"],
     ["application", "zabcheck", "a run with `--app`"],
     ["coverage decoded", "zabcheck", "a capture"],
     ["files-read", "zabcheck", "the files of a diagnosis"],

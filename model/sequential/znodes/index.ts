@@ -13,6 +13,7 @@ export * from "./znode.ts";
 export { checkResponse, checkedOperation, createModes, isSynced } from "./history-fields.ts";
 export * from "./history-form.ts";
 
+export * from "./server-facts.ts";
 export * from "./server-traits.ts";
 export { ownerOf } from "./new-node.ts";
 export type { PreparedNode } from "./outstanding-changes.ts";

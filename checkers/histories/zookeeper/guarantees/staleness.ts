@@ -1,6 +1,7 @@
 import { plural } from "../../../../model/plural.ts";
 import { firstThat } from "../../../support/ascending.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { Doubt } from "../../../verdicts/sentences/index.ts";
 import { type Verdict, withDetail } from "../../../verdicts/verdict.ts";
 import type { StepVisitor } from "../history/step-lists.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -52,7 +53,8 @@ export class StalenessCheck {
     const { staleMsMax, timelinessMs = Math.max(usualTimelinessMs, staleMsMax ?? 0) } = this.#bounds;
     const isTooStale = isPlain && ageMs > (staleMsMax ?? Infinity);
     const sentNs = events.timeAt(step.invokedAt);
-    const isUntimely = ageMs > timelinessMs && !faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs);
+    const isUntimely =
+      ageMs > timelinessMs && sentNs > faults.after(events.timeAt(missed.completedAt), timelinessMs * nsPerMs);
     if (isUntimely || isTooStale)
       this.#guarantee.broken({
         kind: "stale-read",
@@ -64,10 +66,16 @@ export class StalenessCheck {
         },
         at: step.reply,
         with: [missed.reply, step.invocation],
-        doubt: isTooStale || this.#bounds.timelinessMs !== undefined ? undefined : "unseen-lag",
+        doubt: isTooStale ? undefined : this.#doubtAbout(sentNs),
       });
     else if (isPlain && ageMs > 0) this.#guarantee.tolerate("stale reads");
   };
+
+  #doubtAbout(sentNs: number): Doubt | undefined {
+    const { timelinessMs } = this.#bounds;
+    if (timelinessMs === undefined) return "unseen-lag";
+    return this.#history.faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs) ? "frequent-faults" : undefined;
+  }
 
   verdict(): Verdict {
     const verdict = this.#guarantee.verdict("plain reads are recent", "reads");

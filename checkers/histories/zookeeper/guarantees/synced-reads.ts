@@ -2,10 +2,11 @@ import type { Finding } from "../../../../model/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { formatCount } from "../../../../model/plural.ts";
 import { blameFor } from "../../../verdicts/blame.ts";
-import { groupBy } from "../../../support/collections.ts";
+import { groupBy, sumBy } from "../../../support/collections.ts";
 import { GuaranteeCheck, toFinding } from "../../../verdicts/guarantee-check.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
 import { hasZxid } from "../../../support/zxids.ts";
+import type { EnsembleFacts } from "../history/ensemble-facts.ts";
 import { type Step, unknownServer } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { outlastsFailover } from "../partial/epochs.ts";
@@ -19,12 +20,12 @@ import { referTo } from "../history/describe.ts";
  *   it. That is a warning, and `staleness` bounds its age.
  * - The write is of the same epoch, and the leader answered. It may do so before it has applied what it has
  *   told its followers to commit. That is legal, but not for longer than it may lead without a quorum.
- * - The write is of the same epoch, and a follower answered. That is a violation.
+ * - The write is of the same epoch, and any other server answered. That is a violation.
  *
- * The history does not say who led. But if two servers give stale reads in one epoch, one of them is a
- * follower. So is a server that keeps missing one write.
+ * If the history lacks a server's role, its stale reads are not checked. But of two servers that are stale in
+ * one epoch, only one can lead. And no server may keep missing one write.
  */
-export function checkSyncedReads({ syncedReads: reads, newestReplies }: ZookeeperHistory): Verdict {
+export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
@@ -32,7 +33,6 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies }: Zookeepe
   const checkedSteps = reads.filter(
     (step) => step.isAnswered && !step.isWrite && hasZxid(step) && step.op !== "sync",
   );
-  guarantee.checked(checkedSteps.length);
   const stale = checkedSteps.flatMap((step): StaleRead[] => {
     const missed = newestReplies.writes.before(step.syncedSince!);
     return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
@@ -44,9 +44,12 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies }: Zookeepe
       missesLaterEpoch(read) ? { ...read, missed: newestReplies.writes.firstAbove(read.step.zxid)! } : read,
     )
     .filter((read) => !missesLaterEpoch(read));
+  const mayBeOfLeader = inEpoch.filter((read) => !reportFollower(read, facts, guarantee));
   // A read whose server is unknown cannot help to show that two different servers were stale.
-  const groups = groupBy(inEpoch, ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`);
-  for (const staleReads of groups.values()) checkEpoch(staleReads, guarantee);
+  const groups = groupBy(mayBeOfLeader, ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`);
+  const unjudged = sumBy(groups.values(), (staleReads) => checkEpoch(staleReads, facts, guarantee));
+  guarantee.checked(checkedSteps.length - unjudged);
+  guarantee.notChecked("they are stale, and the history does not say whether their server led", unjudged);
   guarantee.tolerate("stale syncs of deposed leaders", stale.length - inEpoch.length);
 
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
@@ -54,7 +57,7 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies }: Zookeepe
   const warnings = stale.filter(missesLaterEpoch).map(warningAbout);
   return {
     ...verdict,
-    detail: verdict.verdict === "holds" ? describeLegal(checkedSteps.length, stale) : verdict.detail,
+    detail: verdict.verdict === "holds" && unjudged === 0 ? describeLegal(checkedSteps.length, stale) : verdict.detail,
     findings: [...violations, ...warnings],
     counts: { synced: checkedSteps.length, "stale-sync": stale.length },
   };
@@ -70,13 +73,32 @@ function missesLaterEpoch({ step, missed }: StaleRead): boolean {
   return epochOf(missed.zxid) > epochOf(step.zxid);
 }
 
-/** Reports the stale reads of one epoch, unless one server has answered all of them. */
-function checkEpoch(stale: readonly StaleRead[], guarantee: GuaranteeCheck): void {
+/** Reports a stale read if its server is known not to lead. Returns whether it did. */
+function reportFollower({ step, missed }: StaleRead, facts: EnsembleFacts, guarantee: GuaranteeCheck): boolean {
+  const role = facts.roleOf(step.server, epochOf(step.zxid));
+  if (role === undefined || role === "leader") return false;
+  guarantee.broken({
+    kind: "stale-sync-in-epoch",
+    details: { read: referTo(step), missed: referTo(missed), role },
+    at: step.reply,
+    with: [missed.reply, step.invocation],
+    blame: blameFor(step),
+  });
+  return true;
+}
+
+/** Reports one epoch's stale reads if two servers gave them. Returns how many it could not judge. */
+function checkEpoch(stale: readonly StaleRead[], facts: EnsembleFacts, guarantee: GuaranteeCheck): number {
   const onePerServer = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
+  if (onePerServer.length === 1) {
+    const { server, zxid } = onePerServer[0]!;
+    const brief = reportLongLags(stale, guarantee);
+    if (facts.roleOf(server, epochOf(zxid)) === undefined) return brief;
+    guarantee.tolerate("stale syncs of leaders", brief);
+    return 0;
+  }
   for (const { step, missed } of stale) {
-    const other = onePerServer.find(({ server }) => server !== step.server);
-    // Only one server was stale, and it may have been the leader.
-    if (other === undefined) return checkLeaderLag(stale, guarantee);
+    const other = onePerServer.find(({ server }) => server !== step.server)!;
     guarantee.broken({
       kind: "stale-sync-in-epoch",
       details: { read: referTo(step), missed: referTo(missed), otherServer: other.server },
@@ -85,19 +107,21 @@ function checkEpoch(stale: readonly StaleRead[], guarantee: GuaranteeCheck): voi
       blame: blameFor(step, other),
     });
   }
+  return 0;
 }
 
 /**
  * Divides one server's stale reads into series that miss the same write, and reports each that lasts too
- * long.
+ * long. Returns the number of reads in the others.
  */
-function checkLeaderLag(stale: readonly StaleRead[], guarantee: GuaranteeCheck): void {
+function reportLongLags(stale: readonly StaleRead[], guarantee: GuaranteeCheck): number {
   let { missed } = stale[0]!;
+  let brief = 0;
   const series = groupBy(stale, (read) => (missed = read.step.zxid < missed.zxid ? missed : read.missed));
   for (const [write, reads] of series) {
     const times = reads.map(({ step }) => step.invocation.read().time).sort((a, b) => a - b);
     if (!outlastsFailover(times, write.reply.read().time)) {
-      guarantee.tolerate("stale syncs of leaders", reads.length);
+      brief += reads.length;
       continue;
     }
     const { step } = reads.at(-1)!;
@@ -109,6 +133,7 @@ function checkLeaderLag(stale: readonly StaleRead[], guarantee: GuaranteeCheck):
       blame: blameFor(step),
     });
   }
+  return brief;
 }
 
 function warningAbout({ step, missed }: StaleRead): Finding {

@@ -20,4 +20,18 @@ export class FaultPeriods {
   overlap(fromNs: number, toNs: number): boolean {
     return this.#periods.some(({ beginNs, endNs }) => beginNs <= toNs && endNs >= fromNs);
   }
+
+  /** When this much time without a fault has passed since `fromNs`; Infinity if a fault never ends. */
+  after(fromNs: number, durationNs: number): number {
+    let nowNs = fromNs;
+    let leftNs = durationNs;
+    // The periods are in the order of their beginnings, and may overlap.
+    for (const { beginNs, endNs } of this.#periods) {
+      if (endNs <= nowNs) continue;
+      if (beginNs >= nowNs + leftNs) break;
+      leftNs -= Math.max(0, beginNs - nowNs);
+      nowNs = endNs;
+    }
+    return nowNs + leftNs;
+  }
 }

@@ -9,16 +9,19 @@ import {
 import {
   type AuthId,
   type ClientRequest,
+  type ServerFact,
   authenticate,
   checkedOperation,
   createsEphemeral,
   noOwner,
+  parseServerFact,
   parseSessionEvent,
   parseWatchEvent,
 } from "../../../../model/sequential/znodes/index.ts";
 import { initialZxid } from "../../../support/zxids.ts";
 import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../../verdicts/recorded-events.ts";
+import { EnsembleFacts } from "./ensemble-facts.ts";
 import { FaultPeriods } from "./fault-periods.ts";
 import { SeenPaths, Step, isUnknownSession, noIdentities, unknownServer } from "./steps.ts";
 import { CompletionListsBuilder, listByInvocation } from "./step-lists.ts";
@@ -47,6 +50,8 @@ export class StepReader {
   readonly #sessions: SessionStep[] = [];
   readonly #attempts: SessionStep[] = [];
   readonly #faultEvents: Event[] = [];
+  readonly #facts: ServerFact[] = [];
+  readonly #endedByFault = new Map<string, number>();
   readonly #otherOperationCounts = new Map<string, number>();
   readonly #otherResponses: OtherResponse[] = [];
   /** By process: the index of its last such read. */
@@ -86,10 +91,13 @@ export class StepReader {
       this.#globalSessions.add(step.stat.ephemeralOwner);
   }
 
-  /** Keeps faults, watch events, changes of connections, and the zxids of reads that do not become steps. */
+  /** Keeps faults, facts, watch events, changes of connections, and the zxids of reads that are no steps. */
   #takeOtherEvent(event: Event): void {
     const { index, f, session = "", server = unknownServer, zxid = initialZxid } = event;
     if (event.process === faultsProcess) this.#faultEvents.push(event);
+    if (f === "session-ended") this.#endedByFault.set(String(event.value), index);
+    const fact = parseServerFact(event);
+    if (fact !== undefined) this.#facts.push(fact);
     const watch = parseWatchEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
 
@@ -113,11 +121,12 @@ export class StepReader {
     if (this.#ops.has("sync")) markSyncedReads(steps);
     assignIdentities(steps, sessions);
     const completions = this.#completions.build();
+    const invocations = listByInvocation(steps);
     return {
       ...completions,
       // Without any write, all that the reads show is older than the history.
       floor: steps.some(({ isWrite }) => isWrite) ? completions.floor : Infinity,
-      ...listByInvocation(steps),
+      ...invocations,
       // Some recorders count from 1.
       lacksBeginning: (this.#firstIndex ?? 0) > 1,
       events: this.#events,
@@ -125,6 +134,9 @@ export class StepReader {
       watches: this.#watches,
       sessions,
       faults: new FaultPeriods(this.#faultEvents),
+      facts: new EnsembleFacts(this.#facts, sessions, invocations.writesWithZxid),
+      globalSessions: this.#globalSessions,
+      endedByFault: this.#endedByFault,
       attempts: this.#attempts,
       otherOperationCounts: this.#otherOperationCounts,
       otherResponses: this.#otherResponses,

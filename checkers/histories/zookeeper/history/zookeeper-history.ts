@@ -1,6 +1,7 @@
 import type { SessionEvent, WatchEventType, Zxid } from "../../../../model/index.ts";
 import type { RecordedEvents } from "../../../verdicts/recorded-events.ts";
 import type { KindOfChange } from "../../../verdicts/sentences/index.ts";
+import type { EnsembleFacts } from "./ensemble-facts.ts";
 import type { FaultPeriods } from "./fault-periods.ts";
 import type { UnknownRequest } from "./operation-kinds.ts";
 import type { StepLists } from "./step-lists.ts";
@@ -59,6 +60,11 @@ export interface ZookeeperHistory extends StepLists {
   readonly watches: readonly WatchStep[];
   readonly sessions: readonly SessionStep[];
   readonly faults: FaultPeriods;
+  readonly facts: EnsembleFacts;
+  /** The sessions that have owned a znode, and so cannot be local. */
+  readonly globalSessions: ReadonlySet<string>;
+  /** By session: the index of the event at which a fault has closed it. */
+  readonly endedByFault: ReadonlyMap<string, number>;
   /** The handshakes that did not lead to a connection. */
   readonly attempts: readonly SessionStep[];
   /**

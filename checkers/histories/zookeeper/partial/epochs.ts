@@ -1,10 +1,10 @@
 import { counterOf, epochOf } from "../../../../model/zxid.ts";
-import { groupBy, sumBy, withPrevious } from "../../../support/collections.ts";
+import { SortedCursor, groupBy, sumBy, withPrevious } from "../../../support/collections.ts";
 import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
 import { EventReference } from "../../../verdicts/recorded-events.ts";
 import type { Verdict } from "../../../verdicts/verdict.ts";
-import { hasZxid } from "../../../support/zxids.ts";
 import { responseOf } from "../history/moments.ts";
+import type { Step } from "../history/steps.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../../support/time-units.ts";
 
@@ -12,16 +12,12 @@ import { nsPerMs } from "../../../support/time-units.ts";
  * A server without a quorum stops serving after syncLimit ticks. This is one tick more than in
  * zoo_sample.cfg.
  */
-const failoverMs = 12_000;
+export const failoverMs = 12_000;
 /**
  * A pause between two responses counts as this much service at most. One long silence must not be enough,
  * because a frozen server answers what has queued up before it notices anything.
  */
 const countedPauseMsMax = failoverMs / 2;
-
-function byIndex(a: OtherResponse, b: OtherResponse): number {
-  return a.index - b.index;
-}
 
 /** True if answers at these ascending times continue after `sinceNs` for longer than a failover explains. */
 export function outlastsFailover(timesNs: readonly number[], sinceNs: number, clockErrorMs = 0): boolean {
@@ -33,8 +29,9 @@ export function outlastsFailover(timesNs: readonly number[], sinceNs: number, cl
 }
 
 /**
- * Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their
- * settings. For example, s1 answers with zxid 2:1, and s3 still answers with 1:9 for the next 20 seconds.
+ * Finds an old epoch that is still served, while no recorded fault explains it. That is `unknown`, because a
+ * history does not show syncLimit. For example, s1 answers with zxid 2:1, and s3 still answers with 1:9 for
+ * the next 20 seconds. O(n).
  */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -43,33 +40,66 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
   );
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
-  const all = history.answered.map(responseOf).concat(history.otherResponses).filter(hasZxid).sort(byIndex);
-  const servedEpochs = [...groupBy(all, ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
-  // An epoch counts from its first transaction. Until then, its followers answer with an older zxid.
-  const starts = servedEpochs
-    .flatMap((responses) => responses.find(({ zxid }) => counterOf(zxid) > 0) ?? [])
-    .sort(byIndex);
-  for (const responses of servedEpochs) {
-    const last = responses.at(-1)!;
-    const newerResponse = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
-    if (newerResponse === undefined) continue;
+  for (const [epoch, { successor, late: allLate }] of findEndsOfEpochs(history)) {
     guarantee.checked();
-    if (outlastsFailover(responses.map(timeOf), timeOf(newerResponse), clockErrorMs))
+    const late = allLate.filter((response) => !history.faults.overlap(timeOf(response), timeOf(response)));
+    const last = late.at(-1);
+    if (last !== undefined && outlastsFailover(late.map(timeOf), timeOf(successor), clockErrorMs))
       guarantee.broken({
         kind: "two-epochs",
         details: {
-          servers: [last.server, newerResponse.server],
-          epochs: [epochOf(last.zxid), epochOf(newerResponse.zxid)],
-          overlapMs: Math.round((timeOf(last) - timeOf(newerResponse)) / nsPerMs),
+          servers: [last.server, successor.server],
+          epochs: [epoch, epochOf(successor.zxid)],
+          overlapMs: Math.round((timeOf(last) - timeOf(successor)) / nsPerMs),
         },
         at: eventOf(last),
-        with: [eventOf(newerResponse)],
+        with: [eventOf(successor)],
         doubt: "unknown-settings",
       });
-    else if (last.index > newerResponse.index) guarantee.tolerate("overlaps of epochs");
+    else if (allLate.length > 0) guarantee.tolerate("overlaps of epochs");
   }
   return guarantee.verdict(
     "servers stop serving an epoch soon after the next one begins",
     "ends of an epoch",
+  );
+}
+
+interface EndOfEpoch {
+  /** The first response with a transaction of a later epoch. Until then, followers give an older zxid. */
+  readonly successor: OtherResponse;
+  /** The epoch's responses after that one, from all servers. */
+  readonly late: readonly OtherResponse[];
+}
+
+function findEndsOfEpochs({ answered, otherResponses }: ZookeeperHistory): ReadonlyMap<number, EndOfEpoch> {
+  const served = new Set<number>();
+  const starts: OtherResponse[] = [];
+  const late: OtherResponse[] = [];
+  let newest = -1;
+  const see = (response: Step | OtherResponse): void => {
+    const { zxid } = response;
+    const epoch = epochOf(zxid);
+    if (zxid <= 0 || epoch === newest) return;
+    served.add(epoch);
+    const seen = "index" in response ? response : responseOf(response);
+    if (epoch < newest) late.push(seen);
+    else if (counterOf(zxid) > 0) {
+      starts.push(seen);
+      newest = epoch;
+    }
+  };
+  const others = new SortedCursor(otherResponses, ({ index }) => index);
+  answered.forEach((step) => {
+    while (others.nextKey < step.completedAt) see(others.take());
+    see(step);
+  });
+  while (!others.isDone) see(others.take());
+
+  const lateByEpoch = groupBy(late, ({ zxid }) => epochOf(zxid));
+  return new Map(
+    [...served].flatMap((epoch) => {
+      const successor = starts.find(({ zxid }) => epochOf(zxid) > epoch);
+      return successor === undefined ? [] : [[epoch, { successor, late: lateByEpoch.get(epoch) ?? [] }]];
+    }),
   );
 }

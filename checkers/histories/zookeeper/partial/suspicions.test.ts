@@ -8,9 +8,9 @@ const emptied = `c1 create /q; ${next}; unseen c2 delete /q/n-0000000000; unseen
 const fenced = "c1 create /a; c1 setData /a x; c1 multi check /a version=1, setData /a y";
 
 test.each([
-  ["busy-sessions", "unknown", `${busy}; wait 500; c1 expires; c1 hears-expired`],
-  ["busy-sessions", "holds", `${busy}; wait 4000; c1 expires; c1 hears-expired`],
-  ["busy-sessions", "holds", `${busy}; c1 closeSession -> lost; c1 hears-expired`],
+  ["session-lease", "unknown", `${busy}; wait 500; c1 expires; c1 hears-expired`],
+  ["session-lease", "holds", `${busy}; wait 4000; c1 expires; c1 hears-expired`],
+  ["session-lease", "holds", `${busy}; c1 closeSession -> lost; c1 hears-expired`],
   ["no-rollback", "unknown", `${emptied}; unseen c2 create /q; elect; ${next}`],
   ["no-rollback", "holds", `${emptied}; c2 create /q; elect; ${next}`],
   ["no-rollback", "holds", `${emptied}; unseen c2 create /q; ${next}`],

@@ -230,12 +230,14 @@ export class Comparison {
   /** The znode has this ephemeralOwner, as clients see it. */
   owner(node: KnownZnode, shown: string): boolean {
     const { owners, path } = node;
-    if (owners?.length === 1 && owners[0] === shown) return true;
+    const source = shown === noOwner ? undefined : this.tree.endedSessions.get(shown);
+    // Other checks report a create that succeeds after the end of its session.
+    const mayExist = source === undefined || this.#step?.isWrite === true;
+    if (owners?.length === 1 && owners[0] === shown && mayExist) return true;
     const found = { field: "ephemeralOwner", value: shown };
     const fitting = owners?.filter((owner) => mayBeSameOwner(clientOwner(owner), shown));
     if (fitting?.length === 0)
       return this.differsIn(node, "life", { ...found, value: clientOwner(owners![0] ?? noOwner) }, found);
-    const source = this.tree.endedSessions.get(shown);
     if (source !== undefined)
       return this.differs({ path, expected: { exists: false }, found, source, kind: "surviving-ephemeral" });
 

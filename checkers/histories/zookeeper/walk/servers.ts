@@ -8,6 +8,7 @@ import {
   type ServerTraits,
   serverTraits,
 } from "../../../../model/sequential/znodes/index.ts";
+import type { EnsembleFacts } from "../history/ensemble-facts.ts";
 import type { Step } from "../history/steps.ts";
 
 /** Yes, no, or undefined if the evidence does not say. */
@@ -46,10 +47,12 @@ export class KnownServers {
   readonly settings: ServerTraits | undefined;
   /** Traffic shows neither passwords nor certificates, so the clients of a partial history may be anybody. */
   readonly knowsClients: boolean;
-  readonly #hasUnknownRights: boolean;
+  readonly #checksAcls: Known;
+  readonly #digestUser: string | undefined;
 
-  constructor(traits: readonly ServerTraits[] | undefined, knowsClients: boolean, hasUnknownRights: boolean) {
-    this.#hasUnknownRights = hasUnknownRights;
+  constructor(traits: readonly ServerTraits[] | undefined, knowsClients: boolean, facts: EnsembleFacts) {
+    this.#checksAcls = traits?.at(-1)?.checksAcls ?? facts.checksAcls;
+    this.#digestUser = facts.digestUser;
     this.releases = traits ?? anyRelease;
     this.settings = traits?.at(-1);
     this.knowsClients = knowsClients;
@@ -75,21 +78,26 @@ export class KnownServers {
 
   /** Whether a step's client has one of the permissions in `wanted`, on a znode with one of these ACLs. */
   permit(acls: readonly (readonly Acl[])[] | undefined, wanted: number, step: Step): Known {
-    if (this.settings?.checksAcls === false) return true;
+    if (this.#checksAcls === false) return true;
     return acls && agreed(acls, (acl) => this.#permit(acl, wanted, step));
   }
 
   #permit(acl: readonly Acl[], wanted: number, step: Step): Known {
     if (isPermitted(acl, wanted, step.identities)) return true;
-    if (!this.knowsIdentitiesOf(step)) return undefined;
-    // A history has no addresses and no principals.
-    const others = acl.filter(({ scheme, permissions }) => scheme !== "digest" && permissions & wanted);
+    if (this.#checksAcls === undefined || !this.#knowsLoginsOf(step)) return undefined;
+    // A history has no addresses and no principals, nor the password of the clients' common login.
+    const mayApply = ({ scheme, id }: Acl): boolean => scheme !== "digest" || id.split(":")[0] === this.#digestUser;
+    const others = acl.filter((entry) => mayApply(entry) && entry.permissions & wanted);
     if (others.some(({ scheme, id }) => scheme === "ip" && id === "0.0.0.0/0")) return true;
     return others.length === 0 ? false : undefined;
   }
 
   knowsIdentitiesOf(step: Step): boolean {
-    return this.knowsClients && !this.#hasUnknownRights && !step.mayHaveMoreIdentities;
+    return this.#knowsLoginsOf(step) && this.#digestUser === undefined;
+  }
+
+  #knowsLoginsOf(step: Step): boolean {
+    return this.knowsClients && !step.mayHaveMoreIdentities;
   }
 
   /** True if the znode model can tell whether a server accepts this ACL. */

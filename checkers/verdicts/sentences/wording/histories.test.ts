@@ -79,7 +79,7 @@ const table = [
     "session 0x2 got the watch event NodeCreated /a of zxid 1:1, although its connection never asked for such a watch",
   ],
   [
-    "session-end",
+    "session-lease",
     "c1 opens; wait 500; c1 hears-expired",
     "session 0x1 with a timeout of 4000 ms was expired 501 ms after it was opened",
   ],
@@ -90,7 +90,7 @@ const table = [
   ],
   [
     "synced-reads",
-    "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c2 sync+exists /a",
+    "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c2 sync+exists /a; s2 is leader",
     "1 of 2 reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); the first is event 6, which misses the write of event 3",
   ],
   [

@@ -17,6 +17,7 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
       "a server answers a write every 100 ms",
       "frequent faults of other servers do not hide a silent one",
     ),
+    inPieces: ["checkers/histories/zookeeper/testing/rules/connections.txt", "frequent faults of other servers do not hide a silent one"],
   },
   "outages during faults": {
     checks: "availability",
@@ -25,35 +26,47 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
     tests: rules("connections", "half of the voters are not a majority"),
   },
   "expiries near faults": {
-    checks: "live-sessions",
+    checks: "session-lease",
     reason: "A fault can keep the leader from hearing of a session.",
     bound: "two session timeouts after the fault was undone",
-    tests: rules("connections", "a fault within two timeouts is an excuse, and a later one is not"),
+    tests: rules("leases-in-runs", "a fault within two timeouts is an excuse, and a later one is not"),
+    inPieces: "instant",
   },
-  "expiries of active sessions": {
-    checks: "live-sessions",
-    reason: "A follower reports its sessions only when the leader pings it.",
+  "ends of local sessions": {
+    checks: "session-lease",
+    reason: "Only the server that opened a local session knows it, and only until its next election.",
     bound:
-      "until one server has served the session for a quarter of its timeout, and has then committed a write in the same epoch",
-    tests: rules("connections", "a session of which the leader has heard does not expire"),
+      "a session without a connection that has never moved or owned a znode, unless the history shows that its server opens global sessions",
+    tests: rules("leases", "a session that has left its server may have been local"),
+  },
+  "slightly late expiries": {
+    checks: "session-lease",
+    reason: "A leader rounds a timeout up to a tick, a new leader starts it again, and a read may be stale.",
+    bound:
+      "two timeouts of silence in one epoch, and then 2 s until a write or 12 s until a sync; time under faults does not count",
+    tests: rules("leases", "a silent session ends within two timeouts and 2 s"),
+    inPieces: ["checkers/histories/zookeeper/testing/rules/leases.txt", "the silence around it is summed"],
   },
   "expiries after a close": {
-    checks: "session-end live-sessions busy-sessions",
+    checks: "session-lease",
     reason: "A close looks like an expiry to everybody else.",
     bound: "one session for each close that was sent at most 1 s after the expiry was seen",
     tests: rules("sessions", "but not long before it tried that", "a close without a session ends only one"),
+    inPieces: "instant",
   },
   "slightly early expiries": {
-    checks: "session-end",
+    checks: "session-lease",
     reason: "A server starts the timeout before its client notes the connection.",
     bound: "1 s (`expirySlackMs`)",
     tests: rules("sessions", "a session lives for its timeout, less a second of slack"),
+    inPieces: "instant",
   },
   "expiries after half a timeout": {
-    checks: "busy-sessions",
+    checks: "session-lease",
     reason: "The leader hears of a request late, and traffic does not show when.",
-    bound: "a silence of at least half the timeout; 2 s without the handshake",
+    bound: "a silence of at least half the timeout (2 s without the handshake), unless a write shows that the leader has heard of the session since",
     tests: rules("partial", "a session may expire after half its timeout of silence"),
+    inPieces: "instant",
   },
   "late closes and refusals": {
     checks: "client-order",
@@ -65,18 +78,20 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
     checks: "staleness",
     reason: "A server answers reads from its own tree, and ZooKeeper promises only timeliness.",
     bound:
-      "in a run that starts its servers, initLimit + syncLimit + 30 s without a fault; elsewhere 60 s, after which the verdict is `unknown`",
+      "in a run that starts its servers, initLimit + syncLimit + 30 s, summed over the times without a fault; elsewhere 60 s, after which the verdict is `unknown`",
     tests: rules(
       "order",
       "a server catches up in time after the last fault",
       "without the settings, a read may be stale by 60 s",
     ),
+    inPieces: ["checkers/histories/zookeeper/testing/rules/order.txt", "frequent faults do not hide a server that never catches up"],
   },
   "stale syncs of leaders": {
     checks: "synced-reads",
     reason: "A leader may answer a sync before it has applied what it has committed.",
-    bound: "one server in each epoch, and 12 s of service without the same write",
+    bound: "the server that has said that it leads, and 12 s of service without the same write",
     tests: rules("order", "a leader does not miss a write for more than 12 s of service"),
+    inPieces: ["checkers/histories/zookeeper/testing/rules/order.txt", "a leader does not miss a write for more than 12 s of service"],
   },
   "stale syncs of deposed leaders": {
     checks: "synced-reads",
@@ -98,7 +113,7 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
     checks: "writes-linearizable reads-from-snapshot",
     reason: "Errors such as SessionMoved and ThrottledOp say nothing about the tree.",
     bound:
-      "10, or half of the responses. The request has no effect, and known settings must allow the error. `session-end` demands a move for SessionMoved and a timeout for SessionExpired, if it sees the handshakes",
+      "10, or half of the responses. The request has no effect, and known settings must allow the error. `session-end` demands a move for SessionMoved, and `session-lease` judges SessionExpired, if they see the handshakes",
     tests: rules(
       "sessions",
       "10 errors of sessions and settings are few",
@@ -137,8 +152,9 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "overlaps of epochs": {
     checks: "one-epoch",
     reason: "A server without a quorum serves until syncLimit has passed.",
-    bound: "12 s of service, in which a pause counts as 6 s at most",
+    bound: "12 s of service by all servers together, in which a pause counts as 6 s at most; responses during faults do not count",
     tests: rules("partial", "an old epoch is served for 12 s at most"),
+    inPieces: ["checkers/histories/zookeeper/testing/rules/partial.txt", "servers that take turns do not hide an old epoch"],
   },
   "names repeated within an epoch": {
     checks: "no-rollback",

@@ -6,12 +6,13 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
     checks: "OneLeader Exclusion mutual-exclusion guard-readers",
     reason: "A client cannot know at once that its session has expired.",
     bound:
-      "The history must show that the session ended before the overlap. Our clients must step down when they learn of it. A program gets 1.25 timeouts, unless it relies on fencing and has the lower token. In a system without sessions, nobody may take over in the first quarter of a timeout.",
+      "The history must show that the session ended before the overlap. Our clients must step down when they learn of it. A program gets 1.25 timeouts, unless it relies on fencing and has the lower token. In a system without sessions, nobody may take over in the first quarter of a timeout, and the 1.25 timeouts count from the first takeover.",
     tests: [
       "checkers/histories/recipes/session-ends.test.ts",
       "lead2 second5 resign1",
       "lead2 second6 resign1",
     ],
+    inPieces: ["checkers/histories/recipes/holders.test.ts", "many short takeovers do not hide a holder that stays"],
   },
   "lost participants": {
     checks: "double-barrier",
@@ -62,6 +63,7 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
       "after a loss of contact",
       "with a healthy connection",
     ],
+    inPieces: "instant",
   },
   "herds of unknown changes": {
     checks: "NoHerd",

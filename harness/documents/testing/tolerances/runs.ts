@@ -49,6 +49,7 @@ export const runTolerances: Record<RunTolerance, ToleranceRow> = {
     reason: "Messages and disk events have different clocks.",
     bound: "2 ms. They count as not checked.",
     tests: ["checkers/servers/conformance/check.test.ts", '"synced log.1", 102', '"synced log.1", 103'],
+    inPieces: "instant",
   },
   "kinds of operation without a response": {
     checks: "run-coverage",
@@ -59,8 +60,9 @@ export const runTolerances: Record<RunTolerance, ToleranceRow> = {
   "outages of more than half the run": {
     checks: "run-coverage",
     reason: "Faults can take the quorum away.",
-    bound: "80 % of the run, or less than 20 s.",
+    bound: "80 % of the run, summed over the outages of 1 s or more; or a run of less than 20 s.",
     tests: ["harness/analysis/run-coverage.test.ts", "outageOf(16_000", "outageOf(16_001"],
+    inPieces: ["harness/clients/outages.test.ts", "single writes cut into pieces"],
   },
   "faults without effect": {
     checks: "run-coverage",

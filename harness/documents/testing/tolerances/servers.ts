@@ -45,6 +45,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "In a run: only listed warnings, with the limit of routine errors. In a quiet time, those of a replay must come within 5 s after the server begins to serve. Outside of runs, `warnings` judges them.",
     tests: [logs, "30 equal warnings in a minute", "31 equal warnings in a minute"],
+    inPieces: [logs, "around the end of a minute"],
   },
   "routine errors": {
     checks: "server-logs",
@@ -52,6 +53,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "Listed exceptions, unless they show wrong data or wrap a bug. A race of a shutdown must be within 60 s of an end of its term. A run's workload is in a quiet time unless a fault was in force within 30 s. Then a server may log 30 equal errors in a minute, or 10,000 about clients and load. Outside of runs, the bound of usual warnings applies.",
     tests: [logs, "a race 60 s into a term", "a race 61 s from both ends of a term"],
+    inPieces: [logs, "around the end of a minute"],
   },
   "errors after faults": {
     checks: "server-logs",
@@ -60,6 +62,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "From 1 s before a fault on that server. Failed writes end 30 s after it, and the others have the limit of routine errors. A crash explains no wrong checksum or magic number.",
     tests: ["harness/analysis/server-logs.test.ts", "30 s after a full disk", "31 s after a full disk"],
+    inPieces: "instant",
   },
   "accompanying errors": {
     checks: "server-logs",
@@ -67,6 +70,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "One announcement within 1 s before each exception, one dump for each failed request, and an exit within 60 lines after an error.",
     tests: [logs, "an exception 1 s after its announcement", "an exception 2 s after its announcement"],
+    inPieces: "instant",
   },
   "warnings about fuzzy snapshots": {
     checks: "server-logs",
@@ -74,6 +78,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "Up to a received snapshot's zxid, and 1,000 more within 5 s or during the SNAP. One zxid for a loaded snapshot.",
     tests: [logs, "a mismatch 1,000 zxids after a SNAP", "a mismatch 1,001 zxids after a SNAP"],
+    inPieces: "instant",
   },
   "warnings about repeated zxids": {
     checks: "server-logs",
@@ -100,6 +105,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "4 starts that are at most 10 minutes apart, or 20 if all servers restart without an error. Each fault of a run allows one more. Otherwise more only if failed starts end in service.",
     tests: [diagnosis, "20 rolling starts", "21 rolling starts"],
+    inPieces: ["checkers/servers/diagnosis/tolerances.test.ts", "21 rolling starts"],
   },
   "silent followers": {
     checks: "serves",
@@ -111,8 +117,9 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     checks: "one-ensemble",
     reason:
       "A deposed leader needs up to syncLimit to notice. A saved status has no time to compare with a log.",
-    bound: "60 s between two logs, and never between two statuses.",
+    bound: "60 s between two logs, summed over one server's last term, and never between two statuses.",
     tests: [diagnosis, "two leaders for 60 s", "two leaders for 61 s"],
+    inPieces: ["checkers/servers/diagnosis/tolerances.test.ts", "two leaders for twice 40 s"],
   },
   "older configurations": {
     checks: "one-ensemble",
@@ -126,6 +133,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
     bound:
       "Writes that span 1 hour of one epoch. If the others have continued without them: 10 minutes, and no sign of a commit.",
     tests: [diagnosis, "a quorum lacks an hour of writes", "a quorum lacks more than an hour"],
+    inPieces: ["checkers/servers/diagnosis/tolerances.test.ts", "a quorum lacks more than an hour"],
   },
   "clients ahead of a leader": {
     checks: "nothing-forgotten",
@@ -133,6 +141,7 @@ export const serverTolerances: Record<ServerTolerance, ToleranceRow> = {
       "A follower can apply a commit before its leader, and a deposed leader meets clients of its successor.",
     bound: "10 s within one epoch.",
     tests: [diagnosis, "a client is ahead for 10 s", "a client is ahead for 11 s"],
+    inPieces: ["checkers/servers/diagnosis/tolerances.test.ts", "a client is ahead now and then"],
   },
   "tails dropped in a run": {
     checks: "nothing-forgotten",

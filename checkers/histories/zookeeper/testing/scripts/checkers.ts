@@ -1,6 +1,7 @@
 import { checkAvailability } from "../../availability.ts";
 import { checkZookeeper } from "../../check.ts";
-import { checkLiveSessions } from "../../live-sessions.ts";
+import { readEvents } from "../../history/read-events.ts";
+import { checkLeases } from "../../lease/lease.ts";
 import { checkReadOnlyMode, checkSessionPasswords, checkWireProtocol } from "../../connection-checks.ts";
 import { checkByLog } from "./check-by-log.ts";
 import type { RuleChecker } from "./rule-tables.ts";
@@ -9,7 +10,6 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
   whole: ({ events }, { plain, fields }) =>
     checkZookeeper(events, {
       ...fields,
-      hasUnknownRights: plain.includes("unknown-rights"),
       isInWireOrder: plain.includes("wire"),
     }),
   partial: ({ events, ensemble }, { plain, fields }) =>
@@ -24,10 +24,10 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
   log: checkByLog,
   connections: ({ events }) => [
     checkWireProtocol(events),
-    checkLiveSessions(events),
     ...checkSessionPasswords(events),
     ...checkReadOnlyMode(events),
   ],
+  "all-faults": ({ events }) => [checkLeases(readEvents(events), { isWhole: true, hasOneClock: true, hasAllFaults: true })],
   availability: ({ events }, { fields: { voters = "s1,s2,s3", servers } }) => [
     checkAvailability(events, {
       voters: String(voters).split(","),

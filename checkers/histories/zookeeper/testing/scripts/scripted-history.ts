@@ -9,6 +9,8 @@ import {
   authenticate,
   defaultRelease,
   faultEventDraft,
+  type ServerFact,
+  serverFactDraft,
   serverFeatures,
   sessionEventDraft,
   watchEventDraft,
@@ -54,14 +56,24 @@ export class ScriptedHistory {
     else if (first === "pause")
       this.#record(faultEventDraft({ ...fault, action: "apply", fault: { kind: "pause", servers: rest } }));
     else if (first === "resume") this.#record(faultEventDraft({ ...fault, action: "undone" }));
-    else this.#act(this.clients.get(first) ?? this.#newClient(first), rest.join(" "));
+    else if (/^s\d$/.test(first)) this.#recordFact(first, rest);
+    else this.#act(this.clients.get(first) ?? this.#newClient(first, rest[0] === "opens" ? rest[1] : undefined), rest.join(" "));
   }
 
-  #newClient(name: string): ScriptedSession {
+  #recordFact(server: string, [verb, ...words]: readonly string[]): void {
+    const { plain, fields } = parseWords(words.join(" "));
+    const fact =
+      verb === "is"
+        ? { f: "role", role: plain[0], lastZxid: this.ensemble.zxid }
+        : { f: "settings", localSessions: false, checksAcls: true, optimizedWatches: false };
+    this.#record(serverFactDraft({ ...fact, ...fields, server } as ServerFact));
+  }
+
+  #newClient(name: string, firstServer: string | undefined): ScriptedSession {
     const number = name.slice(1);
     const client = {
       session: `0x${number}`,
-      server: `s${number}`,
+      server: firstServer ?? `s${number}`,
       identities: anonymous,
       due: [],
       lastZxidSeen: 0,

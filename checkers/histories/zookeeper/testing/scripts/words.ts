@@ -52,6 +52,7 @@ function parseValue(name: string, text: string): unknown {
   const list = text === "" ? [] : text.split(",");
   if (text === "none") return undefined;
   if (text === "null") return null;
+  if (name === "localSessions" || name === "checksAcls") return text === "true";
   if (/zxid$|^at$/i.test(name)) return parseScriptZxid(text);
   if (name === "without") return list.map(parseScriptZxid);
   if (name.endsWith("acl")) return acls[text];

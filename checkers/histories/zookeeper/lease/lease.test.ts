@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import { faultEventDraft, HistoryBuilder, sessionEventDraft } from "../../../model/index.ts";
-import { checkLiveSessions } from "./live-sessions.ts";
+import { faultEventDraft, HistoryBuilder, sessionEventDraft } from "../../../../model/index.ts";
+import { readEvents } from "../history/read-events.ts";
+import { checkLeases } from "./lease.ts";
 
 const usual = {
   firstMs: 5000,
@@ -45,15 +46,15 @@ function verdictOn(change: Partial<typeof usual>): string {
     at(faultMs).add(faultEventDraft({ family: "clock", id: 0, action: "undone" }));
   }
   const steps: [number, () => unknown][] = [
-    [firstMs, () => history.invoke(0, "exists", {}).ok(0, {}, own)],
+    [firstMs, () => history.invoke(0, "exists", { path: "/" }).ok(0, {}, own)],
     [
       writeMs,
       () =>
         history
-          .invoke(1, "setData", {})
+          .invoke(1, "setData", { path: "/", data: "", version: -1 })
           .ok(1, {}, { session: "0x2", server: writer, zxid: epoch * 2 ** 32 + 2 }),
     ],
-    [lastMs, () => history.invoke(0, "exists", {}).ok(0, {}, own)],
+    [lastMs, () => history.invoke(0, "exists", { path: "/" }).ok(0, {}, own)],
   ];
   for (const [ms, take] of steps.toSorted(([a], [b]) => a - b)) if (at(ms)) take();
   if (closes) history.invoke(0, "closeSession", {}).info(0, {}, own);
@@ -72,7 +73,7 @@ function verdictOn(change: Partial<typeof usual>): string {
     at(5900).add(sessionEventDraft({ ...other, f: "session-expired" }));
   }
   at(6000).add(sessionEventDraft({ f: "session-expired", session: "0x1", process: 0 }));
-  return checkLiveSessions(history.events).verdict;
+  return checkLeases(readEvents(history.events), { isWhole: true, hasOneClock: true, hasAllFaults: true }).verdict;
 }
 
 test("a session that was active on a server that reached its leader must not expire", () => {
@@ -87,6 +88,11 @@ test.each([
   ["it may have been over before the write", { lastMs: 5500 }],
   ["only another server reached the leader", { writer: "s3" }],
   ["the leader changed", { epoch: 2 }],
+])("the expiry of a busy session is only suspicious if %s", (_, change) => {
+  expect(verdictOn(change)).toBe("unknown");
+});
+
+test.each([
   ["a fault was in force", { faultMs: 3000 }],
   ["its client closed it", { closes: true }],
 ])("an expiry is excused if %s", (_, change) => {

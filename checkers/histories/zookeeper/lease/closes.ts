@@ -1,6 +1,6 @@
 import { nsPerMs } from "../../../support/time-units.ts";
-import { isUnknownSession } from "./steps.ts";
-import type { ZookeeperHistory } from "./zookeeper-history.ts";
+import { isUnknownSession } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /** A client may note the opening or the close of its session this much later than its server does. */
 export const expirySlackMsDefault = 1000;
@@ -11,10 +11,11 @@ export class Closes {
   /** Each may have ended any one session. */
   readonly #unnamedNs: number[] = [];
 
-  static of({ closings, events }: ZookeeperHistory): Closes {
+  static of({ closings, endedByFault, events }: ZookeeperHistory): Closes {
     const closes = new Closes();
     for (const { session, invokedAt } of closings.filter(({ outcome }) => outcome !== "unsent"))
       closes.add(isUnknownSession(session) ? undefined : session, events.timeAt(invokedAt));
+    for (const [session, index] of endedByFault) closes.add(session, events.timeAt(index));
     return closes;
   }
 

@@ -1,0 +1,22 @@
+import { GuaranteeCheck } from "../../../verdicts/guarantee-check.ts";
+import type { Verdict } from "../../../verdicts/verdict.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { type EarlyEndOptions, EarlyEnds } from "./early-ends.ts";
+import { LateEnds } from "./late-ends.ts";
+
+/**
+ * Checks the lease of each session, with whatever evidence the history has. A session ends no earlier than
+ * its timeout after it was last served (early-ends.ts), and not much later than its timeout after it was last
+ * heard (late-ends.ts). A partial history may lack the server that still hears it, so it shows only early
+ * ends. O(n), and O(n) more for each session that comes near a bound.
+ */
+export function checkLeases(history: ZookeeperHistory, options: EarlyEndOptions): Verdict {
+  const guarantee = new GuaranteeCheck(
+    "session-lease",
+    "A session expires when it has been silent for its timeout: not before, and not much later.",
+  );
+  const checked = new Set(new EarlyEnds(history, options, guarantee).check());
+  if (options.isWhole) for (const session of new LateEnds(history, guarantee).check()) checked.add(session);
+  guarantee.checked(checked.size);
+  return guarantee.verdict(`no session expires early${options.isWhole ? " or late" : ""}`, "sessions");
+}

@@ -1,0 +1,77 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, test } from "vitest";
+import { BrokenEnsemble, type BrokenKind, brokenKinds } from "../../clusters/testing/broken/index.ts";
+import { sampled, sized } from "../../model/testing/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
+import { installed } from "../testing/index.ts";
+
+/*
+ * Servers that zabcheck has not started, each with one defect. The same traffic is judged three times: by
+ * `run --connect`, by its history alone, and by a capture of all servers.
+ */
+
+const folder = mkdtempSync(join(tmpdir(), "zabcheck-broken-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const outcomes = ["holds", "unknown", "violated"] as const;
+type Outcome = (typeof outcomes)[number];
+const outcomeByCode: Readonly<Record<number, Outcome>> = { 0: "holds", 1: "violated", 2: "unknown" };
+
+/** These strike only when a session is abandoned or stays on one server, which takes longer. */
+const rareKinds: readonly BrokenKind[] = ["never-expires", "early-expiry", "no-event-on-expiry"];
+
+async function judge(workload: string, kind?: BrokenKind) {
+  const { zabcheck } = await installed();
+  const outcomeOf = async (...words: readonly string[]) => {
+    const { code, stdout, stderr } = await startProcess(zabcheck, words).ended;
+    return { outcome: outcomeByCode[code!], text: stdout + stderr };
+  };
+  const results = join(folder, kind ?? workload);
+  const ensemble = new BrokenEnsemble(kind);
+  const connect = await ensemble.start();
+  const time = kind !== undefined && rareKinds.includes(kind) ? "20s" : "8s";
+  const options = ["--connect", connect, "--time", time, "--session-timeout", "2s", "--seed", "1"];
+  const run = await outcomeOf("run", workload, ...options, "--results", results);
+  writeFileSync(`${results}.pcap`, ensemble.stop());
+  const history = await outcomeOf("check", join(results, workload, "latest/history.jsonl"), "--as", "zookeeper");
+  const capture = await outcomeOf("check", `${results}.pcap`);
+  return { run, history, capture, strikes: ensemble.defect.strikes };
+}
+
+const kinds = Object.keys(brokenKinds) as BrokenKind[];
+const inGate: readonly BrokenKind[] = ["acl-writes", "sync-noop"];
+
+/**
+ * Unseen clients, logins or servers could explain these, so a capture need not show them. All other kinds
+ * must not pass in a capture.
+ */
+const hiddenInCaptures: readonly BrokenKind[] = [
+  "write-twice",
+  "acl-writes",
+  "acl-reads-on-one",
+  "no-event-on-expiry",
+  "never-expires",
+  "ephemeral-on-disconnect",
+  "zombie-worker",
+];
+
+test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
+  "%s is found, and more evidence gives no milder verdict",
+  async (kind, { expect }) => {
+    const { run, history, capture, strikes } = await judge(brokenKinds[kind][0], kind);
+    console.log(`${kind}: run ${run.outcome}, history ${history.outcome}, capture ${capture.outcome}`);
+    expect(strikes).toBeGreaterThan(0);
+    expect(run.outcome, run.text).toBe("violated");
+    expect(history.outcome, history.text).toBe("violated");
+    expect(capture.outcome, capture.text).toBeOneOf(outcomes.slice(hiddenInCaptures.includes(kind) ? 0 : 1));
+  },
+);
+
+const workloads = [...new Set(kinds.map((kind) => brokenKinds[kind][0]))];
+
+test.concurrent.for(sized(["sessions"], workloads))("without a defect, %s holds", async (workload, { expect }) => {
+  const { run, history, capture } = await judge(workload);
+  for (const { outcome, text } of [run, history, capture]) expect(outcome, text).toBe("holds");
+});
