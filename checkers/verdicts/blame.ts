@@ -27,7 +27,7 @@ export interface ServerResponse {
 
 /**
  * The blame for a wrong response. The `otherResponses` contradict it, and a read among them may be the wrong
- * one instead. The leader decides the result of a write, and a history does not say who led.
+ * one instead. The leader decides the result of a write, and a history need not say who led.
  */
 export function blameFor(wrongResponse: ServerResponse, ...otherResponses: readonly ServerResponse[]): Blame {
   if (wrongResponse.isWrite) return unknownBlame;

@@ -302,7 +302,12 @@ export class ConnectedCluster implements Cluster {
   async measure(server: ServerName): Promise<ServerSettings> {
     const { servers, folder } = this;
     const knowsAddWatch = this.#dialect === "3.6";
-    const settings = await measureSettings(server, { servers, folder, knowsAddWatch, dial: this.#dialSession });
+    const settings = await measureSettings(server, {
+      servers,
+      folder,
+      knowsAddWatch,
+      dial: this.#dialSession,
+    });
     const digestUser = this.#options.digest?.split(":")[0];
     return digestUser === undefined ? settings : { ...settings, digestUser };
   }

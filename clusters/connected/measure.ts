@@ -19,7 +19,10 @@ export interface MeasuredEnsemble {
  * Finds out how a server is set up by trying what depends on it, because `conf` is usually disabled, and does
  * not show these settings. A trial without a clear response gives null. Leaves no znode behind.
  */
-export async function measureSettings(server: ServerName, ensemble: MeasuredEnsemble): Promise<ServerSettings> {
+export async function measureSettings(
+  server: ServerName,
+  ensemble: MeasuredEnsemble,
+): Promise<ServerSettings> {
   const localSessions = await opensLocalSessions(server, ensemble);
   const opened = await ensemble.dial(server);
   if (!opened.connected) return { localSessions, checksAcls: null, optimizedWatches: null };
@@ -32,7 +35,10 @@ export async function measureSettings(server: ServerName, ensemble: MeasuredEnse
 }
 
 /** A local session is unknown to another server, but lives on at its own. */
-async function opensLocalSessions(server: ServerName, { servers, dial }: MeasuredEnsemble): Promise<boolean | null> {
+async function opensLocalSessions(
+  server: ServerName,
+  { servers, dial }: MeasuredEnsemble,
+): Promise<boolean | null> {
   const opened = await dial(server);
   if (!opened.connected) return null;
   const { credentials } = opened.client;

@@ -1,6 +1,13 @@
 import { readClocks } from "../../clusters/index.ts";
 import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
-import { type ServerName, type ServerSettings, type ServerTraits, ensembleTraits, redactData, serverFactDraft } from "../../model/index.ts";
+import {
+  type ServerName,
+  type ServerSettings,
+  type ServerTraits,
+  ensembleTraits,
+  redactData,
+  serverFactDraft,
+} from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";

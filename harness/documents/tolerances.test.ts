@@ -26,7 +26,9 @@ test("each bound in time was tried with a violation that is cut into short piece
     .flatMap((rows) => Object.entries(rows))
     .filter(([, { bound, inPieces }]) => {
       if (inPieces === undefined) return hasTime.test(bound);
-      return inPieces !== "instant" && !readFileSync(join(repository, inPieces[0]), "utf8").includes(inPieces[1]);
+      return (
+        inPieces !== "instant" && !readFileSync(join(repository, inPieces[0]), "utf8").includes(inPieces[1])
+      );
     });
   expect(untried.map(([name]) => name)).toEqual([]);
 });

@@ -19,8 +19,14 @@ const outcomes = ["holds", "unknown", "violated"] as const;
 type Outcome = (typeof outcomes)[number];
 const outcomeByCode: Readonly<Record<number, Outcome>> = { 0: "holds", 1: "violated", 2: "unknown" };
 
-/** These strike only when a session is abandoned or stays on one server, which takes longer. */
-const rareKinds: readonly BrokenKind[] = ["never-expires", "early-expiry", "no-event-on-expiry"];
+/** Clients meet these less often, so their runs are longer. */
+const rareKinds: readonly BrokenKind[] = [
+  "never-expires",
+  "early-expiry",
+  "no-event-on-expiry",
+  "acl-reads-on-one",
+  "setwatches-no-replay",
+];
 
 async function judge(workload: string, kind?: BrokenKind) {
   const { zabcheck } = await installed();
@@ -35,7 +41,12 @@ async function judge(workload: string, kind?: BrokenKind) {
   const options = ["--connect", connect, "--time", time, "--session-timeout", "2s", "--seed", "1"];
   const run = await outcomeOf("run", workload, ...options, "--results", results);
   writeFileSync(`${results}.pcap`, ensemble.stop());
-  const history = await outcomeOf("check", join(results, workload, "latest/history.jsonl"), "--as", "zookeeper");
+  const history = await outcomeOf(
+    "check",
+    join(results, workload, "latest/history.jsonl"),
+    "--as",
+    "zookeeper",
+  );
   const capture = await outcomeOf("check", `${results}.pcap`);
   return { run, history, capture, strikes: ensemble.defect.strikes };
 }
@@ -71,7 +82,10 @@ test.concurrent.for(sampled(kinds, (kind) => inGate.includes(kind)))(
 
 const workloads = [...new Set(kinds.map((kind) => brokenKinds[kind][0]))];
 
-test.concurrent.for(sized(["sessions"], workloads))("without a defect, %s holds", async (workload, { expect }) => {
-  const { run, history, capture } = await judge(workload);
-  for (const { outcome, text } of [run, history, capture]) expect(outcome, text).toBe("holds");
-});
+test.concurrent.for(sized(["sessions"], workloads))(
+  "without a defect, %s holds",
+  async (workload, { expect }) => {
+    const { run, history, capture } = await judge(workload);
+    for (const { outcome, text } of [run, history, capture]) expect(outcome, text).toBe("holds");
+  },
+);

@@ -18,7 +18,8 @@ async function passOn(
   await cluster.start();
   const connect = [...cluster.endpoints().values()].map(({ host, port }) => `${host}:${port}`).join(",");
   const runs: (readonly Verdict[])[] = [];
-  for (const workload of workloads) runs.push(await passingRun(1, workload, "--connect", connect, "--time", "5s"));
+  for (const workload of workloads)
+    runs.push(await passingRun(1, workload, "--connect", connect, "--time", "5s"));
   return runs.map((verdicts) => verdicts.find(({ name }) => name === "server-facts")?.detail);
 }
 

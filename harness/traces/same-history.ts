@@ -1,5 +1,13 @@
 import type { Verdict } from "../../checkers/index.ts";
-import { type Event, type Json, fieldsOf, isRecord, noOwner, serversProcess, watchesProcess } from "../../model/index.ts";
+import {
+  type Event,
+  type Json,
+  fieldsOf,
+  isRecord,
+  noOwner,
+  serversProcess,
+  watchesProcess,
+} from "../../model/index.ts";
 import { guardPath } from "../../model/recipes/index.ts";
 
 /** The name of the verdict. */

@@ -82,6 +82,8 @@ export const guaranteeKinds = {
   "success-after-session-end": "data",
   /** A session expired less than its timeout after it was opened. */
   "early-expiry": "data",
+  /** A new session got the id of one that was connected. */
+  "repeated-session-id": "conduct",
   /** A server answered with SessionMoved, although the session has had only one connection. */
   "unmoved-session": "conduct",
   /** Most reads or most writes failed with errors of sessions and settings. */

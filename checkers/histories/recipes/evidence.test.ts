@@ -170,7 +170,10 @@ test("a wrong balance comes with what is due", () => {
 test("a surviving ephemeral has its path, and two configurations blame either server", () => {
   const own = { session: "0x1" };
   const owned = call("create", { path: "/s/a", data: "x" }, { path: "/s/a" }, own);
-  const [, gone] = checkOwnEphemerals(numbered([owned, call("closeSession", {}, {}, own), finalList("/s", ["a"])]), "/s");
+  const [, gone] = checkOwnEphemerals(
+    numbered([owned, call("closeSession", {}, {}, own), finalList("/s", ["a"])]),
+    "/s",
+  );
   expect(gone?.findings).toMatchObject([{ path: "/s/a" }]);
   const reads = [2, 1].map((number) => on(`s${number}`, call("read", null, { version: 0, number })));
   const [order] = checkConfiguration(numbered([call("write", 1), call("write", 2), ...reads]));

@@ -91,7 +91,9 @@ describe("a system without sessions", () => {
       [second, 1, "believes"],
       [second + 1, 1, "believes-no-more"],
     ]);
-    expect(evaluate("OneLeader", [1, 0, "believes"], ...takeovers, [11, 0, "believes-no-more"])).toBe("violated");
+    expect(evaluate("OneLeader", [1, 0, "believes"], ...takeovers, [11, 0, "believes-no-more"])).toBe(
+      "violated",
+    );
   });
 
   test("a client that wakes with an old grant has not taken over", () => {
@@ -101,8 +103,19 @@ describe("a system without sessions", () => {
       [5, 1, "believes"],
     ];
     const stays: Told = [30, 0, "believes-no-more"];
-    expect(evaluate("OneLeader", [4, 0, "believes"], ...late.slice(1), [6, 1, "believes-no-more"], stays)).toBe("violated");
-    expect(evaluate("OneLeader", late[0]!, [4, 0, "believes"], ...late.slice(1), [6, 1, "believes-no-more"], stays)).toBe("holds");
+    expect(
+      evaluate("OneLeader", [4, 0, "believes"], ...late.slice(1), [6, 1, "believes-no-more"], stays),
+    ).toBe("violated");
+    expect(
+      evaluate(
+        "OneLeader",
+        late[0]!,
+        [4, 0, "believes"],
+        ...late.slice(1),
+        [6, 1, "believes-no-more"],
+        stays,
+      ),
+    ).toBe("holds");
   });
 
   test("a program that was killed no longer holds anything", () => {

@@ -28,7 +28,9 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   // By path: from when on a delete may have removed that znode.
   const deletableFrom = new Map<string, number>();
   const closedAt = new Map(
-    events.filter(({ f, type }) => f === "closeSession" && type === "ok").map(({ session, index }) => [session, index]),
+    events
+      .filter(({ f, type }) => f === "closeSession" && type === "ok")
+      .map(({ session, index }) => [session, index]),
   );
 
   for (const { f, invocation, completion } of operations) {
@@ -48,7 +50,8 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     const listsParent = f === "sync+getChildren" && path === parent;
     if (listsParent && completion.type === "ok" && isFinalRead(invocation)) {
       cleanup.checked();
-      for (const survivor of findSurvivors(invocation, completion, created, closedAt)) cleanup.broken(survivor);
+      for (const survivor of findSurvivors(invocation, completion, created, closedAt))
+        cleanup.broken(survivor);
     }
   }
   return [
@@ -89,8 +92,15 @@ function findSurvivors(
   return names.flatMap((name) => {
     const path = `${pathOf(invocation)}/${name}`;
     const creation = created.get(path);
-    if (creation?.session === undefined || (closedAt.get(creation.session) ?? Infinity) > invocation.index) return [];
-    return { kind: "surviving-ephemeral", details: { name }, at: completion, with: [creation, invocation], path };
+    if (creation?.session === undefined || (closedAt.get(creation.session) ?? Infinity) > invocation.index)
+      return [];
+    return {
+      kind: "surviving-ephemeral",
+      details: { name },
+      at: completion,
+      with: [creation, invocation],
+      path,
+    };
   });
 }
 

@@ -155,7 +155,15 @@ const rules: Record<RecipeKind, RecipeRule> = {
       ends(8),
       ends(30, 1),
     ],
-    ["although the newer holder has left at once", "OneLeader: unaware-holder 1,2,4", started, holds(1, 0), holds(3, 1), ends(3.1, 1), ends(8.1)],
+    [
+      "although the newer holder has left at once",
+      "OneLeader: unaware-holder 1,2,4",
+      started,
+      holds(1, 0),
+      holds(3, 1),
+      ends(3.1, 1),
+      ends(8.1),
+    ],
     [
       "frozen to the end",
       "ok 2; overlaps with a zombie (1)",
@@ -510,7 +518,13 @@ testRules("further-rules", {
       deleted,
     ],
     ["it may be deleted", "ok 0,0", made(), ending("info", deleted), refused("exists", "NoNode")],
-    ["it is there at the end", "ephemerals-go: surviving-ephemeral 1,4,5", made(), call("closeSession", {}, {}, own), finalList("/s", ["a"])],
+    [
+      "it is there at the end",
+      "ephemerals-go: surviving-ephemeral 1,4,5",
+      made(),
+      call("closeSession", {}, {}, own),
+      finalList("/s", ["a"]),
+    ],
     ["its session has yet to expire", "ok 0,1", made(), finalList("/s", ["a"])],
     [
       "it is in other lists",

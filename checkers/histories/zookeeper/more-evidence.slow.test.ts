@@ -18,18 +18,24 @@ const rows = readRules(join(import.meta.dirname, "testing/rules")).filter(
 const mildestFirst: readonly Outcome[] = ["holds", "unknown", "violated"];
 
 /** A capture doubts whether an unseen ACL has hidden an event. A whole history knows that, and may clear it. */
-const counts = ({ severity, details }: Finding): boolean => severity !== "warning" && details?.["doubt"] !== "unseen-acl";
+const counts = ({ severity, details }: Finding): boolean =>
+  severity !== "warning" && details?.["doubt"] !== "unseen-acl";
 
 test.for(rows)("$name", ({ steps, options }) => {
   const history = historyFrom(steps, options);
   const outcomeOf = (verdicts: ReturnType<typeof checkZookeeper>): Outcome =>
-    worst(verdicts.filter(({ findings }) => findings!.some((each) => counts(each))).map(({ verdict }) => verdict));
-  const without = (evidence: ZookeeperOptions): Outcome => outcomeOf(checkZookeeper(history.events, evidence));
+    worst(
+      verdicts.filter(({ findings }) => findings!.some((each) => counts(each))).map(({ verdict }) => verdict),
+    );
+  const without = (evidence: ZookeeperOptions): Outcome =>
+    outcomeOf(checkZookeeper(history.events, evidence));
   const { release, releases } = options.fields;
   const outcomes = [
     without({ partial: { hasOneClock: true, reportsSuspicions: true } }),
     without({}),
     outcomeOf(checkByLog(history, { plain: [], fields: JSON.parse(JSON.stringify({ release, releases })) })),
   ];
-  expect(outcomes, steps.join("\n")).toEqual(outcomes.toSorted((a, b) => mildestFirst.indexOf(a) - mildestFirst.indexOf(b)));
+  expect(outcomes, steps.join("\n")).toEqual(
+    outcomes.toSorted((a, b) => mildestFirst.indexOf(a) - mildestFirst.indexOf(b)),
+  );
 });

@@ -82,7 +82,9 @@ function leadTogether(leaders: readonly [ExaminedServer, ExaminedServer]): boole
   const overlapMs = (last: Period | undefined, periods: readonly Period[]): number =>
     last === undefined
       ? 0
-      : sumBy(periods, ({ fromMs, toMs }) => Math.max(0, Math.min(toMs, last.toMs) - Math.max(fromMs, last.fromMs)));
+      : sumBy(periods, ({ fromMs, toMs }) =>
+          Math.max(0, Math.min(toMs, last.toMs) - Math.max(fromMs, last.fromMs)),
+        );
   return Math.max(overlapMs(one.at(-1), other), overlapMs(other.at(-1), one)) > twoLeadersMs;
 }
 

@@ -45,7 +45,12 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
   ],
   ["two leaders for 60 s", { "second leaders": 1 }, leadsFor(60), leadsFor(60)],
   ["two leaders for 61 s", "split-brain", leadsFor(61), leadsFor(61)],
-  ["two leaders for twice 40 s", "split-brain", leadsFor(81), { log: { 0: leads, 40: "LOOKING", 41: leads, 81: "x" } }],
+  [
+    "two leaders for twice 40 s",
+    "split-brain",
+    leadsFor(81),
+    { log: { 0: leads, 40: "LOOKING", 41: leads, 81: "x" } },
+  ],
   ["a third leader does not hide two", "split-brain", role("leader"), role("leader"), leadsFor(1)],
   ["other voters in an older version", { "older configurations": 1 }, voter(1, 1), voter(2, 2)],
   ["other voters in the same version", "configurations-differ", voter(1, 2), voter(2, 2)],
@@ -53,7 +58,11 @@ test.for<readonly [string, Tolerated | string, ...Given[]]>([
   ["a quorum lacks more than an hour", "stale-quorum", ...aheadBy(3_600_001)],
   ["a client is ahead for 10 s", { "clients ahead of a leader": 1 }, refusesFor(10)],
   ["a client is ahead for 11 s", "history-rewound", refusesFor(11)],
-  ["a client is ahead now and then for 11 s", "history-rewound", { log: { 0: leads, 1: refuses, 6: refuses, 12: refuses, 13: "Snapshotting: 0x100000009" } }],
+  [
+    "a client is ahead now and then for 11 s",
+    "history-rewound",
+    { log: { 0: leads, 1: refuses, 6: refuses, 12: refuses, 13: "Snapshotting: 0x100000009" } },
+  ],
   [
     "an emptied server follows",
     { "replaced disks": 1, "quick restarts": 1 },

@@ -99,7 +99,11 @@ test.for<readonly [string, Tolerated | string, readonly TimedLine[]]>([
     { "plain warnings": 31 },
     [...at(0, election, 30), ...at(60_000, election)],
   ],
-  ["20 and 20 equal warnings around the end of a minute", repeated, [...at(0, election), ...at(59_000, election, 20), ...at(61_000, election, 20)]],
+  [
+    "20 and 20 equal warnings around the end of a minute",
+    repeated,
+    [...at(0, election), ...at(59_000, election, 20), ...at(61_000, election, 20)],
+  ],
   ["31 equal warnings in a minute", repeated, [...at(0, election, 30), ...at(59_999, election)]],
   ["10,000 warnings about clients", { "plain warnings": 10_000 }, at(0, guess, 10_000)],
   ["10,001 warnings about clients", repeated, at(0, guess, 10_001)],

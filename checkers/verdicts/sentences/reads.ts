@@ -90,7 +90,12 @@ export interface ReadDetails extends Contradictions {
   "stat-from-the-future": { operation: OperationReference; path: string; shown: Zxid };
   "inconsistent-stat": { operation: OperationReference; path: string; wrong: StatMisfit };
   "stale-read": { read: OperationReference; missed: OperationReference; ageMs: number; boundMs: number };
-  "stale-sync-in-epoch": { read: OperationReference; missed: OperationReference; role?: string; otherServer?: string };
+  "stale-sync-in-epoch": {
+    read: OperationReference;
+    missed: OperationReference;
+    role?: string;
+    otherServer?: string;
+  };
   "stale-sync": { read: OperationReference; missed: OperationReference };
   "unwritten-data": { read: OperationReference; path: string; data?: string | null | undefined };
   "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: KindOfChange };
@@ -108,7 +113,8 @@ export const readSentences: Sentences<ReadDetails> = {
     `the bound is ${boundMs} ms`,
   "stale-sync-in-epoch": ({ read, missed, role, otherServer }) => {
     const seen = `${nameOf(read)} on ${read.server || "an unknown server"} misses ${nameOf(missed)}, although both are of epoch ${epochOf(read.zxid)}`;
-    if (role !== undefined) return `${seen}; that server's role is ${role}, so its sync must wait for that write`;
+    if (role !== undefined)
+      return `${seen}; that server's role is ${role}, so its sync must wait for that write`;
     if (otherServer === undefined) return `${seen}; it has missed that write for longer than a leader can`;
     return `${seen}; so does a read on ${otherServer}, and only one of them can lead`;
   },

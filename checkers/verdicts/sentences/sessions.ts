@@ -28,6 +28,7 @@ export interface SessionDetails {
   "success-after-session-end": { session: string; end: EventPlace; operation: OperationReference };
   "early-expiry": { session: string; timeoutMs: number; afterMs: number };
   "late-expiry": { session: string; timeoutMs: number; afterMs: number; path: string };
+  "repeated-session-id": { session: string; server: string };
   "unmoved-session": { session: string; operation: OperationReference };
   "mostly-refused": { refused: number; responses: number };
   unavailable: { server: string; waitedMs: number; boundMs: number };
@@ -67,6 +68,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} with a timeout of ${timeoutMs} ms was expired ${afterMs.toFixed(0)} ms after it was opened`,
   "late-expiry": ({ session, timeoutMs, afterMs, path }) =>
     `session ${session} with a timeout of ${timeoutMs} ms still owned ${path} after ${seconds(afterMs)} without a connection`,
+  "repeated-session-id": ({ session, server }) =>
+    `${server} opened a new session with the id ${session}, which was in use`,
   "unmoved-session": ({ session, operation }) =>
     `${nameOf(operation)} failed with SessionMoved on the first connection of session ${session}`,
   "mostly-refused": ({ refused, responses }) =>

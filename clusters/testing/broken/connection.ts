@@ -11,7 +11,12 @@ import { specialXid } from "../../protocol/codes.ts";
 import { FrameReader } from "../../protocol/frames.ts";
 import { JuteReader } from "../../protocol/jute-reader.ts";
 import { JuteWriter } from "../../protocol/jute-writer.ts";
-import { readConnectRequest, writeConnectResponse, writeReplyHeader, writeWatchEvent } from "../../protocol/records.ts";
+import {
+  readConnectRequest,
+  writeConnectResponse,
+  writeReplyHeader,
+  writeWatchEvent,
+} from "../../protocol/records.ts";
 import { writeResponse } from "../../protocol/replies.ts";
 import { type ReceivedRequest, readRequest } from "../../protocol/requests.ts";
 import type { Defect } from "./defects.ts";
@@ -115,11 +120,14 @@ export class BrokenConnection implements Watcher {
     const { request } = received;
     this.#state = "busy";
     if (request === undefined) {
-      this.#send((writer) => writeReplyHeader(writer, { xid: specialXid.ping, zxid: replica.zxid, error: 0 }));
+      this.#send((writer) =>
+        writeReplyHeader(writer, { xid: specialXid.ping, zxid: replica.zxid, error: 0 }),
+      );
       return this.#finish();
     }
     if (isWrite(request)) return this.#serveWrite(received, request);
-    if (request.op === "addAuth") this.identities = [...this.identities, authenticate(request.scheme, request.auth)!];
+    if (request.op === "addAuth")
+      this.identities = [...this.identities, authenticate(request.scheme, request.auth)!];
     const respond = (): void => this.#finish([received, replica.read(request, this)]);
     if (request.op === "sync") replica.sync(respond);
     else respond();
@@ -127,7 +135,11 @@ export class BrokenConnection implements Watcher {
 
   #serveWrite(received: ReceivedRequest, request: WriteRequest): void {
     const { replica, sessions, defect } = this.#around;
-    const submit = ({ xid }: ReceivedRequest, write: WriteRequest, respond: (response: ZnodeResponse) => void) => {
+    const submit = (
+      { xid }: ReceivedRequest,
+      write: WriteRequest,
+      respond: (response: ZnodeResponse) => void,
+    ) => {
       const { session, identities } = this;
       if (write.op === "closeSession") sessions.forget(session);
       replica.leader.write(write, { session, xid, identities, origin: { server: replica.name, respond } });

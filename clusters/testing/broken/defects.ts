@@ -28,8 +28,8 @@ export const brokenKinds = {
   // Connections and watches.
   "writes-reordered": ["api", "two pipelined writes take effect in the other order"],
   "read-overtakes": ["api", "a pipelined read overtakes the write before it"],
-  "setwatches-ignored": ["register", "watches are lost when a session moves"],
-  "setwatches-no-replay": ["register", "they are set again, but missed changes do not fire"],
+  "setwatches-ignored": ["sessions", "watches are lost when a session moves"],
+  "setwatches-no-replay": ["sessions", "they are set again, but missed changes do not fire"],
   "event-after-data": ["register", "s2 sends watch events 100 ms late"],
   "no-event-on-expiry": ["lock", "znodes that go with their session fire no watch"],
 

@@ -50,7 +50,9 @@ export class BrokenEnsemble {
       await once(listener.listen(0, "127.0.0.1"), "listening");
     }
     this.#timers.push(setInterval(() => this.#tick(), 100));
-    return this.#listeners.map((listener) => `127.0.0.1:${(listener.address() as AddressInfo).port}`).join(",");
+    return this.#listeners
+      .map((listener) => `127.0.0.1:${(listener.address() as AddressInfo).port}`)
+      .join(",");
   }
 
   /** Returns a capture of all traffic, in the format pcap. */
@@ -108,14 +110,17 @@ export class BrokenEnsemble {
       const acknowledged = flag === "SYN" && from === "client" ? undefined : sent[to];
       const ends = { from: addresses[from], to: addresses[to], sequence: sent[from], acknowledged };
       const timeUs = Math.round((performance.timeOrigin + performance.now()) * 1000);
-      this.#packets.push(packetOf({ ...ends, payload, isSyn: flag === "SYN", isEnd: flag === "FIN" }, timeUs));
+      this.#packets.push(
+        packetOf({ ...ends, payload, isSyn: flag === "SYN", isEnd: flag === "FIN" }, timeUs),
+      );
       sent[from] += flag === undefined ? payload.length : 1;
     };
     add("client", Buffer.alloc(0), "SYN");
     add("server", Buffer.alloc(0), "SYN");
     return (from, bytes) => {
       if (bytes === undefined) return add(from, Buffer.alloc(0), "FIN");
-      for (let at = 0; at < bytes.length; at += segmentBytesMax) add(from, bytes.subarray(at, at + segmentBytesMax));
+      for (let at = 0; at < bytes.length; at += segmentBytesMax)
+        add(from, bytes.subarray(at, at + segmentBytesMax));
     };
   }
 }

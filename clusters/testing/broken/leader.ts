@@ -17,7 +17,9 @@ export const superUser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 
 /** A transaction, and what the replica that has asked for it does when it has applied it. */
 export interface Commit extends Transaction {
-  readonly origin?: { readonly server: string; readonly respond: (response: ZnodeResponse) => void } | undefined;
+  readonly origin?:
+    | { readonly server: string; readonly respond: (response: ZnodeResponse) => void }
+    | undefined;
 }
 
 /** Who asks for a write. */
@@ -61,15 +63,27 @@ export class BrokenLeader {
 
     if (request.op === "setData" && request.version >= 0) {
       const isOneBehind = this.tree.node(request.path)?.version === request.version + 1;
-      if (isOneBehind && defect.strikesAs("cas-both-win", 1)) body = this.#prepare({ ...request, version: -1 }, caller);
+      if (isOneBehind && defect.strikesAs("cas-both-win", 1))
+        body = this.#prepare({ ...request, version: -1 }, caller);
       if (error === undefined && defect.strikesAs("failed-but-applied", 1))
-        return this.commit(respondingWith(caller, ({ zxid }) => ({ error: "BadVersion", zxid })), body);
+        return this.commit(
+          respondingWith(caller, ({ zxid }) => ({ error: "BadVersion", zxid })),
+          body,
+        );
     }
-    if (request.op === "create" && request.mode.includes("sequential") && defect.strikesAs("write-twice", 1)) {
+    if (
+      request.op === "create" &&
+      request.mode.includes("sequential") &&
+      defect.strikesAs("write-twice", 1)
+    ) {
       this.commit({ ...caller, origin: undefined }, body);
       body = this.#prepare(request, caller);
     }
-    if (request.op === "closeSession" && origin !== undefined && this.tree.ephemeralsOf(caller.session).size > 0) {
+    if (
+      request.op === "closeSession" &&
+      origin !== undefined &&
+      this.tree.ephemeralsOf(caller.session).size > 0
+    ) {
       const emptyClose = respondingWith(caller, ({ zxid }) => ({ error: null, zxid, result: {} }));
       if (defect.strikesAs("ephemeral-after-close")) return this.commit(emptyClose, noChange);
     }
@@ -88,7 +102,10 @@ export class BrokenLeader {
   #commitInstead(caller: Caller, claimed: TransactionBody, actual: TransactionBody): void {
     const header = { session: caller.session, cxid: caller.xid, zxid: this.zxid + 1, timeMs: Date.now() };
     const response = this.tree.copy().apply(header, claimed);
-    this.commit(respondingWith(caller, () => response), actual);
+    this.commit(
+      respondingWith(caller, () => response),
+      actual,
+    );
   }
 
   #prepare(request: WriteRequest, { session, xid, identities }: Caller): TransactionBody {
@@ -102,7 +119,9 @@ export const noChange: TransactionBody = { type: "multi", transactions: [] };
 
 /** The parts of a multi that change znodes. */
 export function changesIn(body: TransactionBody): readonly SubTransactionBody[] {
-  return body.type === "multi" ? body.transactions.filter(({ type }) => type !== "check" && type !== "error") : [];
+  return body.type === "multi"
+    ? body.transactions.filter(({ type }) => type !== "check" && type !== "error")
+    : [];
 }
 
 function respondingWith(caller: Caller, change: (response: ZnodeResponse) => ZnodeResponse): Caller {

@@ -74,7 +74,10 @@ export class BrokenReplica {
     if (request.op === "setWatches" && defect.strikesAs("setwatches-ignored"))
       return { error: null, zxid: this.zxid, result: {} };
     const skipsMissed = request.op === "setWatches" && defect.strikesAs("setwatches-no-replay");
-    const response = this.#server.respond(skipsMissed ? { ...request, relativeZxid: Infinity } : request, watcher);
+    const response = this.#server.respond(
+      skipsMissed ? { ...request, relativeZxid: Infinity } : request,
+      watcher,
+    );
     if (response.error !== "NoAuth" || !this.isOdd || !defect.strikesAs("acl-reads-on-one")) return response;
     this.#skipsAcls = true;
     const permitted = this.#server.respond(request, watcher);
@@ -99,11 +102,16 @@ export class BrokenReplica {
 
   #applyDue(): void {
     const lagMs = this.isOdd && this.#defect.is("sync-noop", "accepts-ahead") ? slowMs : 0;
-    for (let commit; (commit = this.leader.log[this.#applied]) !== undefined; ) {
+    for (let commit; (commit = this.leader.log[this.#applied]) !== undefined;) {
       const { header, body, origin } = commit;
       if (Date.now() < header.timeMs + lagMs) return this.catchUp();
       const [first, second] = changesIn(body);
-      if (this.isOdd && second !== undefined && this.#halved !== commit && this.#defect.strikesAs("multi-not-isolated")) {
+      if (
+        this.isOdd &&
+        second !== undefined &&
+        this.#halved !== commit &&
+        this.#defect.strikesAs("multi-not-isolated")
+      ) {
         this.#halved = commit;
         this.#server.apply(header, first!);
         return this.catchUp(30);
@@ -145,7 +153,8 @@ export class BrokenReplica {
   }
 
   #deliver(watcher: Watcher, event: WatchEvent): void {
-    if (this.isOdd && this.#defect.strikesAs("event-after-data")) setTimeout(() => watcher.notify(event), 100);
+    if (this.isOdd && this.#defect.strikesAs("event-after-data"))
+      setTimeout(() => watcher.notify(event), 100);
     else if (!this.#isMuted) watcher.notify(event);
   }
 }

@@ -44,10 +44,19 @@ export class BrokenSessions {
     const record =
       other !== undefined && this.#defect.strikesAs("session-id-twice", 1)
         ? other
-        : { session: id, password: randomBytes(16).toString("hex"), timeoutMs, heardMs: Date.now(), connection };
+        : {
+            session: id,
+            password: randomBytes(16).toString("hex"),
+            timeoutMs,
+            heardMs: Date.now(),
+            connection,
+          };
     this.#records.set(record.session, record);
     const origin = { server: replica.name, respond: () => respond(record) };
-    replica.leader.commit({ session: record.session, xid: 0, identities: [], origin }, { type: "createSession", timeoutMs });
+    replica.leader.commit(
+      { session: record.session, xid: 0, identities: [], origin },
+      { type: "createSession", timeoutMs },
+    );
   }
 
   has(session: string): boolean {
@@ -68,14 +77,16 @@ export class BrokenSessions {
     const record = this.#records.get(connection.session);
     if (record?.connection !== connection) return;
     record.connection = undefined;
-    if (this.#ownsZnodes(record) && this.#defect.strikesAs("ephemeral-on-disconnect")) this.#deleteZnodes(record);
+    if (this.#ownsZnodes(record) && this.#defect.strikesAs("ephemeral-on-disconnect"))
+      this.#deleteZnodes(record);
   }
 
   /** Expires the silent sessions. */
   tick(): void {
     for (const record of this.#records.values()) {
       const { session, connection, heardMs, timeoutMs } = record;
-      if (connection && this.#ownsZnodes(record) && this.#defect.strikesAs("zombie-worker", 3)) this.#deleteZnodes(record);
+      if (connection && this.#ownsZnodes(record) && this.#defect.strikesAs("zombie-worker", 3))
+        this.#deleteZnodes(record);
       if (Date.now() <= heardMs + timeoutMs || this.#defect.strikesAs("never-expires")) continue;
       this.forget(session);
       this.#leader().write({ op: "closeSession" }, { session, xid: 0, identities: [] });
@@ -89,7 +100,9 @@ export class BrokenSessions {
 
   #deleteZnodes({ session }: SessionRecord): void {
     const leader = this.#leader();
-    const transactions = [...leader.tree.ephemeralsOf(session)].map((path) => ({ type: "delete", path }) as const);
+    const transactions = [...leader.tree.ephemeralsOf(session)].map(
+      (path) => ({ type: "delete", path }) as const,
+    );
     leader.commit({ session, xid: 0, identities: [] }, { type: "multi", transactions });
   }
 }

@@ -45,7 +45,11 @@ export function parseServerFact(event: Event): ServerFact | undefined {
   const { process, f, server } = event;
   if (process !== serversProcess) return undefined;
   const wrong = (field: string, expected: string): EventError =>
-    new EventError(event.index, `${field} is wrong in an event of "${serversProcess}"`, `expected ${expected}`);
+    new EventError(
+      event.index,
+      `${field} is wrong in an event of "${serversProcess}"`,
+      `expected ${expected}`,
+    );
   if (f !== "role" && f !== "settings") throw wrong("f", "role or settings");
   if (server === undefined) throw wrong("server", "the name of a server");
 

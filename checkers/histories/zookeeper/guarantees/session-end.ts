@@ -18,7 +18,7 @@ import { placeOfEvent } from "../../../verdicts/event-names.ts";
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
     "session-end",
-    "No operation succeeds after its session has ended.",
+    "No operation succeeds after its session has ended, and no new client gets a session that is in use.",
   );
   /** By session: the index of the event that reported its end. */
   readonly #endedAt = new Map<string, number>();
@@ -40,6 +40,7 @@ export class SessionEndCheck {
       if (f === "connect" && !event.resumed) this.#opened.add(session);
       if (f === "session-expired" && !this.#endedAt.has(session)) this.#endedAt.set(session, index);
     }
+    if (isWhole) this.#checkIds(history);
     for (const { session, outcome, completedAt } of history.closings)
       if (outcome === "ok" && !isUnknownSession(session))
         this.#endedAt.set(session, Math.min(this.#endedAt.get(session) ?? Infinity, completedAt));
@@ -69,6 +70,25 @@ export class SessionEndCheck {
       blame: blameFor(step),
       doubt,
     });
+  }
+
+  /** A capture may have one handshake twice, and so cannot show this. */
+  #checkIds({ sessions }: ZookeeperHistory): void {
+    const connected = new Map<string, number>();
+    for (const { index, event } of sessions) {
+      const { session } = event;
+      const earlier = connected.get(session);
+      if (event.f !== "connect") connected.delete(session);
+      else connected.set(session, index);
+      // A client that has seen a zxid may have resumed its session, although its recorder does not say so.
+      if (earlier === undefined || event.f !== "connect" || event.resumed || event.lastZxidSeen > 0) continue;
+      this.guarantee.broken({
+        kind: "repeated-session-id",
+        details: { session, server: event.server },
+        at: new EventReference(this.#events, index),
+        with: [new EventReference(this.#events, earlier)],
+      });
+    }
   }
 
   #checkMove(step: Step): void {

@@ -54,7 +54,8 @@ export class StalenessCheck {
     const isTooStale = isPlain && ageMs > (staleMsMax ?? Infinity);
     const sentNs = events.timeAt(step.invokedAt);
     const isUntimely =
-      ageMs > timelinessMs && sentNs > faults.after(events.timeAt(missed.completedAt), timelinessMs * nsPerMs);
+      ageMs > timelinessMs &&
+      sentNs > faults.after(events.timeAt(missed.completedAt), timelinessMs * nsPerMs);
     if (isUntimely || isTooStale)
       this.#guarantee.broken({
         kind: "stale-read",
@@ -74,7 +75,9 @@ export class StalenessCheck {
   #doubtAbout(sentNs: number): Doubt | undefined {
     const { timelinessMs } = this.#bounds;
     if (timelinessMs === undefined) return "unseen-lag";
-    return this.#history.faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs) ? "frequent-faults" : undefined;
+    return this.#history.faults.overlap(sentNs - timelinessMs * nsPerMs, sentNs)
+      ? "frequent-faults"
+      : undefined;
   }
 
   verdict(): Verdict {

@@ -46,7 +46,10 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
     .filter((read) => !missesLaterEpoch(read));
   const mayBeOfLeader = inEpoch.filter((read) => !reportFollower(read, facts, guarantee));
   // A read whose server is unknown cannot help to show that two different servers were stale.
-  const groups = groupBy(mayBeOfLeader, ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`);
+  const groups = groupBy(
+    mayBeOfLeader,
+    ({ step }) => `${epochOf(step.zxid)} ${step.server === unknownServer}`,
+  );
   const unjudged = sumBy(groups.values(), (staleReads) => checkEpoch(staleReads, facts, guarantee));
   guarantee.checked(checkedSteps.length - unjudged);
   guarantee.notChecked("they are stale, and the history does not say whether their server led", unjudged);
@@ -57,7 +60,10 @@ export function checkSyncedReads({ syncedReads: reads, newestReplies, facts }: Z
   const warnings = stale.filter(missesLaterEpoch).map(warningAbout);
   return {
     ...verdict,
-    detail: verdict.verdict === "holds" && unjudged === 0 ? describeLegal(checkedSteps.length, stale) : verdict.detail,
+    detail:
+      verdict.verdict === "holds" && unjudged === 0
+        ? describeLegal(checkedSteps.length, stale)
+        : verdict.detail,
     findings: [...violations, ...warnings],
     counts: { synced: checkedSteps.length, "stale-sync": stale.length },
   };
@@ -74,7 +80,11 @@ function missesLaterEpoch({ step, missed }: StaleRead): boolean {
 }
 
 /** Reports a stale read if its server is known not to lead. Returns whether it did. */
-function reportFollower({ step, missed }: StaleRead, facts: EnsembleFacts, guarantee: GuaranteeCheck): boolean {
+function reportFollower(
+  { step, missed }: StaleRead,
+  facts: EnsembleFacts,
+  guarantee: GuaranteeCheck,
+): boolean {
   const role = facts.roleOf(step.server, epochOf(step.zxid));
   if (role === undefined || role === "leader") return false;
   guarantee.broken({

@@ -74,7 +74,8 @@ export class EnsembleFacts {
     const gaps = [
       this.checksAcls === false && "permissions, because the servers let these clients ignore ACLs",
       this.checksAcls === undefined && "permissions, because the test of an ACL got no clear response",
-      local.length > 0 && `moves of sessions without an ephemeral znode, which are local on ${local.join(", ")}`,
+      local.length > 0 &&
+        `moves of sessions without an ephemeral znode, which are local on ${local.join(", ")}`,
       unmoved.length > 0 && `whether sessions are local on ${unmoved.join(", ")}`,
       this.hasOptimizedWatches && "persistent watches, which the servers refuse",
       silent.length > 0 && `the role of ${silent.join(", ")}, for lack of a response to srvr`,

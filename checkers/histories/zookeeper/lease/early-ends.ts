@@ -100,7 +100,9 @@ export class EarlyEnds {
     const signs = [
       ...(shown ?? []),
       ...reports.map(({ index, event }) => ({ session: event.session, seenAt: index })),
-      ...answered.filter(isRefusalOfSession).map(({ session, completedAt }) => ({ session, seenAt: completedAt })),
+      ...answered
+        .filter(isRefusalOfSession)
+        .map(({ session, completedAt }) => ({ session, seenAt: completedAt })),
     ].sort((a, b) => a.seenAt - b.seenAt);
     const firstSigns = groupBy(signs, ({ session }) => session);
     if (firstSigns.size === 0) return [];
@@ -109,7 +111,8 @@ export class EarlyEnds {
     for (const step of answered)
       if (firstSigns.has(step.session) && !step.error?.startsWith("Session"))
         appendTo(served, step.session, responseOf(step));
-    for (const other of otherResponses) if (firstSigns.has(other.session)) appendTo(served, other.session, other);
+    for (const other of otherResponses)
+      if (firstSigns.has(other.session)) appendTo(served, other.session, other);
 
     return [...firstSigns].map(([session, [first]]) => {
       const { seenAt } = first!;
@@ -154,7 +157,12 @@ export class EarlyEnds {
       const afterNs = this.#msBetween(first.invokedAt, seenAt) * nsPerMs;
       return {
         kind: "live-session-expired",
-        details: { session, timeoutNs: timeoutMs * nsPerMs, afterNs: Math.round(afterNs), server: first.server },
+        details: {
+          session,
+          timeoutNs: timeoutMs * nsPerMs,
+          afterNs: Math.round(afterNs),
+          server: first.server,
+        },
         at,
         with: [this.#refer(first.index), write.reply, this.#refer(last.index)],
       };
@@ -212,7 +220,9 @@ export class EarlyEnds {
     if (before.at(-1)?.event.f !== "disconnect" || globalSessions.has(session) || this.#hasMoved(session))
       return false;
     const server = opening?.event.server ?? this.#handshakesOf(session)[0]?.event.server ?? unknownServer;
-    return this.#options.localSessions ?? facts.hasLocalSessions(server) ?? !this.#opensGlobalSessions(server);
+    return (
+      this.#options.localSessions ?? facts.hasLocalSessions(server) ?? !this.#opensGlobalSessions(server)
+    );
   }
 
   /** True if a session of this server has moved, although it never asked for an ephemeral znode. */
@@ -220,7 +230,9 @@ export class EarlyEnds {
     if (this.#globalServers === undefined) {
       const upgrades = this.#history.steps.filter((step) => step.parts.some(createsEphemeral));
       const upgraded = new Set(upgrades.map(({ session }) => session));
-      const moved = [...this.#sessionEvents.keys()].filter((each) => !upgraded.has(each) && this.#hasMoved(each));
+      const moved = [...this.#sessionEvents.keys()].filter(
+        (each) => !upgraded.has(each) && this.#hasMoved(each),
+      );
       const firsts = moved.map((session) => this.#handshakesOf(session)[0]!.event);
       this.#globalServers = new Set(firsts.filter(({ resumed }) => !resumed).map((event) => event.server));
     }
@@ -232,7 +244,9 @@ export class EarlyEnds {
   }
 
   #handshakesOf(session: string): readonly Handshake[] {
-    return this.#sessionEvents.get(session)?.filter((each): each is Handshake => each.event.f === "connect") ?? [];
+    return (
+      this.#sessionEvents.get(session)?.filter((each): each is Handshake => each.event.f === "connect") ?? []
+    );
   }
 
   #shareClock(one: number, other: number): boolean {

@@ -149,7 +149,8 @@ function findSilentOwners(history: ZookeeperHistory): ReadonlyMap<string, Silent
   if (silent.size === 0) return silent;
   // A later request shows a connection that the history lacks.
   for (const { session, invokedAt, outcome } of history.steps)
-    if (outcome !== "unsent" && invokedAt > (silent.get(session)?.heardAt ?? Infinity)) silent.delete(session);
+    if (outcome !== "unsent" && invokedAt > (silent.get(session)?.heardAt ?? Infinity))
+      silent.delete(session);
   for (const { index, event } of history.attempts) {
     const owner = silent.get(event.session);
     if (owner !== undefined) owner.heardAt = Math.max(owner.heardAt, index);
@@ -201,7 +202,8 @@ function soleCreates(
       if (part.op !== "create") continue;
       const path = step.createdPathAt(at) ?? part.path;
       counts.set(path, (counts.get(path) ?? 0) + 1);
-      if (step.hasOwnZxid && part.mode.startsWith("ephemeral") && silent.has(step.session)) creates.set(path, step);
+      if (step.hasOwnZxid && part.mode.startsWith("ephemeral") && silent.has(step.session))
+        creates.set(path, step);
     }
   }
   // An unanswered sequential create counts under the prefix that it has asked for. It can repeat a name only

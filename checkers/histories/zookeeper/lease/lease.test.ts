@@ -73,7 +73,8 @@ function verdictOn(change: Partial<typeof usual>): string {
     at(5900).add(sessionEventDraft({ ...other, f: "session-expired" }));
   }
   at(6000).add(sessionEventDraft({ f: "session-expired", session: "0x1", process: 0 }));
-  return checkLeases(readEvents(history.events), { isWhole: true, hasOneClock: true, hasAllFaults: true }).verdict;
+  return checkLeases(readEvents(history.events), { isWhole: true, hasOneClock: true, hasAllFaults: true })
+    .verdict;
 }
 
 test("a session that was active on a server that reached its leader must not expire", () => {

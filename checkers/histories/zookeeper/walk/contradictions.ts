@@ -47,7 +47,7 @@ export function reportContradiction(contradiction: Contradiction, events: Record
   const proof = write?.shownAt === undefined ? undefined : new EventReference(events, write.shownAt);
   // A response from which the tree has learnt may be the wrong one.
   const suspects = [step, witness, rival, proof?.read()].filter((each) => each !== undefined);
-  // The leader decides the outcome of a write, and a history does not say who led. Its server adds the Stat.
+  // The leader decides the outcome of a write, and a history need not say who led. Its server adds the Stat.
   const isOfServer =
     !step.isWrite || (contradiction.isLogged === true && ("field" in found || "hasStat" in found));
   return {

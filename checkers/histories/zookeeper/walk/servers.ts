@@ -86,7 +86,8 @@ export class KnownServers {
     if (isPermitted(acl, wanted, step.identities)) return true;
     if (this.#checksAcls === undefined || !this.#knowsLoginsOf(step)) return undefined;
     // A history has no addresses and no principals, nor the password of the clients' common login.
-    const mayApply = ({ scheme, id }: Acl): boolean => scheme !== "digest" || id.split(":")[0] === this.#digestUser;
+    const mayApply = ({ scheme, id }: Acl): boolean =>
+      scheme !== "digest" || id.split(":")[0] === this.#digestUser;
     const others = acl.filter((entry) => mayApply(entry) && entry.permissions & wanted);
     if (others.some(({ scheme, id }) => scheme === "ip" && id === "0.0.0.0/0")) return true;
     return others.length === 0 ? false : undefined;

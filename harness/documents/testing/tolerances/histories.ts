@@ -17,7 +17,10 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
       "a server answers a write every 100 ms",
       "frequent faults of other servers do not hide a silent one",
     ),
-    inPieces: ["checkers/histories/zookeeper/testing/rules/connections.txt", "frequent faults of other servers do not hide a silent one"],
+    inPieces: [
+      "checkers/histories/zookeeper/testing/rules/connections.txt",
+      "frequent faults of other servers do not hide a silent one",
+    ],
   },
   "outages during faults": {
     checks: "availability",
@@ -64,7 +67,8 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "expiries after half a timeout": {
     checks: "session-lease",
     reason: "The leader hears of a request late, and traffic does not show when.",
-    bound: "a silence of at least half the timeout (2 s without the handshake), unless a write shows that the leader has heard of the session since",
+    bound:
+      "a silence of at least half the timeout (2 s without the handshake), unless a write shows that the leader has heard of the session since",
     tests: rules("partial", "a session may expire after half its timeout of silence"),
     inPieces: "instant",
   },
@@ -84,14 +88,20 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
       "a server catches up in time after the last fault",
       "without the settings, a read may be stale by 60 s",
     ),
-    inPieces: ["checkers/histories/zookeeper/testing/rules/order.txt", "frequent faults do not hide a server that never catches up"],
+    inPieces: [
+      "checkers/histories/zookeeper/testing/rules/order.txt",
+      "frequent faults do not hide a server that never catches up",
+    ],
   },
   "stale syncs of leaders": {
     checks: "synced-reads",
     reason: "A leader may answer a sync before it has applied what it has committed.",
     bound: "the server that has said that it leads, and 12 s of service without the same write",
     tests: rules("order", "a leader does not miss a write for more than 12 s of service"),
-    inPieces: ["checkers/histories/zookeeper/testing/rules/order.txt", "a leader does not miss a write for more than 12 s of service"],
+    inPieces: [
+      "checkers/histories/zookeeper/testing/rules/order.txt",
+      "a leader does not miss a write for more than 12 s of service",
+    ],
   },
   "stale syncs of deposed leaders": {
     checks: "synced-reads",
@@ -152,9 +162,13 @@ export const historyTolerances: Record<HistoryTolerance, ToleranceRow> = {
   "overlaps of epochs": {
     checks: "one-epoch",
     reason: "A server without a quorum serves until syncLimit has passed.",
-    bound: "12 s of service by all servers together, in which a pause counts as 6 s at most; responses during faults do not count",
+    bound:
+      "12 s of service by all servers together, in which a pause counts as 6 s at most; responses during faults do not count",
     tests: rules("partial", "an old epoch is served for 12 s at most"),
-    inPieces: ["checkers/histories/zookeeper/testing/rules/partial.txt", "servers that take turns do not hide an old epoch"],
+    inPieces: [
+      "checkers/histories/zookeeper/testing/rules/partial.txt",
+      "servers that take turns do not hide an old epoch",
+    ],
   },
   "names repeated within an epoch": {
     checks: "no-rollback",

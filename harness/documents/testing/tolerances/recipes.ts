@@ -12,7 +12,10 @@ export const recipeTolerances: Record<RecipeTolerance, ToleranceRow> = {
       "lead2 second5 resign1",
       "lead2 second6 resign1",
     ],
-    inPieces: ["checkers/histories/recipes/holders.test.ts", "many short takeovers do not hide a holder that stays"],
+    inPieces: [
+      "checkers/histories/recipes/holders.test.ts",
+      "many short takeovers do not hide a holder that stays",
+    ],
   },
   "lost participants": {
     checks: "double-barrier",

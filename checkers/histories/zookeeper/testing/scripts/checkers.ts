@@ -27,7 +27,9 @@ const checkers: Readonly<Record<string, RuleChecker>> = {
     ...checkSessionPasswords(events),
     ...checkReadOnlyMode(events),
   ],
-  "all-faults": ({ events }) => [checkLeases(readEvents(events), { isWhole: true, hasOneClock: true, hasAllFaults: true })],
+  "all-faults": ({ events }) => [
+    checkLeases(readEvents(events), { isWhole: true, hasOneClock: true, hasAllFaults: true }),
+  ],
   availability: ({ events }, { fields: { voters = "s1,s2,s3", servers } }) => [
     checkAvailability(events, {
       voters: String(voters).split(","),

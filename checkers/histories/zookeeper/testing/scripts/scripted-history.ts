@@ -57,7 +57,11 @@ export class ScriptedHistory {
       this.#record(faultEventDraft({ ...fault, action: "apply", fault: { kind: "pause", servers: rest } }));
     else if (first === "resume") this.#record(faultEventDraft({ ...fault, action: "undone" }));
     else if (/^s\d$/.test(first)) this.#recordFact(first, rest);
-    else this.#act(this.clients.get(first) ?? this.#newClient(first, rest[0] === "opens" ? rest[1] : undefined), rest.join(" "));
+    else
+      this.#act(
+        this.clients.get(first) ?? this.#newClient(first, rest[0] === "opens" ? rest[1] : undefined),
+        rest.join(" "),
+      );
   }
 
   #recordFact(server: string, [verb, ...words]: readonly string[]): void {
@@ -102,6 +106,8 @@ export class ScriptedHistory {
           client,
           last === "leaderless" ? { resumed: true, withoutLeader: true } : { resumed: true },
         );
+      case "gets-id":
+        return this.#connect({ ...client, server: object, lastZxidSeen: 0 }, { resumed: false });
       case "guesses":
         return this.#recordLife({
           f: "wrong-password",
