@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
-import { DockerCluster, type DockerClusterOptions } from "../../clusters/index.ts";
+import { createDockerCluster } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { largeTest } from "../../model/testing/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
@@ -10,10 +10,10 @@ const docker = await dockerForTests();
 
 /** Starts stock servers, and runs workloads as if somebody else had. Returns what each run has not checked. */
 async function passOn(
-  options: Omit<DockerClusterOptions, "servers">,
+  options: Partial<Parameters<typeof createDockerCluster>[0]>,
   ...workloads: readonly string[]
 ): Promise<readonly (string | undefined)[]> {
-  const cluster = new DockerCluster({ release: "3.10.0", servers: 3, ...options });
+  const cluster = await createDockerCluster({ release: "3.10.0", servers: 3, ...options });
   onTestFinished(() => cluster.stop());
   await cluster.start();
   const connect = [...cluster.endpoints().values()].map(({ host, port }) => `${host}:${port}`).join(",");

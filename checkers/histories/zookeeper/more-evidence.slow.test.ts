@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Finding } from "../../../model/index.ts";
-import { type Outcome, worst } from "../../verdicts/verdict.ts";
+import { type Outcome, type Verdict, worst } from "../../verdicts/verdict.ts";
 import { checkZookeeper, type ZookeeperOptions } from "./check.ts";
 import { checkByLog } from "./testing/scripts/check-by-log.ts";
 import { historyFrom, readRules } from "./testing/scripts/rule-tables.ts";
@@ -23,7 +23,7 @@ const counts = ({ severity, details }: Finding): boolean =>
 
 test.for(rows)("$name", ({ steps, options }) => {
   const history = historyFrom(steps, options);
-  const outcomeOf = (verdicts: ReturnType<typeof checkZookeeper>): Outcome =>
+  const outcomeOf = (verdicts: readonly Verdict[]): Outcome =>
     worst(
       verdicts.filter(({ findings }) => findings!.some((each) => counts(each))).map(({ verdict }) => verdict),
     );
