@@ -310,7 +310,12 @@ export class ConnectedCluster implements Cluster {
     const { servers } = this;
     const folder = this.#options.onlyRecords === true ? undefined : this.folder;
     const knowsAddWatch = this.#dialect === "3.6";
-    const settings = await measureSettings(server, { servers, folder, knowsAddWatch, dial: this.#dialSession });
+    const settings = await measureSettings(server, {
+      servers,
+      folder,
+      knowsAddWatch,
+      dial: this.#dialSession,
+    });
     const digestUser = this.#options.digest?.split(":")[0];
     return digestUser === undefined ? settings : { ...settings, digestUser };
   }
