@@ -198,7 +198,7 @@ export interface Cluster {
   connect(options: ConnectOptions): Promise<ConnectResult>;
   /** The role that each server reports; "none" if it does not answer or is electing. */
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
-  /** A server's response to `srvr`; undefined if there is none. Absent unless the servers are ZooKeeper's. */
+  /** A server's response to `srvr`; undefined if there is none. Absent for the embedded ensemble. */
   status?(server: ServerName): Promise<ServerStatus | undefined>;
   /** Finds out a server's settings by trying them. Absent if `build` has them. Call it after the start. */
   measure?(server: ServerName): Promise<ServerSettings>;

@@ -1,8 +1,8 @@
-import { createConnection, isIP } from "node:net";
-import { type ConnectionOptions as TlsOptions, connect as connectSecurely } from "node:tls";
+import { createConnection } from "node:net";
 
 import { servingRoles } from "../../model/index.ts";
-import type { ServerStatus } from "../cluster.ts";
+import type { Endpoint, ServerStatus } from "../cluster.ts";
+import { withTls } from "./handshake.ts";
 
 export type FourLetterWord =
   | "srvr"
@@ -26,7 +26,7 @@ export interface FourLetterOptions {
   readonly host: string;
   readonly port: number;
   /** For a secureClientPort. */
-  readonly tls?: TlsOptions | undefined;
+  readonly tls?: Endpoint["tls"] | undefined;
   /** The time limit from the connection attempt to the last byte; 2,000 by default. */
   readonly timeoutMs?: number;
   /** 1 MiB by default. A longer reply is an error. */
@@ -50,10 +50,7 @@ export function askServer(
   const replyBytesMax = options.replyBytesMax ?? 1024 * 1024;
   return new Promise((resolve) => {
     const { host, port, tls } = options;
-    const socket =
-      tls === undefined
-        ? createConnection({ host, port })
-        : connectSecurely({ servername: isIP(host) === 0 ? host : "", ...tls, host, port });
+    const socket = withTls(createConnection({ host, port }), host, tls);
     const chunks: Buffer[] = [];
     let received = 0;
     const finish = (reply: FourLetterReply): void => {

@@ -288,8 +288,10 @@ export function causeEvidenceIn({
   logsZeroMs,
   repairs,
   spec: { fixed },
-}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isEmbedded"> {
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "repairs" | "isEmbedded" | "release"> {
   return {
+    // Other clusters have logs, which name the release of each server.
+    release: cluster.kind === "connected" ? /\d+\.\d+\.\d+/.exec(cluster.version)?.[0] : undefined,
     zeroMs: logsZeroMs,
     repairs,
     fixed: [...defectIdsIn(String(fixed ?? "")), ...(build?.repairs?.loaded ?? [])],

@@ -86,7 +86,7 @@ export class RunContext {
   /** Writes the settings and roles of real servers into the history. Clients then follow those settings. */
   async recordServers(): Promise<void> {
     const { cluster } = this;
-    if (cluster.status === undefined) return;
+    if (cluster.kind === "embedded" || cluster.kind === "system") return;
     const { localSessions, checksAcls, optimizedWatches } = this.traits;
     for (const server of cluster.servers) {
       const settings = (await cluster.measure?.(server)) ?? { localSessions, checksAcls, optimizedWatches };

@@ -17,9 +17,11 @@ async function passOn(
   onTestFinished(() => cluster.stop());
   await cluster.start();
   const connect = [...cluster.endpoints().values()].map(({ host, port }) => `${host}:${port}`).join(",");
+  // That manager has a true defect, optimized-watches, which `api` meets.
+  const excuse = options.drawn?.settings["watchManagerName"] === undefined ? [] : ["--known-defects", "pass"];
   const runs: (readonly Verdict[])[] = [];
   for (const workload of workloads)
-    runs.push(await passingRun(1, workload, "--connect", connect, "--time", "5s"));
+    runs.push(await passingRun(1, workload, "--connect", connect, "--time", "5s", ...excuse));
   return runs.map((verdicts) => verdicts.find(({ name }) => name === "server-facts")?.detail);
 }
 

@@ -6,7 +6,7 @@ import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import { startOfTime } from "../../support/time-units.ts";
 import { afterAllZxids, initialZxid } from "../../support/zxids.ts";
 import { Facts } from "./facts.ts";
-import { parseSessionEvent, refusalIn } from "../../../model/sequential/znodes/index.ts";
+import { parseServerFact, parseSessionEvent, refusalIn } from "../../../model/sequential/znodes/index.ts";
 
 /** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
 export interface MetTrigger {
@@ -54,8 +54,18 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
     ...loggedTriggers,
     ...tornRecords(loggedTriggers, findings),
     ...movedSessions(facts),
+    ...optimizedWatchManagers(facts),
     ...triggersInFindings(findings, facts),
   ];
+}
+
+/** A history may state this setting, for servers whose logs are out of reach. */
+function optimizedWatchManagers({ events }: Facts): readonly MetTrigger[] {
+  return events.flatMap((event) => {
+    const fact = parseServerFact(event);
+    if (fact?.f !== "settings" || fact.optimizedWatches !== true) return [];
+    return { kind: "optimized-watch-manager", server: fact.server, timeNs: startOfTime } as const;
+  });
 }
 
 type TriggerInLog = NonNullable<ReadServerLog["triggers"]>[number];

@@ -73,7 +73,7 @@ export class EnsembleFacts {
     const unmoved = this.#serversWith("localSessions", null);
     const gaps = [
       this.checksAcls === false && "permissions, because the servers let these clients ignore ACLs",
-      this.checksAcls === undefined && "permissions, because the test of an ACL got no clear response",
+      this.checksAcls === undefined && "permissions, because it is unknown whether the servers enforce ACLs",
       local.length > 0 &&
         `moves of sessions without an ephemeral znode, which are local on ${local.join(", ")}`,
       unmoved.length > 0 && `whether sessions are local on ${unmoved.join(", ")}`,

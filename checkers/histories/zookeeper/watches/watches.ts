@@ -61,7 +61,8 @@ export function checkWatches(
         const [at, ...others] = evidence.map((index) => new EventReference(events, index));
         const lacksWatch = finding.kind === "unexpected-watch-event" && table.isComplete;
         const doubt = finding.doubt ?? sessionDoubt ?? (lacksWatch ? startDoubt : undefined);
-        const isOptimized = type === "NodeDeleted" && servers.settings?.optimizedWatches === true;
+        const isOptimized =
+          type === "NodeDeleted" && (servers.settings?.optimizedWatches ?? history.facts.hasOptimizedWatches);
         const named = isOptimized ? asKind("wrong-child-watch", finding) : finding;
         guarantee.broken({ ...named, at, with: others, path, zxid, doubt });
       };
