@@ -1,28 +1,38 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Verdict } from "../../checkers/index.ts";
 import { createDockerCluster } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { largeTest } from "../../model/testing/index.ts";
+import { readManifest } from "../../results/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
+import { installed } from "../testing/index.ts";
 import { passingRun } from "../testing/passing-run.ts";
+import { resultsFolder } from "../testing/results-folder.ts";
 import { drawEnsemble, drawSettings, settingNames, settingsOf } from "./drawn-settings.ts";
 
 const docker = await dockerForTests();
 
-/** Starts stock servers, and runs workloads as if somebody else had. Returns what each run has not checked. */
-async function passOn(
-  options: Partial<Parameters<typeof createDockerCluster>[0]>,
-  ...workloads: readonly string[]
-): Promise<readonly (string | undefined)[]> {
+/** Starts stock servers, and returns the options for a run that knows only their addresses. */
+async function start(options: Partial<Parameters<typeof createDockerCluster>[0]>): Promise<readonly string[]> {
   const cluster = await createDockerCluster({ release: "3.10.0", servers: 3, ...options });
   onTestFinished(() => cluster.stop());
   await cluster.start();
-  const connect = [...cluster.endpoints().values()].map(({ host, port }) => `${host}:${port}`).join(",");
-  // That manager has a true defect, optimized-watches, which `api` meets.
-  const excuse = options.drawn?.settings["watchManagerName"] === undefined ? [] : ["--known-defects", "pass"];
-  const runs: (readonly Verdict[])[] = [];
-  for (const workload of workloads)
-    runs.push(await passingRun(1, workload, "--connect", connect, "--time", "5s", ...excuse));
-  return runs.map((verdicts) => verdicts.find(({ name }) => name === "server-facts")?.detail);
+  const addresses = [...cluster.endpoints().values()].map(({ host, port }) => `${host}:${port}`);
+  return ["--connect", addresses.join(","), "--time", "5s"];
+}
+
+/** Expects a pass, and returns what the run has not checked. */
+async function pass(workload: string, options: readonly string[]): Promise<string | undefined> {
+  const verdicts = await passingRun(1, workload, ...options);
+  return verdicts.find(({ name }) => name === "server-facts")?.detail;
+}
+
+/** The known defects that a run blames, with undefined for each finding without one. */
+async function causesFound(workload: string, options: readonly string[]): Promise<readonly unknown[]> {
+  const { zabcheck } = await installed();
+  const words = ["run", workload, ...options, "--seed", "1", "--results", resultsFolder(), "--json"];
+  const { stdout } = await startProcess(zabcheck, words).ended;
+  const { verdicts } = readManifest((JSON.parse(stdout) as { directory: string }).directory);
+  return verdicts.flatMap(({ findings = [] }) => findings.map(({ cause }) => cause));
 }
 
 /** A few seeds that between them draw every setting. */
@@ -43,16 +53,20 @@ function coveringSeeds(): readonly number[] {
 describe.skipIf(docker.reason !== undefined)(docker.title("--connect to healthy stock servers"), () => {
   test("finds out that sessions are local, and that ACLs are skipped", async () => {
     const settings = { localSessionsEnabled: true, localSessionsUpgradingEnabled: true, skipACL: "yes" };
-    const [unchecked] = await passOn({ settings }, "api");
-    expect(unchecked).toMatch(/permissions.*local on s1, s2, s3$/);
+    expect(await pass("api", await start({ settings }))).toMatch(/permissions.*local on s1, s2, s3$/);
   });
 
   largeTest("checks everything with the default settings", async () => {
-    expect(await passOn({}, "register", "api")).toEqual([undefined, undefined]);
+    const options = await start({});
+    for (const workload of ["register", "api"]) expect(await pass(workload, options)).toBeUndefined();
   });
 
   for (const seed of coveringSeeds())
-    largeTest(`holds with ${settingsOf(seed).join(", ")}`, async () => {
-      await passOn({ observers: drawEnsemble(seed).observers, drawn: drawSettings(seed) }, "register", "api");
+    largeTest(`raises no false alarm with ${settingsOf(seed).join(", ")}`, async () => {
+      const options = await start({ observers: drawEnsemble(seed).observers, drawn: drawSettings(seed) });
+      await pass("register", options);
+      // The optimized manager has a true defect, which `api` often meets.
+      if (!settingsOf(seed).includes("watchManagerName")) await pass("api", options);
+      else for (const cause of await causesFound("api", options)) expect(cause).toBe("optimized-watches");
     });
 });

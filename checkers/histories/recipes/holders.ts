@@ -219,7 +219,7 @@ function checkOvertaken(overlap: RoleOverlap, timeline: ProgramTimeline): Broken
   return withEvidence(overlap, { kind: "unaware-holder", details });
 }
 
-/** A client that was frozen or cut off may have received its grant late, when little of the lease was left. */
+/** A client that was frozen or cut off may have got its grant when little of the lease was left. */
 function mayHaveOldGrant({ process, begin }: Tenure, until: Event, timeline: ProgramTimeline): boolean {
   return timeline.wasFrozenOrCutOff(process, begin.time - timeline.sessionMs * nsPerMs, until.time);
 }

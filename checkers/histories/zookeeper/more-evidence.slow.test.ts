@@ -17,7 +17,7 @@ const rows = readRules(join(import.meta.dirname, "testing/rules")).filter(
 
 const mildestFirst: readonly Outcome[] = ["holds", "unknown", "violated"];
 
-/** A capture doubts whether an unseen ACL has hidden an event. A whole history knows that, and may clear it. */
+/** A capture doubts whether an unseen ACL has hidden an event. A whole history can tell. */
 const counts = ({ severity, details }: Finding): boolean =>
   severity !== "warning" && details?.["doubt"] !== "unseen-acl";
 

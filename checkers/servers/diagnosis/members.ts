@@ -90,7 +90,7 @@ function leadTogether(leaders: readonly [ExaminedServer, ExaminedServer]): boole
 
 type Period = { readonly fromMs: number; readonly toMs: number };
 
-/** Each lasts until the server's next election, or to the last line of its process. Those without times are left out. */
+/** Each lasts until the server's next election, or to the last line of its process. */
 function periodsAsLeader({ terms, incarnations }: ExaminedServer): readonly Period[] {
   return terms.flatMap(({ role, service }, at) => {
     const fromMs = service?.timeMs;

@@ -95,7 +95,7 @@ export class EarlyEnds {
   #findEnds(): readonly SessionEnd[] {
     const { answered, otherResponses, sessions, events } = this.#history;
     const reports = sessions.filter(({ event }) => event.f === "session-expired");
-    // A recorder that leaves out the handshakes may leave out the closes, too. Then a znode goes without a sign.
+    // A recorder that leaves out the handshakes may leave out the closes, too.
     const shown = this.#options.expiries?.filter(({ session }) => this.#handshakesOf(session).length > 0);
     const signs = [
       ...(shown ?? []),

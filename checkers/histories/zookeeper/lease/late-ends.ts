@@ -38,7 +38,7 @@ interface Sighting {
   readonly path: string;
 }
 
-/** Finds the silent sessions that have not expired. The history must have the requests of all its sessions. */
+/** Finds the silent sessions that have not expired. The history must be whole. */
 export class LateEnds {
   readonly #history: ZookeeperHistory;
   readonly #guarantee: GuaranteeCheck;
