@@ -32,7 +32,7 @@ async function causesFound(workload: string, options: readonly string[]): Promis
   const words = ["run", workload, ...options, "--seed", "1", "--results", resultsFolder(), "--json"];
   const { stdout } = await startProcess(zabcheck, words).ended;
   const { verdicts } = readManifest((JSON.parse(stdout) as { directory: string }).directory);
-  return verdicts.flatMap(({ findings = [] }) => findings.map(({ cause }) => cause));
+  return verdicts.flatMap(({ findings = [] }) => findings.map(({ causes }) => causes?.join()));
 }
 
 /** A few seeds that between them draw every setting. */
