@@ -1,9 +1,10 @@
 import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
 import { buildProblem } from "./problem.ts";
-import { Search } from "./search.ts";
+import { Search, type SearchResult } from "./search.ts";
 import type { Budget } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
+import { TimelyAttempt } from "./timely.ts";
 import { refuteOrder } from "./verify.ts";
 
 /** The result for one object: one key, or the whole history if it can't be split. */
@@ -42,6 +43,8 @@ const searchAlgorithm: Algorithm = {
   source: "Wing & Gong, JPDC 1993; Lowe, Concurrency & Computation 29, 2017",
 };
 
+const timelyAlgorithm: Algorithm = { ...searchAlgorithm, name: "search with timely effects" };
+
 /**
  * Where a check stands between two calls of `run`. If the initial state is unknown, each state that it may be
  * is a *beginning*, and has a check of its own.
@@ -58,6 +61,8 @@ type Phase =
 interface Searching {
   readonly kind: "searching";
   readonly search: Search;
+  /** It comes before each round of the search. Absent if only the search may be used. */
+  readonly attempt: Pick<TimelyAttempt<unknown>, "run"> | undefined;
   /** For each operation of the search: its index among the object's operations. */
   readonly indexes: Int32Array;
 }
@@ -115,6 +120,7 @@ export class ObjectCheck<State> {
     const searching: Searching = {
       kind: "searching",
       search: new Search(problem, { exact: false }),
+      attempt: this.#useSpecialised ? new TimelyAttempt(this.operations, this.specification) : undefined,
       indexes,
     };
     this.#phase = searching;
@@ -156,17 +162,26 @@ export class ObjectCheck<State> {
     return { ...decision, algorithm, configurations: 0 };
   }
 
-  #runSearch({ search, indexes }: Searching, budget: Budget): ObjectFinding {
-    const result = search.run(budget);
-    const common = { algorithm: searchAlgorithm, configurations: result.configurations };
-    if (result.outcome === "holds") {
-      const order = result.order.map((at) => indexes[at]!);
-      // An independent verifier checks every order. If it rejects this one, the search has a bug.
-      const refuted = refuteOrder(this.operations, order, this.specification);
-      if (refuted !== undefined)
-        throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);
-      return { verdict: "holds", order, ...common };
+  #runSearch({ search, attempt, indexes }: Searching, budget: Budget): ObjectFinding {
+    for (;;) {
+      const order = attempt?.run(search.expansions, budget);
+      if (order !== undefined) return this.#verified(order, { algorithm: timelyAlgorithm, configurations: 0 });
+      const result = search.runRound(budget);
+      if (result !== undefined) return this.#findingOf(result, indexes);
     }
+  }
+
+  /** An independent verifier checks every order. If it rejects one, the search has a bug. */
+  #verified(order: readonly number[], origin: FindingOrigin): LinearizedFinding {
+    const refuted = refuteOrder(this.operations, order, this.specification);
+    if (refuted !== undefined)
+      throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);
+    return { verdict: "holds", order, ...origin };
+  }
+
+  #findingOf(result: SearchResult, indexes: Int32Array): ObjectFinding {
+    const common = { algorithm: searchAlgorithm, configurations: result.configurations };
+    if (result.outcome === "holds") return this.#verified(result.order.map((at) => indexes[at]!), common);
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
     const unexplained = indexes[result.unexplained]!;

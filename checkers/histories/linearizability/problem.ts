@@ -35,7 +35,17 @@ export interface HistoryLevel {
   readonly open: readonly AnsweredOperation[];
   /** The read-only operations that were called since the previous completion. */
   readonly newReads: readonly AnsweredOperation[];
+  /** Likewise, the operations that are optional from their call on. */
+  readonly newOptional: readonly AnsweredOperation[];
 }
+
+/** An optional operation takes effect within its interval, or never. */
+export interface ProblemOperation extends TimedOperation {
+  readonly isOptional?: boolean;
+}
+
+/** Most levels share this list, which saves memory. */
+const noOperations: readonly AnsweredOperation[] = [];
 
 /** What the search can linearize next: a certain operation, or any operation of a class. */
 export type SearchMove = AnsweredOperation | UnansweredClass;
@@ -84,7 +94,7 @@ export interface NumberedProblem {
 
 /** Lays out operations, which must be in call order. Unanswered reads have no effect and are left out. */
 export function buildProblem<State>(
-  allOperations: readonly TimedOperation[],
+  allOperations: readonly ProblemOperation[],
   specification: SequentialSpecification<State>,
 ): NumberedProblem {
   const classes = new CallClasses(specification);
@@ -129,6 +139,7 @@ class LevelBuilder {
   readonly #unanswered: Map<CallClass, UnansweredClass> = new Map();
   readonly #open: AnsweredOperation[] = [];
   readonly #newReads: AnsweredOperation[] = [];
+  readonly #newOptional: AnsweredOperation[] = [];
   readonly #freeSlots: number[] = [];
   #slotCount = 0;
 
@@ -136,12 +147,12 @@ class LevelBuilder {
     this.#isRegister = isRegister;
   }
 
-  add(index: number, operation: TimedOperation, call: CallClass): void {
+  add(index: number, operation: ProblemOperation, call: CallClass): void {
     // `#open` is sorted by return. Each operation that has returned before this call ends one level.
     while (this.#open.length > 0 && this.#open[0]!.return <= operation.call) this.#endLevel();
 
     if (isAnswered(operation)) {
-      this.#addAnswered(index, call, operation.return);
+      this.#addAnswered(index, call, operation);
     } else {
       const { members } = this.#unanswered.get(call) ?? this.#addClass(call);
       members.push({ operation: index, level: this.#levels.length });
@@ -159,7 +170,7 @@ class LevelBuilder {
     };
   }
 
-  #addAnswered(index: number, call: CallClass, returnRank: number): void {
+  #addAnswered(index: number, call: CallClass, { return: returnRank, isOptional }: ProblemOperation): void {
     const moveId = this.#moves.length;
     const slot = this.#freeSlots.pop() ?? this.#slotCount++;
     const operation: AnsweredOperation = { kind: "answered", moveId, call, index, slot, return: returnRank };
@@ -167,6 +178,7 @@ class LevelBuilder {
     this.#moves.push(operation);
     insertByReturn(this.#open, operation);
     if (call.isReadOnly) this.#newReads.push(operation);
+    if (isOptional === true) this.#newOptional.push(operation);
   }
 
   #addClass(call: CallClass): UnansweredClass {
@@ -188,7 +200,8 @@ class LevelBuilder {
     // The copy comes first, because a level's open operations include the one that completes it.
     const open = this.#open.slice();
     const completing = this.#open.shift()!;
-    this.#levels.push({ completing, open, newReads: this.#newReads.splice(0) });
+    const newOptional = this.#newOptional.length === 0 ? noOperations : this.#newOptional.splice(0);
+    this.#levels.push({ completing, open, newReads: this.#newReads.splice(0), newOptional });
     this.#freeSlots.push(completing.slot);
   }
 }

@@ -54,6 +54,7 @@ export class Search {
   #turnBudget: number;
   /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
+  #expansions: number = 0;
 
   /** An `exact` search counts all classes, so its refutation describes only paths that really exist. */
   constructor(problem: Problem<unknown>, { exact }: { readonly exact: boolean }) {
@@ -64,26 +65,39 @@ export class Search {
     this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#uncountedClasses);
   }
 
+  /** The number of configurations that the strategies were allowed to expand so far. */
+  get expansions(): number {
+    return this.#expansions;
+  }
+
   /** Continues the search until it decides or the budget runs out. */
   run(budget: Budget): SearchResult {
     for (;;) {
-      const { strategy, result } = this.#takeTurns(budget);
-      if (result.outcome === "turn-over") {
-        if (this.#mayStopCounting) this.#restartWithoutCounting();
-        else this.#turnBudget *= 2;
-        continue;
-      }
-
-      const configurations = this.#configurationsBefore + strategy.configurations;
-      if (result.outcome !== "found-goal") return { ...result, configurations };
-
-      const overusedClasses = strategy.overusedClasses(result.goal);
-      if (overusedClasses.length === 0) {
-        return { outcome: "holds", order: strategy.linearizationOf(result.goal), configurations };
-      }
-      for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
-      this.#restart();
+      const result = this.runRound(budget);
+      if (result !== undefined) return result;
     }
+  }
+
+  /** Like `run`, but returns undefined after one turn of each strategy. */
+  runRound(budget: Budget): SearchResult | undefined {
+    const { strategy, result } = this.#takeTurns(budget);
+    if (result.outcome === "turn-over") {
+      this.#expansions += 2 * this.#turnBudget;
+      if (this.#mayStopCounting) this.#restartWithoutCounting();
+      else this.#turnBudget *= 2;
+      return undefined;
+    }
+
+    const configurations = this.#configurationsBefore + strategy.configurations;
+    if (result.outcome !== "found-goal") return { ...result, configurations };
+
+    const overusedClasses = strategy.overusedClasses(result.goal);
+    if (overusedClasses.length === 0) {
+      return { outcome: "holds", order: strategy.linearizationOf(result.goal), configurations };
+    }
+    for (const overused of overusedClasses) this.#uncountedClasses.delete(overused);
+    this.#restart();
+    return undefined;
   }
 
   /** Gives each strategy one turn, until one has a result. */

@@ -102,6 +102,11 @@ export class SearchStrategy<State> {
     return this.#store.size;
   }
 
+  /** The most completions that a configuration has passed. */
+  get deepestLevel(): number {
+    return this.#deepestLevel;
+  }
+
   /** Expands up to `turn` configurations. */
   run(turn: number, budget: Budget): TurnResult {
     for (let remaining = turn; remaining > 0; remaining--) {

@@ -54,8 +54,7 @@ export class SuccessorBuilder<State> {
   start(): void {
     // Zeros mean level 0, the initial state, and that nothing is discharged or consumed.
     this.row.words.fill(0);
-    if (this.#isAtEnd()) return;
-    this.#linearizeFittingReads(this.#level().newReads);
+    this.#enterLevel();
     this.#advance();
   }
 
@@ -123,7 +122,14 @@ export class SuccessorBuilder<State> {
 
   #passCompletion(): void {
     this.row.passCompletionOf(this.#level().completing);
+    this.#enterLevel();
+  }
+
+  #enterLevel(): void {
+    if (this.#isAtEnd()) return;
+    const { newReads, newOptional } = this.#level();
+    for (const operation of newOptional) this.row.discharge(operation);
     // The older reads have been tried in this state already.
-    if (!this.#isAtEnd()) this.#linearizeFittingReads(this.#level().newReads);
+    this.#linearizeFittingReads(newReads);
   }
 }
