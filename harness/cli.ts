@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { redact } from "../model/secrets.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
+import { endWithWaitingParent } from "./terminal/interruption.ts";
 
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
@@ -25,6 +26,8 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   );
   process.exit(exitCodes.internal);
 });
+
+endWithWaitingParent();
 
 // If nothing is left to wait for and the command has not ended, that is an error.
 let hasEnded = false;

@@ -1,11 +1,9 @@
 import { statSync } from "node:fs";
-import { getHeapStatistics } from "node:v8";
-import { machineMemory } from "../../checkers/index.ts";
 import { InputError, formatCount } from "../../model/index.ts";
 import type { RunDirectory } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { formatDuration } from "../terminal/command-line.ts";
-import { chosenHeapBytes, heapShareMax } from "../terminal/larger-heap.ts";
+import { chosenHeapBytes, largestHeapBytes, usableHeapBytes } from "../terminal/larger-heap.ts";
 import { type RunSpec, hasPrograms } from "./spec.ts";
 
 /*
@@ -25,6 +23,8 @@ const fileBytesPerOperation = 900;
  * factor. It only lowers the time and the rate that the error suggests.
  */
 const recipeFactor = 4;
+/** More requests a second than a run can record. */
+const ownRateMax = 50_000;
 /** The workloads to which `recipeFactor` does not apply. */
 const plainWorkloads = ["register", "compare-and-set", "set"];
 
@@ -38,11 +38,21 @@ function heapPerByte(servers: number): number {
 
 /** The heap in bytes that is left for a run's events. */
 function availableHeapBytes(): number {
-  const limit = Math.min(
-    chosenHeapBytes() ?? getHeapStatistics().heap_size_limit,
-    heapShareMax * machineMemory(),
-  );
-  return Math.max(mebibyte, limit - baseBytes);
+  return Math.max(mebibyte, usableHeapBytes() - baseBytes);
+}
+
+/** The most heap that a run may need; 0 if the user has chosen its size. */
+export function heapBytesMax(spec: RunSpec): number {
+  if (chosenHeapBytes() !== undefined) return 0;
+  const { workload, rate, time, app, servers = 0, observers = 0 } = spec;
+  const hasOwnRate = hasPrograms(spec) || app !== undefined || rate === 0;
+  const requestsPerSecond = hasOwnRate ? ownRateMax : rate * factorOf(workload);
+  const fileBytes = ((requestsPerSecond * time) / 1000) * fileBytesPerOperation;
+  return baseBytes + fileBytes * heapPerByte(servers + observers);
+}
+
+function factorOf(workload: string): number {
+  return plainWorkloads.includes(workload) ? 1 : recipeFactor;
 }
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
@@ -73,15 +83,14 @@ function totalMebibytes(eventBytes: number): number {
 
 /** The changes of which each would let the check fit, such as "--time 40s" and "--rate 500". */
 function remediesFor({ workload, time, rate }: RunSpec, neededBytes: number): readonly string[] {
-  const factor = plainWorkloads.includes(workload) ? 1 : recipeFactor;
-  const fittingShare = availableHeapBytes() / neededBytes / factor;
+  const fittingShare = availableHeapBytes() / neededBytes / factorOf(workload);
   const fittingSeconds = Math.floor((fittingShare * time) / 1000);
   const fittingRate = Math.floor(fittingShare * rate);
 
   const remedies: string[] = [];
   if (fittingSeconds >= 1) remedies.push(`--time ${formatDuration(1000 * fittingSeconds)}`);
   if (fittingRate >= 1) remedies.push(`--rate ${fittingRate}`);
-  if (neededBytes + baseBytes < heapShareMax * machineMemory())
+  if (neededBytes + baseBytes < largestHeapBytes())
     remedies.push(`NODE_OPTIONS=--max-old-space-size=${totalMebibytes(neededBytes)}`);
   remedies.push("several shorter runs");
   return remedies;

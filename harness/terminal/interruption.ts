@@ -14,6 +14,23 @@ export function codeOfSignal(signal: NodeJS.Signals): number {
  */
 export const supervisedVariable = "ZABCHECK_SUPERVISED";
 
+/** This environment variable has the id of a parent that only waits for this process (larger-heap.ts). */
+export const waitingParentVariable = "ZABCHECK_WAITING_PARENT";
+
+/** Ctrl-C reaches such a parent too, which forwards it. A second signal within this time is that copy. */
+const forwardingMsMax = 500;
+
+function hasWaitingParent(): boolean {
+  return process.env[waitingParentVariable] === String(process.ppid);
+}
+
+/** Users know only the id of a waiting parent. If they kill that one, this process must not continue. */
+export function endWithWaitingParent(): void {
+  if (process.env[waitingParentVariable] === undefined || process.channel === undefined) return;
+  process.once("disconnect", () => process.kill(process.pid, "SIGKILL"));
+  process.channel.unref();
+}
+
 /**
  * Runs a long operation that a user can interrupt. The first signal, or the death of the supervisor, aborts
  * it, so that it heals the ensemble and keeps its results. The second signal ends the process at once, and
@@ -30,7 +47,15 @@ export async function withInterruption<T>(
     controller.abort();
     log(`ending early: ${last}; press again to quit at once`);
   };
+  let firstSignalMs: number | undefined;
+  let mayGetCopy = hasWaitingParent();
   const onSignal = (signal: NodeJS.Signals): void => {
+    if (mayGetCopy && firstSignalMs !== undefined) {
+      mayGetCopy = false;
+      // Only idle time counts, because a busy process handles both signals late.
+      if (idleMs() - firstSignalMs < forwardingMsMax) return;
+    }
+    firstSignalMs ??= idleMs();
     if (controller.signal.aborted) process.exit(codeOfSignal(signal));
     end();
   };
@@ -42,6 +67,10 @@ export async function withInterruption<T>(
     forget();
     for (const signal of endingSignals) process.off(signal, onSignal);
   }
+}
+
+function idleMs(): number {
+  return performance.eventLoopUtilization().idle;
 }
 
 /** Calls `end` when standard input has ended. This does not keep the process alive. */

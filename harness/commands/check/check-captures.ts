@@ -11,6 +11,7 @@ import { type FileOutcome, outcomeOf } from "./file-outcome.ts";
 import { type CheckFlags, needsAllEvents } from "./flags.ts";
 import { hashedPathsError } from "./given-logs.ts";
 import { writeHistoryPage } from "./history-page.ts";
+import { windowEvents } from "./memory.ts";
 import { WindowCheck } from "./window-check.ts";
 
 /*
@@ -42,7 +43,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     ...flags,
     hasOneClock,
     disguise,
-    window: needsAllEvents(flags) ? Infinity : flags.window,
+    window: windowEvents(flags),
     // The check sees hashed paths in the events, so the paths in the options must be hashed in the same way.
     election: flags.election && hashed(flags.election),
     guards: flags.guards?.map(hashed),
@@ -132,7 +133,7 @@ async function buildOutcome(
   { report }: CheckFlags,
   beganMs: number,
 ): Promise<FileOutcome> {
-  const { events, observations, ...checked } = check.end(file);
+  const { events, observations, windowSeconds, ...checked } = check.end(file);
   const checks = [
     checkDecoded(input.account, input.unfinishedFiles),
     ...checked.checks,
@@ -144,7 +145,7 @@ async function buildOutcome(
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
   if (report !== undefined)
     await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, observations);
-  return { file, format: "pcap", verdict, warnings, seconds, readSeconds, operations, checks, observations };
+  return { file, format: "pcap", verdict, warnings, seconds, readSeconds, operations, checks, observations, windowSeconds };
 }
 
 const textCharactersMax = 1 << 20;

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { isCaptureFile, isPipe } from "../../../checkers/histories/readers/index.ts";
+import { isCaptureFile } from "../../../checkers/histories/readers/index.ts";
 import { worst } from "../../../checkers/verdicts/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, printJson } from "../../terminal/command-line.ts";
@@ -9,7 +9,8 @@ import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { printSummary } from "../../terminal/summary.ts";
 import { checkFile } from "./check-file.ts";
 import type { FileOutcome } from "./file-outcome.ts";
-import { type CheckFlags, needsAllEvents } from "./flags.ts";
+import type { CheckFlags } from "./flags.ts";
+import { neededHeapBytes } from "./memory.ts";
 import { checkTerminalSummary } from "./summary.ts";
 
 /**
@@ -27,7 +28,7 @@ export async function checkFiles(
   const files = await Promise.all(names.map((name) => resolvePath(name, flags.results)));
 
   // Large files need a larger heap. A child process then does the whole check, and this one only waits.
-  const childExitCode = await withLargerHeap(await heldInMemory(files, flags));
+  const childExitCode = await withLargerHeap(await neededHeapBytes(files, flags), "check it on a larger machine, or a part at a time");
   if (childExitCode !== undefined) {
     process.exitCode = childExitCode;
     return;
@@ -91,21 +92,6 @@ async function resolvePath(name: string, results: string): Promise<string> {
   if (existsSync(name)) return name;
   const { findRun, isRun } = await import("../../../results/store/index.ts");
   return isRun(name, results) ? findRun(name, results) : name;
-}
-
-/**
- * The files whose size decides how large the heap must be. A capture normally does not count, because only a
- * window of its events is in memory. We must not look into a pipe: if a process with a larger heap takes
- * over, it would miss the bytes that we have read.
- */
-async function heldInMemory(files: readonly string[], flags: CheckFlags): Promise<readonly string[]> {
-  if (needsAllEvents(flags) || flags.given.has("--window")) return files;
-  const held: string[] = [];
-  for (const file of files) {
-    const isStreamed = isPipe(file) || (await isCaptureFile(file));
-    if (!isStreamed) held.push(file);
-  }
-  return held;
 }
 
 /** The packet captures. If there are none, it throws InputError for an option that only captures have. */

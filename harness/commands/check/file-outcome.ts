@@ -15,6 +15,8 @@ export interface FileOutcome {
   readonly seconds: number;
   readonly readSeconds: number;
   readonly operations: number;
+  /** Only if a part of a capture was forgotten: the shortest time that a full window spanned. */
+  readonly windowSeconds?: number | undefined;
   readonly initial?: InitialValue;
   readonly warnings: readonly string[];
   readonly checks: readonly Verdict[];

@@ -27,8 +27,8 @@ export interface CheckFlags extends Verbosity {
   /** In ms. */
   readonly clockError?: number;
   readonly servers?: readonly string[] | undefined;
-  /** In events. */
-  readonly window: number;
+  /** In events. By default, memory decides. */
+  readonly window?: number;
 }
 
 /** The owners of an election depend on events of any age. */

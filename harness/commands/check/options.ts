@@ -117,13 +117,10 @@ function addCaptureOptions(command: Command): void {
       "for captures: the servers of one ensemble, as 10.0.0.1:2181,10.0.0.2:2181",
       parseServers,
     )
-    .addOption(
-      optionWithDefault(
-        "--window <events>",
-        "for captures: how many events are kept in memory",
-        parseWindow,
-        "100000",
-      ),
+    .option(
+      "--window <events>",
+      "for captures: how many events are checked together (default: as many as fit into memory)",
+      parseWindow,
     )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")

@@ -32,12 +32,13 @@ export function checkTerminalSummary(
   const outcome = worst(outcomes.map(({ verdict }) => verdict));
   const holding = outcomes.filter(({ verdict }) => verdict === "holds").length;
   const onlyFile = outcomes.length === 1 ? outcomes[0] : undefined;
+  const scope = onlyFile === undefined ? `${holding} of ${outcomes.length} files hold` : describeScope(onlyFile);
 
   return {
     brief: () => linesOfFiles(outcomes, briefLines),
     full: () => linesOfFiles(outcomes, fullLines),
     outcome,
-    about: onlyFile === undefined ? `${holding} of ${outcomes.length} files hold` : describeScope(onlyFile),
+    about: scope + describeWindows(outcomes),
     next: nextSteps(onlyFile, flags, words),
   };
 }
@@ -77,6 +78,13 @@ function fullLines(result: FileOutcome): readonly string[] {
 function describeScope({ file, verdict, observations }: FileOutcome): string {
   const hasUncheckedElection = verdict === "holds" && suggestedElection(observations) !== undefined;
   return shortPath(file) + (hasUncheckedElection ? " (ZooKeeper only; the election was not checked)" : "");
+}
+
+/** Nor must it read as if a whole capture was compared with itself. All captures share one outcome. */
+function describeWindows(outcomes: readonly FileOutcome[]): string {
+  const seconds = outcomes.find(({ windowSeconds }) => windowSeconds !== undefined)?.windowSeconds;
+  if (seconds === undefined) return "";
+  return ` (in windows of ${seconds < 10 ? Number(seconds.toPrecision(2)) : Math.floor(seconds)} s)`;
 }
 
 /** `onlyFile` is undefined if several files were checked. */

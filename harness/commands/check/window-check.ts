@@ -15,7 +15,9 @@ import { type PartialFlags, partialVerdicts } from "./check-partial.ts";
 import { GivenLogs } from "./given-logs.ts";
 import { notChecked } from "./not-checked.ts";
 
-interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers" | "window"> {
+interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers"> {
+  /** How many events are checked together. */
+  readonly window: number;
   /** Gets the first new violation of a check, each time that the window is checked. */
   readonly onViolation?: ((check: string, finding: Finding) => void) | undefined;
 }
@@ -26,17 +28,21 @@ interface WindowOutcome {
   /** The events of the first window with a violation, or else of the last window. */
   readonly events: readonly Event[];
   readonly observations: readonly Observation[];
+  /** The shortest time that a full window spanned; undefined if nothing was forgotten. */
+  readonly windowSeconds: number | undefined;
 }
 
 /** The share of the time that previews may take. */
 const previewTimeShare = 0.2;
+/** A preview of this many events takes about a second. Nothing is read meanwhile. */
+const previewEventsMax = 100_000;
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
 /**
  * Checks a partial history of any length in bounded memory. It keeps the newest events in a window, and
  * checks the window each time that it is full. Each check keeps its worst verdict. Call `add` for each event,
- * and `end` once. In between, a *preview* checks a window early, only to announce its violations.
+ * and `end` once. In between, a *preview* checks the newest events, only to announce its violations.
  *
  * A capture can contain several ensembles, whose zxids contradict each other. If the servers fall into
  * unrelated groups that are each consistent, the verdict is `unknown` instead of `violated`.
@@ -47,6 +53,8 @@ export class WindowCheck {
   seconds = 0;
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
+  /** Only for live input whose window is too large to preview. */
+  readonly #previewWindow: HistoryWindow | undefined;
   readonly #logs: GivenLogs | undefined;
   /** Groups the servers that share a session or a znode. */
   readonly #servers = new ServerGroups();
@@ -56,11 +64,14 @@ export class WindowCheck {
   /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
   #closedWindows = 0;
+  #windowSeconds: number | undefined;
   readonly #previews = new PreviewPacer();
 
   constructor(options: WindowOptions) {
     this.#options = options;
     this.#window = new HistoryWindow(options.window);
+    const needsPreviewWindow = options.onViolation !== undefined && options.election === undefined && options.window > previewEventsMax;
+    this.#previewWindow = needsPreviewWindow ? new HistoryWindow(previewEventsMax) : undefined;
     this.#logs = options.logs && new GivenLogs(options.logs, options.window, options.disguise);
     this.#announcer = new ViolationAnnouncer(options.onViolation);
   }
@@ -68,6 +79,8 @@ export class WindowCheck {
   add(event: Event): void {
     if (this.#window.isFull || this.#logs?.overflowsWith(event) === true) {
       this.#closeWindow();
+      const seconds = (event.time - this.#window.completeSince) / 1e9;
+      this.#windowSeconds = Math.min(this.#windowSeconds ?? Infinity, seconds);
       this.#window.forget();
       this.#logs?.forget();
     }
@@ -75,11 +88,16 @@ export class WindowCheck {
     this.#previews.onEvent();
     this.#window.add(event);
     this.#logs?.add(event);
+    if (this.#previewWindow?.isFull === true) {
+      this.preview();
+      this.#previewWindow.forget();
+    }
+    this.#previewWindow?.add(event);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
   preview(): void {
-    if (this.#previews.isDue) this.#checkAndAnnounce();
+    if (this.#previews.isDue) this.#checkAndAnnounce(this.#previewWindow ?? this.#window);
   }
 
   /** `file` names the input in warnings. */
@@ -96,20 +114,21 @@ export class WindowCheck {
     if (this.#closedWindows > 1)
       warnings.push(
         `checked in ${this.#closedWindows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
-          "watches that could still fire. Each verdict has the counts of one window. A larger --window forgets less",
+          "watches that could still fire. Each verdict has the counts of one window. More memory or a larger --window forgets less",
       );
 
     return {
       checks: [...this.#worstVerdicts.values()],
       warnings,
       events,
+      windowSeconds: this.#windowSeconds,
       observations: observe(steps, this.#options.election),
     };
   }
 
   /** Checks the window and, unlike a preview, keeps its verdicts. Returns its parsed events. */
   #closeWindow(): ZookeeperHistory {
-    const { steps, verdicts } = this.#checkAndAnnounce();
+    const { steps, verdicts } = this.#checkAndAnnounce(this.#window);
     this.#closedWindows++;
     // No copy is needed, because `forget` gives the window a new array.
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
@@ -122,13 +141,12 @@ export class WindowCheck {
   }
 
   /** Checks the window, announces new violations, and sets the time of the next preview. */
-  #checkAndAnnounce(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
+  #checkAndAnnounce({ events }: HistoryWindow): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
     const startMs = performance.now();
-    const { events } = this.#window;
     const steps = readEvents(events);
     this.#servers.add(steps);
     let verdicts = this.#verdictsOf(events, steps);
-    if (this.#holdsOnlyPerGroup(verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
+    if (this.#holdsOnlyPerGroup(events, verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
     if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
     for (const verdict of verdicts.filter(isViolated)) this.#announcer.announce(verdict);
 
@@ -156,7 +174,7 @@ export class WindowCheck {
   }
 
   /** True if unrelated servers number their writes independently, and each group is consistent in itself. */
-  #holdsOnlyPerGroup(verdicts: readonly Verdict[]): boolean {
+  #holdsOnlyPerGroup(events: readonly Event[], verdicts: readonly Verdict[]): boolean {
     const { logs, election } = this.#options;
     const assumesOneEnsemble = logs !== undefined || election !== undefined;
     if (assumesOneEnsemble || !this.#mayBeSeveralEnsembles) return false;
@@ -166,7 +184,7 @@ export class WindowCheck {
     if (!haveWritesConflicted) return false;
 
     return this.#servers.groups.every((group) => {
-      const groupEvents = this.#window.events.filter(
+      const groupEvents = events.filter(
         ({ server }) => server === undefined || group.includes(server),
       );
       return !this.#verdictsOf(groupEvents).some(isViolated);

@@ -5,6 +5,7 @@ import { chooseFaults } from "../../faults/choose-faults.ts";
 import { kindsOf } from "../../faults/families/fault-family.ts";
 import { formatSchedule, kindsOfFaults } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
+import { heapBytesMax } from "../../run/memory.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { runOrSearch } from "../../run/search.ts";
@@ -13,6 +14,7 @@ import { exitWith, printJson, resultsOption, print } from "../../terminal/comman
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../terminal/known-defects.ts";
+import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity, printSummary, type Verbosity, wrapList } from "../../terminal/summary.ts";
@@ -118,6 +120,12 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
       "--print-schedule does not apply to systematic faults, which depend on the program's requests",
       "give other --faults",
     );
+  // A long run needs a larger heap for its check. A child process then does all, and this one only waits.
+  const childExitCode = await withLargerHeap(heapBytesMax(spec), "use a shorter --time, or a lower --rate");
+  if (childExitCode !== undefined) {
+    process.exitCode = childExitCode;
+    return;
+  }
   // Even --print-schedule needs the cluster, because the schedule has only faults that it supports.
   const prepare = spec.path === undefined ? prepareRun : (await import("../../run/run-trace.ts")).preparePath;
   const prepared = await prepare(spec, progress);

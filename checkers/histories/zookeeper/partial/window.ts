@@ -33,6 +33,7 @@ export class HistoryWindow {
   readonly forgotten: { operations: number; watches: number } = { operations: 0, watches: 0 };
   readonly #size: number;
   #weight = 0;
+  #completeSince: number | undefined;
   /** The processes whose open invocation was forgotten, with its index. */
   readonly #orphans = new Map<Event["process"], number>();
   /**
@@ -49,7 +50,13 @@ export class HistoryWindow {
     return this.#weight >= this.#size;
   }
 
+  /** The time from which on no event was forgotten. */
+  get completeSince(): number {
+    return this.#completeSince ?? 0;
+  }
+
   add(event: Event): void {
+    this.#completeSince ??= event.time;
     // A completion without its invocation would make the history invalid.
     const completesForgotten = takeIfCompleted(this.#orphans, event);
     if (completesForgotten) return;
@@ -66,6 +73,7 @@ export class HistoryWindow {
 
     this.events = this.#retainOrEvict(operationsNewestFirst(old, newestEvents));
     this.#weight = sumBy(this.events, weightOf);
+    this.#completeSince = undefined;
     // They pass through `add` again, which drops the completions whose invocations were just evicted.
     for (const event of newestEvents) this.add(event);
   }
